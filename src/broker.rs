@@ -81,7 +81,7 @@ pub trait Broker: Sync {
         &self,
         input: &Store,
         folder: &StorePath,
-        _request: &RecoveryOptions,
+        _options: &RecoveryOptions,
     ) -> (Store, Vec<Finding>) {
         (input.rooted_at(folder), Vec::new())
     }
@@ -100,7 +100,7 @@ pub trait Broker: Sync {
     fn file_uses<'s>(
         &self,
         _store: &'s Store,
-        _request: &RecoveryOptions,
+        _options: &RecoveryOptions,
     ) -> RequiredAccessLookup<'s> {
         Box::new(|_| RequiredFileAccess::Unused)
     }
@@ -157,7 +157,7 @@ pub trait Broker: Sync {
     }
 
     /// Returns true if the store is empty, and the settings show that it is this broker's.
-    fn recognises_empty_store(&self, _store: &Store, _request: &RecoveryOptions) -> bool {
+    fn recognises_empty_store(&self, _store: &Store, _options: &RecoveryOptions) -> bool {
         false
     }
 
@@ -172,7 +172,7 @@ pub trait Broker: Sync {
     fn recover(
         &self,
         store: &Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         with_state: bool,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<RecoveryResult, BadRequest>;
@@ -181,7 +181,7 @@ pub trait Broker: Sync {
     fn foresee(
         &self,
         _store: &Store,
-        _request: &RecoveryOptions,
+        _options: &RecoveryOptions,
     ) -> Result<StartupPreview, BadRequest> {
         Ok(StartupPreview::default())
     }
@@ -191,7 +191,7 @@ pub trait Broker: Sync {
     fn glance(
         &self,
         _listed: &Store,
-        _request: &RecoveryOptions,
+        _options: &RecoveryOptions,
     ) -> Result<StartupPreview, BadRequest> {
         Ok(StartupPreview::default())
     }
@@ -201,7 +201,7 @@ pub trait Broker: Sync {
     fn moments(
         &self,
         _store: &Store,
-        _request: &RecoveryOptions,
+        _options: &RecoveryOptions,
         range: SubStepRange,
         limit: u32,
         _progress: &mut dyn FnMut(Progress),
@@ -226,7 +226,7 @@ pub trait Broker: Sync {
     fn check(
         &self,
         store: &Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         outcome: &Outcome,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<CheckReport, BadRequest>;
@@ -240,7 +240,7 @@ pub trait Broker: Sync {
         &self,
         _original: &Store,
         _started: &RecoveryResult,
-        _request: &RecoveryOptions,
+        _options: &RecoveryOptions,
         _visit: &mut dyn FnMut(Loss),
         _progress: &mut dyn FnMut(Progress),
     ) -> Result<u64, ReadError> {
@@ -255,7 +255,7 @@ pub trait Broker: Sync {
         &self,
         _original: &Store,
         _started: &RecoveryResult,
-        _request: &RecoveryOptions,
+        _options: &RecoveryOptions,
         _at: i64,
     ) -> Result<RetentionForecast, ReadError> {
         Err(ReadError::unsupported(
@@ -270,7 +270,7 @@ pub trait Broker: Sync {
         &self,
         _original: &Store,
         _started: &RecoveryResult,
-        _request: &RecoveryOptions,
+        _options: &RecoveryOptions,
     ) -> Result<ConsumerOffsets, ReadError> {
         Err(ReadError::unsupported(
             self.family().name,
@@ -290,7 +290,7 @@ pub trait Broker: Sync {
         _original: &Store,
         _edited: &Store,
         _started: &RecoveryResult,
-        _request: &RecoveryOptions,
+        _options: &RecoveryOptions,
     ) -> Result<Option<u64>, ReadError> {
         Ok(None)
     }
@@ -312,7 +312,7 @@ pub trait Broker: Sync {
     fn needed(
         &self,
         _store: &Store,
-        _request: &RecoveryOptions,
+        _options: &RecoveryOptions,
         _outcome: &Outcome,
     ) -> Option<Repair> {
         None
@@ -323,7 +323,7 @@ pub trait Broker: Sync {
     fn remedies(
         &self,
         _store: &Store,
-        _request: &RecoveryOptions,
+        _options: &RecoveryOptions,
         _damaged: &[Loss],
     ) -> Result<Vec<Repair>, ReadError> {
         Ok(Vec::new())
@@ -333,7 +333,7 @@ pub trait Broker: Sync {
     fn shortcuts(
         &self,
         _store: &Store,
-        _request: &RecoveryOptions,
+        _options: &RecoveryOptions,
     ) -> Result<Vec<Repair>, ReadError> {
         Ok(Vec::new())
     }
@@ -342,7 +342,7 @@ pub trait Broker: Sync {
     fn to_put_back(
         &self,
         _store: &Store,
-        _request: &RecoveryOptions,
+        _options: &RecoveryOptions,
         _damaged: &[Loss],
     ) -> BTreeSet<StorePath> {
         BTreeSet::new()
@@ -360,7 +360,7 @@ pub trait Broker: Sync {
     fn live(
         &self,
         _started: &RecoveryResult,
-        _request: &RecoveryOptions,
+        _options: &RecoveryOptions,
         _message: &SimulatedMessageSpec,
         _until: WriteStage,
     ) -> Result<Option<Store>, BadRequest> {
@@ -372,7 +372,7 @@ pub trait Broker: Sync {
     fn unforced(
         &self,
         _store: &Store,
-        _request: &RecoveryOptions,
+        _options: &RecoveryOptions,
         _place: &Location,
     ) -> Result<Vec<UnflushedRange>, ReadError> {
         Err(ReadError::unsupported(
@@ -387,7 +387,7 @@ pub trait Broker: Sync {
     fn log_entries(
         &self,
         _store: &Store,
-        _request: &RecoveryOptions,
+        _options: &RecoveryOptions,
         _visit: &mut dyn FnMut(&str, i64, &[u8]),
     ) -> Result<(), ReadError> {
         Err(ReadError::unsupported(
@@ -400,7 +400,7 @@ pub trait Broker: Sync {
     fn dump(
         &self,
         _store: &Store,
-        _request: &RecoveryOptions,
+        _options: &RecoveryOptions,
         _line: &mut dyn FnMut(serde_json::Value),
     ) -> Result<(), ReadError> {
         Err(ReadError::unsupported(
@@ -424,11 +424,11 @@ pub trait Broker: Sync {
     fn open_message(
         &self,
         store: &Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         place: &Location,
     ) -> Result<MessageDetails, ReadError> {
         Ok(MessageDetails {
-            fields: self.fields(store, request, place)?,
+            fields: self.fields(store, options, place)?,
             ..MessageDetails::default()
         })
     }
@@ -437,7 +437,7 @@ pub trait Broker: Sync {
     fn fields(
         &self,
         _store: &Store,
-        _request: &RecoveryOptions,
+        _options: &RecoveryOptions,
         place: &Location,
     ) -> Result<FieldTree, ReadError> {
         Ok(FieldTree::new("", place.offset))

@@ -86,15 +86,15 @@ impl OpenedStore {
 
 impl Brokers {
     /// Returns the broker whose version the options name, or else the one that recognises the files.
-    pub fn of(self, store: &Store, request: &RecoveryOptions) -> &'static dyn Broker {
-        let family = request.release.as_deref().and_then(|release| {
+    pub fn of(self, store: &Store, options: &RecoveryOptions) -> &'static dyn Broker {
+        let family = options.release.as_deref().and_then(|release| {
             let (family, _) = release.split_once('-')?;
             let mut all = self.0.iter();
             all.find(|broker| broker.family().name.eq_ignore_ascii_case(family))
         });
         let of_empty = || {
             let mut all = self.0.iter();
-            all.find(|broker| broker.recognises_empty_store(store, request))
+            all.find(|broker| broker.recognises_empty_store(store, options))
         };
         family.or_else(of_empty).map_or_else(
             || self.detect_broker(store, &StorePath::new("")),
@@ -139,17 +139,17 @@ impl Brokers {
     pub fn open(
         self,
         input: Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<OpenedStore, BadRequest> {
-        Ok(self.open_with_read_cache(input, request, progress)?.0)
+        Ok(self.open_with_read_cache(input, options, progress)?.0)
     }
 
     /// Like [`Self::open`], and also returns the cache that the files are read through.
     pub(crate) fn open_with_read_cache(
         self,
         input: Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<(OpenedStore, Cache), BadRequest> {
         let mut report_progress = |bytes, of| progress(Progress { bytes, of });
@@ -173,12 +173,12 @@ impl Brokers {
             opened.store.failed_reads = failed_reads;
             return Ok((opened, Cache::default()));
         }
-        let (conf, other_files) = self.find_settings_file(&input, &folders, request);
+        let (conf, other_files) = self.find_settings_file(&input, &folders, options);
         findings.extend(other_files);
         if let Some(conf) = &conf {
             let names: Vec<&str> = conf.settings.keys().map(String::as_str).collect();
             let facts = facts! { path = &conf.file, count = names.len(), names = Fact::word(names.join(", ")) };
-            let id = match request.file_settings {
+            let id = match options.file_settings {
                 Some(_) => ids::CONF_REPLACED,
                 None => ids::CONF_USED,
             };
@@ -188,8 +188,8 @@ impl Brokers {
         }
         let server_log = self.read_server_log(&input, &folders, &mut findings);
         let lesson = extract_lesson_file(&mut input);
-        let request = request.with_config(conf.as_ref());
-        let mut opened = match &request.store {
+        let options = options.with_config(conf.as_ref());
+        let mut opened = match &options.store {
             Some(name) => {
                 let named = |folder: &&StorePath| {
                     display_path(folder) == display_path(&StorePath::new(name))
@@ -200,23 +200,23 @@ impl Brokers {
                         stores: folders.iter().map(display_path).collect(),
                     });
                 };
-                let mut opened = self.open_folder(&input, folder, &folders, &request, findings);
+                let mut opened = self.open_folder(&input, folder, &folders, &options, findings);
                 opened
                     .store
-                    .set_replicas(self.open_other_node_stores(&input, &folders, folder, &request));
+                    .set_replicas(self.open_other_node_stores(&input, &folders, folder, &options));
                 opened
             }
-            None => self.open_default_store(input, &folders, &request, findings),
+            None => self.open_default_store(input, &folders, &options, findings),
         };
         if let Some((log, salvager)) = server_log
             .as_ref()
-            .zip(self.of(&opened.store, &request).salvager())
+            .zip(self.of(&opened.store, &options).salvager())
         {
             opened.findings.extend(salvager.logged_truncations(log));
         }
         if let Some(log) = &server_log {
-            let (store, broker) = (&opened.store, self.of(&opened.store, &request));
-            let finding = interrupted::interrupted_recovery_finding(broker, store, &request, log);
+            let (store, broker) = (&opened.store, self.of(&opened.store, &options));
+            let finding = interrupted::interrupted_recovery_finding(broker, store, &options, log);
             opened.findings.extend(finding);
         }
         self.explain_lone_log(&mut opened);
@@ -239,11 +239,11 @@ impl Brokers {
         self,
         input: &Store,
         folders: &[StorePath],
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
     ) -> (Option<BrokerConf>, Vec<Finding>) {
         let mut all = self.0.iter();
         let (main, is_joined) = match (
-            &request.store,
+            &options.store,
             all.find_map(|broker| broker.whole(input, folders)),
         ) {
             (Some(name), _) => (StorePath::new(name), false),
@@ -262,7 +262,7 @@ impl Brokers {
             [] => self.0.to_vec(),
             _ => vec![self.detect_broker(input, &main)],
         };
-        let is_given = request.file_settings.is_some();
+        let is_given = options.file_settings.is_some();
         let search = settings_file::SettingsSearch {
             input,
             brokers,
@@ -335,21 +335,21 @@ impl Brokers {
         self,
         input: Store,
         folders: &[StorePath],
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         mut findings: Vec<Finding>,
     ) -> OpenedStore {
         let mut all = self.0.iter();
         if let Some(folder) = all.find_map(|broker| broker.whole(&input, folders)) {
-            return self.open_multi_folder_store(&input, folder, folders, request, findings);
+            return self.open_multi_folder_store(&input, folder, folders, options, findings);
         }
         if let Some(folder) = folders.first() {
-            return self.open_folder(&input, folder, folders, request, findings);
+            return self.open_folder(&input, folder, folders, options, findings);
         }
         let mut all = self.0.iter();
         if findings
             .iter()
             .all(|finding| finding.severity != Severity::Error)
-            && all.any(|broker| broker.recognises_empty_store(&input, request))
+            && all.any(|broker| broker.recognises_empty_store(&input, options))
         {
             // The input may be a folder above the empty directory, whose name is then not that of a partition.
             return OpenedStore::new(Store::new(input.name()), findings);
@@ -386,16 +386,16 @@ impl Brokers {
         input: &Store,
         main: &StorePath,
         folders: &[StorePath],
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         findings: Vec<Finding>,
     ) -> OpenedStore {
         let broker = self.detect_broker(input, main);
         let mut opened =
-            self.open_folder(input, main, std::slice::from_ref(main), request, findings);
+            self.open_folder(input, main, std::slice::from_ref(main), options, findings);
         if let Some((store, finding)) = broker.join(input, main, folders) {
             let others = folders.iter().filter(|folder| *folder != main);
             let owners = others.filter_map(|folder| {
-                owners::check_file_permissions(broker, input, folder, &store, request)
+                owners::check_file_permissions(broker, input, folder, &store, options)
             });
             opened.findings.extend(
                 owners
@@ -417,13 +417,13 @@ impl Brokers {
         input: &Store,
         folder: &StorePath,
         folders: &[StorePath],
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         mut findings: Vec<Finding>,
     ) -> OpenedStore {
         let broker = self.detect_broker(input, folder);
-        let (mut store, open_findings) = broker.open(input, folder, request);
+        let (mut store, open_findings) = broker.open(input, folder, options);
         findings.extend(open_findings);
-        let owners = owners::check_file_permissions(broker, input, folder, &store, request);
+        let owners = owners::check_file_permissions(broker, input, folder, &store, options);
         findings.extend(owners);
         findings.extend(misplaced_folders::folder_in_place_of_a_file(broker, &store));
         findings.extend(archives::unreadable_path_findings(&mut store, |path| {
@@ -440,7 +440,7 @@ impl Brokers {
                 chosen = Fact::path(display_path(folder)),
                 others = Fact::path(others.join(", ")),
             };
-            findings.push(match request.store {
+            findings.push(match options.store {
                 Some(_) => Finding::new(ids::SEVERAL_STORES, Severity::Info, None, facts),
                 // The user did not choose a store, so the result covers only a part of the input.
                 None => {
@@ -511,8 +511,8 @@ fn display_path(folder: &StorePath) -> String {
 }
 
 /// Returns the broker for a store. See [`Brokers::of`].
-pub fn broker_for(store: &Store, request: &RecoveryOptions) -> &'static dyn Broker {
-    ALL.of(store, request)
+pub fn broker_for(store: &Store, options: &RecoveryOptions) -> &'static dyn Broker {
+    ALL.of(store, options)
 }
 
 /// Finds the store in the input files, with default options. See [`Brokers::open`].
@@ -524,21 +524,21 @@ pub fn open(input: Store) -> OpenedStore {
 }
 
 /// Returns true if both sets of options select the same files and apply the same edits. An opened store can then be reused.
-pub fn options_open_same_store(request: &RecoveryOptions, other: &RecoveryOptions) -> bool {
-    options_select_same_files(request, other)
-        && request.user == other.user
-        && request.edits == other.edits
-        && request.actions == other.actions
+pub fn options_open_same_store(options: &RecoveryOptions, other: &RecoveryOptions) -> bool {
+    options_select_same_files(options, other)
+        && options.user == other.user
+        && options.edits == other.edits
+        && options.actions == other.actions
 }
 
 /// Returns true if both options select the same input files under the same paths.
 pub(crate) fn options_select_same_files(
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     other: &RecoveryOptions,
 ) -> bool {
     let mut settings = ALL.0.iter().flat_map(|broker| broker.opened_by());
-    request.store == other.store
-        && settings.all(|key| request.settings.get(*key) == other.settings.get(*key))
+    options.store == other.store
+        && settings.all(|key| options.settings.get(*key) == other.settings.get(*key))
 }
 
 /// Parses the configuration file of any supported broker. Returns `None` if it is not one, or cannot be read.

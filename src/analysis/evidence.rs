@@ -86,10 +86,10 @@ impl Analysis {
 pub fn collect_evidence(
     store: &Store,
     found: &[Finding],
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Evidence, SimulationError> {
-    collect_evidence_in_scope(store, found, request, AssessmentScope::default(), progress)
+    collect_evidence_in_scope(store, found, options, AssessmentScope::default(), progress)
 }
 
 /// Returns the [`Analysis::evidence`] of a store. `found` are the findings from opening it.
@@ -97,10 +97,10 @@ pub fn collect_evidence(
 pub fn collect_evidence_in_scope(
     store: &Store,
     found: &[Finding],
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     scope: AssessmentScope,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Evidence, SimulationError> {
     let opened = OpenedStore::new(store.clone(), found.to_vec());
-    Analysis::new(opened, request, scope).evidence(progress)
+    Analysis::new(opened, options, scope).evidence(progress)
 }

@@ -50,7 +50,7 @@ pub trait StartupImpactAnalyzer {
     fn narrow_repair(
         &self,
         _store: &Store,
-        _request: &RecoveryOptions,
+        _options: &RecoveryOptions,
         _repair: &mut Repair,
     ) -> Result<(), ReadError> {
         Ok(())
@@ -63,7 +63,7 @@ pub trait StartupImpactAnalyzer {
 
     /// Returns the broker's path settings, such as `log.dirs`, that must be changed to start it on a copy of the store. Each setting comes
     /// with its path relative to the copy's root.
-    fn path_settings(&self, store: &Store, request: &RecoveryOptions) -> Vec<(String, StorePath)>;
+    fn path_settings(&self, store: &Store, options: &RecoveryOptions) -> Vec<(String, StorePath)>;
 }
 
 /// The part of a [`Basis`](crate::recovery::result::basis::Basis) that differs from broker to broker.

@@ -74,9 +74,9 @@ impl RecoveryOptions {
     /// Returns these options plus the settings from the broker's configuration file. Settings that are already set keep their values. If a
     /// configuration file was applied before, the settings of this one are ignored, because a broker reads only one file.
     pub fn with_config(&self, conf: Option<&BrokerConf>) -> Self {
-        let mut asked = self.clone();
+        let mut options = self.clone();
         let Some(conf) = conf else {
-            return asked;
+            return options;
         };
         for (key, value) in &conf.settings {
             let is_from_file = conf
@@ -84,7 +84,7 @@ impl RecoveryOptions {
                 .as_ref()
                 .is_some_and(|keys| keys.contains(key));
             if !is_from_file || self.file_settings.is_none() {
-                asked
+                options
                     .settings
                     .entry(key.clone())
                     .or_insert_with(|| value.clone());
@@ -96,15 +96,15 @@ impl RecoveryOptions {
             .filter(|_| self.file_settings.is_none())
         {
             let taken = keys.iter().filter(|key| !self.settings.contains_key(*key));
-            asked.file_settings = Some(taken.cloned().collect());
-            asked.host_settings.clone_from(&conf.host_settings);
+            options.file_settings = Some(taken.cloned().collect());
+            options.host_settings.clone_from(&conf.host_settings);
         }
-        if asked.topics.is_empty() {
-            asked.topics.clone_from(&conf.topics);
+        if options.topics.is_empty() {
+            options.topics.clone_from(&conf.topics);
         }
-        asked.release = asked.release.or_else(|| conf.release.clone());
-        asked.at = asked.at.or(conf.at);
-        asked
+        options.release = options.release.or_else(|| conf.release.clone());
+        options.at = options.at.or(conf.at);
+        options
     }
 }
 

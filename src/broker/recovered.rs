@@ -42,12 +42,12 @@ impl<'s> BrowseContext<'s> {
     /// Bundles the arguments that the browsing methods of [`super::Broker`] share.
     pub fn of(
         store: &'s Store,
-        request: &'s RecoveryOptions,
+        options: &'s RecoveryOptions,
         known: &'s RecoveredLogState,
     ) -> Self {
         Self {
             store,
-            asked: request,
+            asked: options,
             known,
         }
     }

@@ -18,7 +18,7 @@ pub trait Salvager {
         &self,
         store: &Store,
         started: &RecoveryResult,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         selection: &ExportSelection,
         line: &mut dyn FnMut(&str),
         progress: &mut dyn FnMut(Progress),
@@ -28,7 +28,7 @@ pub trait Salvager {
     fn earlier_truncations(
         &self,
         store: &Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
     ) -> Result<Vec<Finding>, ReadError>;
 
     /// Inspects the damaged record at the start of `bytes`, which may end before the record does.
@@ -40,7 +40,7 @@ pub trait Salvager {
     fn logged_truncations(&self, server_log: &str) -> Vec<Finding>;
 
     /// Returns this node's copy of each replicated log, by the log's name.
-    fn log_copies(&self, store: &Store, request: &RecoveryOptions) -> Result<LogCopies, ReadError>;
+    fn log_copies(&self, store: &Store, options: &RecoveryOptions) -> Result<LogCopies, ReadError>;
 
     /// Returns the group of nodes that a store belongs to, if its files or its settings file show it.
     fn group_identity(&self, _store: &Store) -> Result<GroupIdentity, ReadError> {
@@ -59,7 +59,7 @@ pub trait Salvager {
     fn copy_layout<'s>(
         &self,
         store: &'s Store,
-        _request: &RecoveryOptions,
+        _options: &RecoveryOptions,
         plan: &Plan,
         _location: Option<&str>,
     ) -> Result<CopyLayout<'s>, ReadError> {

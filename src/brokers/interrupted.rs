@@ -13,12 +13,12 @@ use crate::view_model::results::startup_time::DEFAULT_DISK_SPEED;
 pub(super) fn interrupted_recovery_finding(
     broker: &dyn Broker,
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     log: &str,
 ) -> Option<Finding> {
     let found = find_interrupted_recoveries(log, broker.recovery_log_markers()?)?;
     // If file names and sizes do not show what recovery reads, assume all of it. A limit that is too long does no harm.
-    let bytes = match broker.foresee(store, request).map(|preview| preview.reads) {
+    let bytes = match broker.foresee(store, options).map(|preview| preview.reads) {
         Ok(Some(bytes)) => bytes,
         Ok(None) | Err(_) => store.bytes(),
     };

@@ -32,10 +32,10 @@ pub struct MessageSearch {
 
 impl MessageSearch {
     /// Creates a search that has not read anything yet.
-    pub fn of(filter: Filter, request: &RecoveryOptions) -> Self {
+    pub fn of(filter: Filter, options: &RecoveryOptions) -> Self {
         Self {
             filter,
-            options: request.clone(),
+            options: options.clone(),
             checkpoints: Vec::new(),
             rows: 0,
             read: LogScanProgress {

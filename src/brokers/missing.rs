@@ -14,7 +14,7 @@ const MAX_RERUN_BYTES: u64 = 256 << 20;
 pub(super) fn report_missing_parts(
     broker: &dyn Broker,
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     outcome: &mut Outcome,
 ) -> Result<(), BadRequest> {
     let parts = broker.missing(store);
@@ -44,11 +44,11 @@ pub(super) fn report_missing_parts(
             let mut with_stop = store.clone();
             with_stop.insert(stop.clone(), Rc::new(Vec::new()));
             // Pin the broker version, because the added marker file could change the version that is inferred from the files.
-            let request = RecoveryOptions {
+            let options = RecoveryOptions {
                 release: Some(outcome.broker.release_option(&outcome.broker.release)),
-                ..request.clone()
+                ..options.clone()
             };
-            let other = broker.recover(&with_stop, &request, false, &mut |_| {})?;
+            let other = broker.recover(&with_stop, &options, false, &mut |_| {})?;
             let other = other.outcome;
             facts.insert("other".into(), cut(&other).into());
             match (other.end.kind == outcome.end.kind, cut(&other)) {

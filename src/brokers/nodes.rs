@@ -15,7 +15,7 @@ impl Brokers {
     pub fn open_nodes(
         self,
         input: Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         progress: &mut dyn FnMut(Progress),
     ) -> Vec<(String, OpenedStore)> {
         let find_stores = |store: &Store| self.store_folders(store);
@@ -29,7 +29,7 @@ impl Brokers {
             .any(|broker| broker.whole(&input, &folders).is_some());
         let nodes = node_folders(&folders).into_iter().filter(|_| !is_one_store);
         nodes
-            .filter_map(|node| Some((node.to_string(), self.open_node(&input, &node, request)?)))
+            .filter_map(|node| Some((node.to_string(), self.open_node(&input, &node, options)?)))
             .collect()
     }
 
@@ -39,14 +39,14 @@ impl Brokers {
         input: &Store,
         folders: &[StorePath],
         chosen: &StorePath,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
     ) -> Vec<Store> {
         let others = node_folders(folders)
             .into_iter()
             .filter(|node| node != chosen && chosen.below(node).is_none());
         others
             .take(MAX_REPLICAS)
-            .filter_map(|node| Some(self.open_node(input, &node, request)?.store))
+            .filter_map(|node| Some(self.open_node(input, &node, options)?.store))
             .collect()
     }
 
@@ -54,13 +54,13 @@ impl Brokers {
         self,
         input: &Store,
         node: &StorePath,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
     ) -> Option<OpenedStore> {
-        let request = RecoveryOptions {
+        let options = RecoveryOptions {
             store: None,
-            ..request.clone()
+            ..options.clone()
         };
-        self.open(input.rooted_at(node), &request, &mut |_| {}).ok()
+        self.open(input.rooted_at(node), &options, &mut |_| {}).ok()
     }
 }
 

@@ -19,17 +19,17 @@ use crate::store::{ReadError, Store, StorePath};
 /// A real broker starts on any directory, so the outcome has no verdict if the files are not a store of that broker.
 pub fn recover(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     with_state: bool,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<RecoveryResult, BadRequest> {
     if let Some(evidence) =
-        Evidence::from_capsule_if_options_match(store, request).filter(|_| !with_state)
+        Evidence::from_capsule_if_options_match(store, options).filter(|_| !with_state)
     {
         return Ok(RecoveryResult::of(evidence.outcome.clone(), Vec::new()));
     }
-    let broker = broker_for(store, request);
-    let mut recovered = broker.recover(store, request, with_state, progress)?;
+    let broker = broker_for(store, options);
+    let mut recovered = broker.recover(store, options, with_state, progress)?;
     let outcome = &mut recovered.outcome;
     let root = StorePath::new("");
     if let Some(other) = ALL.detect_mismatched_broker(broker, store) {
@@ -42,7 +42,7 @@ pub fn recover(
         };
         return Ok(recovered);
     }
-    missing::report_missing_parts(broker, store, request, outcome)?;
+    missing::report_missing_parts(broker, store, options, outcome)?;
     let is_unformatted = outcome.hazards().any(|hazard| hazard.id == NOT_FORMATTED);
     // Kafka refuses any foreign folder, which says nothing about a store if no file is named after an offset.
     let has_offset_name = |path: &StorePath| path.name().starts_with("00000");
@@ -63,24 +63,24 @@ pub fn recover(
 }
 
 /// Returns a preview to show while the log of a large store is scanned. Returns `None` for a small store, or if no step is known yet.
-pub fn preview_startup(store: &Store, request: &RecoveryOptions) -> Option<StartupPreview> {
+pub fn preview_startup(store: &Store, options: &RecoveryOptions) -> Option<StartupPreview> {
     let is_large = store.bytes() >= MIN_PREVIEW_BYTES
-        && Evidence::from_capsule_if_options_match(store, request).is_none();
-    let preview = is_large.then(|| broker_for(store, request).foresee(store, request).ok());
+        && Evidence::from_capsule_if_options_match(store, options).is_none();
+    let preview = is_large.then(|| broker_for(store, options).foresee(store, options).ok());
     preview.flatten().filter(|result| !result.steps.is_empty())
 }
 
 /// Returns an early preview of the startup from file names and sizes; see [`crate::broker::Broker::glance`]. Returns `None` if the files
 /// are not a store, or if the options include edits.
-pub fn preview_from_listing(input: Store, request: &RecoveryOptions) -> Option<StartupPreview> {
-    let opened = ALL.open(input, request, &mut |_| {}).ok()?;
-    let (listed, request) = (&opened.store, request.with_config(opened.conf.as_ref()));
-    let broker = broker_for(listed, &request);
+pub fn preview_from_listing(input: Store, options: &RecoveryOptions) -> Option<StartupPreview> {
+    let opened = ALL.open(input, options, &mut |_| {}).ok()?;
+    let (listed, options) = (&opened.store, options.with_config(opened.conf.as_ref()));
+    let broker = broker_for(listed, &options);
     let is_its_store = !opened.stores.is_empty()
         && opened.capsule.is_none()
         && broker.recognises(listed, &StorePath::new(""));
     let preview =
-        (is_its_store && request.has_no_store_edits()).then(|| broker.glance(listed, &request));
+        (is_its_store && options.has_no_store_edits()).then(|| broker.glance(listed, &options));
     preview?.ok().filter(|result| !result.steps.is_empty())
 }
 
@@ -93,21 +93,21 @@ const MIN_PREVIEW_BYTES: u64 = 256 << 20;
 pub fn losses(
     original: &Store,
     started: &RecoveryResult,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Option<LossCount>, ReadError> {
-    ALL.losses(original, started, request, visit, progress)
+    ALL.losses(original, started, options, visit, progress)
 }
 
 /// Runs [`losses`] and stores the counts in the outcome. On an error, the outcome gets a finding that marks it as incomplete.
 pub fn count_losses(
     original: &Store,
     started: &mut RecoveryResult,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     visit: &mut dyn FnMut(Loss),
 ) -> Result<(), ReadError> {
-    ALL.count_losses(original, started, request, visit)
+    ALL.count_losses(original, started, options, visit)
 }
 
 impl Brokers {
@@ -116,14 +116,14 @@ impl Brokers {
         self,
         original: &Store,
         started: &RecoveryResult,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         visit: &mut dyn FnMut(Loss),
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Option<LossCount>, ReadError> {
         if !started.outcome.end.is_loaded() {
             return Ok(None);
         }
-        if let Some(evidence) = Evidence::from_capsule_if_options_match(original, request)
+        if let Some(evidence) = Evidence::from_capsule_if_options_match(original, options)
             && let Some(losses) = &evidence.losses
         {
             losses.iter().cloned().for_each(visit);
@@ -134,8 +134,8 @@ impl Brokers {
             count.add(&loss);
             visit(loss);
         };
-        let broker = self.of(original, request);
-        let search = || broker.losses(original, started, request, visit, progress);
+        let broker = self.of(original, options);
+        let search = || broker.losses(original, started, options, visit, progress);
         count.blocking = original.failed_reads.require_none_during(search)?;
         Ok(Some(count))
     }
@@ -145,10 +145,10 @@ impl Brokers {
         self,
         original: &Store,
         started: &mut RecoveryResult,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         visit: &mut dyn FnMut(Loss),
     ) -> Result<(), ReadError> {
-        let counted = self.losses(original, started, request, visit, &mut |_| {});
+        let counted = self.losses(original, started, options, visit, &mut |_| {});
         let outcome = &mut started.outcome;
         match counted {
             Ok(losses) => outcome.losses = losses,
@@ -167,10 +167,10 @@ impl Brokers {
 pub fn add_retention_forecast(
     original: &Store,
     started: &mut RecoveryResult,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
 ) {
-    if let Some(at) = request.at
-        && let Some(clean_up) = first_hour_retention(original, started, request, at)
+    if let Some(at) = options.at
+        && let Some(clean_up) = first_hour_retention(original, started, options, at)
     {
         started.outcome.add_retention(at, clean_up);
     }
@@ -183,12 +183,12 @@ pub fn add_retention_forecast(
 pub fn first_hour_retention(
     original: &Store,
     started: &RecoveryResult,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     at: i64,
 ) -> Option<RetentionForecast> {
     let runs = started.outcome.end.is_loaded()
-        && Evidence::from_capsule_if_options_match(original, request).is_none();
-    match runs.then(|| broker_for(original, request).clean_up(original, started, request, at))? {
+        && Evidence::from_capsule_if_options_match(original, options).is_none();
+    match runs.then(|| broker_for(original, options).clean_up(original, started, options, at))? {
         Err(error) if error.is_unsupported() => None,
         // On a read error, return an empty forecast, because the result of the startup itself is still valid.
         result => Some(result.unwrap_or_default()),
@@ -199,14 +199,14 @@ pub fn first_hour_retention(
 pub fn consumer_offsets(
     original: &Store,
     started: &RecoveryResult,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
 ) -> Result<ConsumerOffsets, ReadError> {
-    if let Some(result) = Evidence::from_capsule_if_options_match(original, request)
+    if let Some(result) = Evidence::from_capsule_if_options_match(original, options)
         .and_then(|evidence| evidence.positions.clone())
     {
         return Ok(result);
     }
-    let mut positions = broker_for(original, request).positions(original, started, request)?;
+    let mut positions = broker_for(original, options).positions(original, started, options)?;
     failed_reads::add_failed_read_findings(original, &mut positions.findings);
     positions.findings.sort_by_key(|finding| finding.severity);
     Ok(ConsumerOffsets {
@@ -231,13 +231,13 @@ pub fn parse_consumer_offsets(file: &StorePath, text: &str) -> Option<ConsumerOf
 /// lost messages.
 pub fn check(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<CheckReport, BadRequest> {
-    let recovered = recover(store, request, false, progress)?;
-    let mut checked = check_store_with_outcome(store, request, &recovered.outcome, progress)?;
+    let recovered = recover(store, options, false, progress)?;
+    let mut checked = check_store_with_outcome(store, options, &recovered.outcome, progress)?;
     // After a read error the losses stay uncounted, and a finding names the file.
-    checked.losses = losses(store, &recovered, request, &mut drop, progress).unwrap_or_default();
+    checked.losses = losses(store, &recovered, options, &mut drop, progress).unwrap_or_default();
     failed_reads::add_failed_read_findings(store, &mut checked.findings);
     checked.findings.sort_by_key(|finding| finding.severity);
     Ok(checked)
@@ -246,21 +246,21 @@ pub fn check(
 /// Like [`check`], for a startup that has already been simulated. It does not count losses.
 pub fn check_store_with_outcome(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     outcome: &Outcome,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<CheckReport, BadRequest> {
-    if let Some(result) = Evidence::from_capsule_if_options_match(store, request)
+    if let Some(result) = Evidence::from_capsule_if_options_match(store, options)
         .and_then(|evidence| evidence.checked.clone())
     {
         return Ok(result);
     }
-    let broker = broker_for(store, request);
-    let mut checked = broker.check(store, request, outcome, progress)?;
+    let broker = broker_for(store, options);
+    let mut checked = broker.check(store, options, outcome, progress)?;
     // Skip the search for earlier truncations if a file cannot be read. The check has already reported that error.
     if let Some(salvager) = broker.salvager().filter(|_| checked.unread.is_none()) {
         let mut findings = salvager
-            .earlier_truncations(store, request)
+            .earlier_truncations(store, options)
             .unwrap_or_default();
         findings.retain(|finding| !checked.findings.iter().any(|known| known.id == finding.id));
         checked.findings.splice(0..0, findings);

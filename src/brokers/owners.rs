@@ -21,9 +21,9 @@ pub(super) fn check_file_permissions(
     input: &Store,
     folder: &StorePath,
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
 ) -> Option<Finding> {
-    let (accesses, named) = (&input.accesses, request.user);
+    let (accesses, named) = (&input.accesses, options.user);
     let note = |id| Finding::new(id, Severity::Info, None, facts! {});
     let read_only = || note(ids::STORE_READ_ONLY);
     let Some(top) = accesses.get(folder) else {
@@ -38,7 +38,7 @@ pub(super) fn check_file_permissions(
         }
         _ => {}
     }
-    let use_of = broker.file_uses(store, request);
+    let use_of = broker.file_uses(store, options);
     let inner = input.files().filter_map(|(path, _)| path.below(folder));
     let files: Vec<StorePath> = inner
         .map(StorePath::new)

@@ -21,13 +21,13 @@ pub struct Capsule {
 impl Capsule {
     /// Returns the recovery options with which the saved analysis was computed. They apply unless the user overrides them.
     pub fn conf(&self) -> BrokerConf {
-        let request = &self.evidence.asked;
+        let options = &self.evidence.asked;
         BrokerConf {
-            topics: request.topics.clone(),
-            release: request.release.clone(),
-            at: request.at,
-            file_settings: request.file_settings.clone(),
-            ..BrokerConf::new(StorePath::new(MANIFEST_FILE), request.settings.clone())
+            topics: options.topics.clone(),
+            release: options.release.clone(),
+            at: options.at,
+            file_settings: options.file_settings.clone(),
+            ..BrokerConf::new(StorePath::new(MANIFEST_FILE), options.settings.clone())
         }
     }
 }

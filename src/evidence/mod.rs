@@ -68,25 +68,25 @@ impl Evidence {
     /// store, or if the results were computed with other options.
     pub fn from_capsule_if_options_match<'s>(
         store: &'s Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
     ) -> Option<&'s Self> {
         let evidence: &Self = store.precomputed_results()?;
         evidence
-            .was_computed_with_options(request)
+            .was_computed_with_options(options)
             .then_some(evidence)
     }
 
     /// Returns true if these results were computed with the options in `request`. The startup time is ignored, because it defaults to the
     /// current time and so would never match.
-    fn was_computed_with_options(&self, request: &RecoveryOptions) -> bool {
+    fn was_computed_with_options(&self, options: &RecoveryOptions) -> bool {
         let broker = &self.outcome.broker;
         let is_release = |release: &String| *release == broker.release_option(&broker.release);
         let used = &self.outcome.options.settings;
-        let mut settings = request.settings.iter();
-        request.has_no_store_edits()
-            && request.release.as_ref().is_none_or(is_release)
-            && (request.replicas.is_none() || request.replicas == self.asked.replicas)
-            && (request.topics.is_empty() || request.topics == self.asked.topics)
+        let mut settings = options.settings.iter();
+        options.has_no_store_edits()
+            && options.release.as_ref().is_none_or(is_release)
+            && (options.replicas.is_none() || options.replicas == self.asked.replicas)
+            && (options.topics.is_empty() || options.topics == self.asked.topics)
             && settings.all(|(key, value)| {
                 let stored = self.asked.settings.get(key);
                 stored == Some(value)
@@ -101,7 +101,7 @@ impl Evidence {
     pub fn of_start(outcome: Outcome) -> Self {
         Self::from_outcome(outcome)
     }
-    pub fn of<'s>(store: &'s Store, request: &RecoveryOptions) -> Option<&'s Self> {
-        Self::from_capsule_if_options_match(store, request)
+    pub fn of<'s>(store: &'s Store, options: &RecoveryOptions) -> Option<&'s Self> {
+        Self::from_capsule_if_options_match(store, options)
     }
 }

@@ -116,7 +116,7 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
         let Some(loaded) = trial.started.memory.downcast_ref::<LoadedBroker>() else {
             return Ok(StartupImpact::default());
         };
-        let request = &RecoveryOptions {
+        let options = &RecoveryOptions {
             at: trial.time_ms,
             ..trial.asked.clone()
         };
@@ -145,7 +145,7 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
             .insert(repairs::partition_dir_of(&loss));
             visit(loss);
         };
-        let scanned = scan_losses(trial.examined, trial.started, request, visit, progress)?;
+        let scanned = scan_losses(trial.examined, trial.started, options, visit, progress)?;
         let outcome = &trial.started.outcome;
         let truncated = outcome
             .partitions
@@ -158,14 +158,14 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
         );
 
         let mut positions =
-            consumer_offsets::consumer_offsets(trial.edited, trial.started, request)?;
+            consumer_offsets::consumer_offsets(trial.edited, trial.started, options)?;
         // If all affected partitions are followers, this node refetches the truncated data before any group resumes.
         // No committed offset or record is then lost, so the consumer group results are discarded.
         if lost.is_empty() && !refetched.is_empty() {
             positions.groups.clear();
             positions.findings.clear();
         }
-        let forecast = request
+        let forecast = options
             .at
             .map(|at| retention::predict_retention_deletions(trial.edited, trial.started, at))
             .unwrap_or_default();
@@ -298,7 +298,7 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
         premises::premises(store, started, options)
     }
 
-    fn path_settings(&self, store: &Store, _asked: &RecoveryOptions) -> Vec<(String, StorePath)> {
+    fn path_settings(&self, store: &Store, _options: &RecoveryOptions) -> Vec<(String, StorePath)> {
         let has_metadata = store.is_dir(&StorePath::new(layout::METADATA_DIR));
         let is_partition = |dir: &StorePath| {
             dir.as_str() != layout::METADATA_DIR
@@ -328,7 +328,7 @@ pub(super) struct LossScanResult {
 pub(super) fn scan_losses(
     original: &Store,
     started: &RecoveryResult,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<LossScanResult, ReadError> {
@@ -336,7 +336,7 @@ pub(super) fn scan_losses(
         return Ok(LossScanResult::default());
     };
     let committed =
-        consumer_offsets::committed_offset_ranges(original, request, loaded.policy.coordinator)?;
+        consumer_offsets::committed_offset_ranges(original, options, loaded.policy.coordinator)?;
     // Keep one loss per file location, because a damaged batch may claim millions of records.
     let mut damaged: Vec<Loss> = Vec::new();
     let visit = &mut |loss: Loss| {

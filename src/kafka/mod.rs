@@ -106,7 +106,7 @@ impl broker::Broker for Kafka {
         &self,
         input: &Store,
         folder: &StorePath,
-        _asked: &RecoveryOptions,
+        _options: &RecoveryOptions,
     ) -> (Store, Vec<Finding>) {
         let other = open::cluster::other_cluster_finding(input, folder, |file| {
             open::ids::is_readable(input, file)
@@ -132,9 +132,9 @@ impl broker::Broker for Kafka {
     fn file_uses<'s>(
         &self,
         store: &'s Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
     ) -> RequiredAccessLookup<'s> {
-        let chosen = Release::choose(request.release.as_deref(), store, detect_release);
+        let chosen = Release::choose(options.release.as_deref(), store, detect_release);
         let release = chosen.map_or_else(|_| Release::assumed(), |(release, _)| release);
         open::file_use::file_access_classifier(store, &release.known.recovery_behavior())
     }
@@ -180,8 +180,8 @@ impl broker::Broker for Kafka {
         Some(&analysis::history_patterns::RECOVERY_MARKERS)
     }
 
-    fn recognises_empty_store(&self, store: &Store, request: &RecoveryOptions) -> bool {
-        open::preflight::runs_kraft(request) && open::ids::is_empty_directory(store)
+    fn recognises_empty_store(&self, store: &Store, options: &RecoveryOptions) -> bool {
+        open::preflight::runs_kraft(options) && open::ids::is_empty_directory(store)
     }
 
     fn memories(&self) -> &'static [PastEventLogPattern] {
@@ -191,17 +191,17 @@ impl broker::Broker for Kafka {
     fn recover(
         &self,
         store: &Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         with_state: bool,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<RecoveryResult, BadRequest> {
         let (release, version_findings) =
-            Release::choose(request.release.as_deref(), store, detect_release)?;
+            Release::choose(options.release.as_deref(), store, detect_release)?;
         let mut recovered =
-            analysis::recover_without(store, request, release, with_state, None, progress)?;
+            analysis::recover_without(store, options, release, with_state, None, progress)?;
         recovered.outcome.findings.splice(0..0, version_findings);
         analysis::metadata::end_at_torn_snapshot(&mut recovered.outcome);
-        if let Some(at) = request.at.filter(|_| recovered.outcome.end.is_loaded()) {
+        if let Some(at) = options.at.filter(|_| recovered.outcome.end.is_loaded()) {
             let blocked = analysis::retention::blocked_retention_finding(store, &recovered, at);
             recovered.outcome.findings.extend(blocked);
         }
@@ -211,10 +211,10 @@ impl broker::Broker for Kafka {
     fn foresee(
         &self,
         store: &Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
     ) -> Result<StartupPreview, BadRequest> {
-        let (release, _) = Release::choose(request.release.as_deref(), store, detect_release)?;
-        Ok(analysis::preview(store, request, &release)?)
+        let (release, _) = Release::choose(options.release.as_deref(), store, detect_release)?;
+        Ok(analysis::preview(store, options, &release)?)
     }
 
     /// Previews startup from file names and sizes alone, so the number of bytes to read is left unknown. File contents may point to a later
@@ -222,12 +222,12 @@ impl broker::Broker for Kafka {
     fn glance(
         &self,
         listed: &Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
     ) -> Result<StartupPreview, BadRequest> {
-        let (release, _) = Release::choose(request.release.as_deref(), listed, detect_release)?;
-        let mut preview = analysis::preview(listed, request, &release)?;
+        let (release, _) = Release::choose(options.release.as_deref(), listed, detect_release)?;
+        let mut preview = analysis::preview(listed, options, &release)?;
         preview.reads = None;
-        if request.release.is_none() && release.known != Release::assumed().known {
+        if options.release.is_none() && release.known != Release::assumed().known {
             preview.steps.truncate(1);
             preview.is_refused = false;
         }
@@ -248,7 +248,7 @@ impl broker::Broker for Kafka {
     fn check(
         &self,
         store: &Store,
-        _asked: &RecoveryOptions,
+        _options: &RecoveryOptions,
         outcome: &Outcome,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<CheckReport, BadRequest> {
@@ -262,18 +262,18 @@ impl broker::Broker for Kafka {
         &self,
         original: &Store,
         started: &RecoveryResult,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         visit: &mut dyn FnMut(Loss),
         progress: &mut dyn FnMut(Progress),
     ) -> Result<u64, ReadError> {
-        Ok(advisor::scan_losses(original, started, request, visit, progress)?.blocking)
+        Ok(advisor::scan_losses(original, started, options, visit, progress)?.blocking)
     }
 
     fn clean_up(
         &self,
         original: &Store,
         started: &RecoveryResult,
-        _asked: &RecoveryOptions,
+        _options: &RecoveryOptions,
         at: i64,
     ) -> Result<RetentionForecast, ReadError> {
         Ok(analysis::retention::predict_retention_deletions(
@@ -285,9 +285,9 @@ impl broker::Broker for Kafka {
         &self,
         original: &Store,
         started: &RecoveryResult,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
     ) -> Result<ConsumerOffsets, ReadError> {
-        consumer_offsets::consumer_offsets(original, started, request)
+        consumer_offsets::consumer_offsets(original, started, options)
     }
 
     fn delivered_twice(
@@ -295,25 +295,25 @@ impl broker::Broker for Kafka {
         original: &Store,
         _edited: &Store,
         started: &RecoveryResult,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
     ) -> Result<Option<u64>, ReadError> {
-        let positions = self.positions(original, started, request)?;
+        let positions = self.positions(original, started, options)?;
         Ok((!positions.groups.is_empty()).then(|| positions.delivered_twice()))
     }
 
     fn needed(
         &self,
         store: &Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         outcome: &Outcome,
     ) -> Option<Repair> {
         let repair = match outcome.end.is_loaded() {
             true => repairs::repair_for_loaded_broker(store, outcome).ok()?,
             false => repairs::repair_for_failed_startup(
                 store,
-                request,
+                options,
                 outcome,
-                &release_policy(store, request)?,
+                &release_policy(store, options)?,
             )
             .ok()?,
         };
@@ -331,19 +331,19 @@ impl broker::Broker for Kafka {
     fn remedies(
         &self,
         store: &Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         damaged: &[Loss],
     ) -> Result<Vec<Repair>, ReadError> {
-        let policy = release_policy(store, request);
+        let policy = release_policy(store, options);
         policy.map_or(Ok(Vec::new()), |policy| {
-            repairs::available_repairs(store, request, &policy, damaged)
+            repairs::available_repairs(store, options, &policy, damaged)
         })
     }
 
     fn to_put_back(
         &self,
         _store: &Store,
-        _asked: &RecoveryOptions,
+        _options: &RecoveryOptions,
         damaged: &[Loss],
     ) -> BTreeSet<StorePath> {
         repairs::partitions_to_restore(damaged)
@@ -356,17 +356,17 @@ impl broker::Broker for Kafka {
     fn live(
         &self,
         started: &RecoveryResult,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         message: &SimulatedMessageSpec,
         until: WriteStage,
     ) -> Result<Option<Store>, BadRequest> {
-        writing::append::simulate_append(started, request, message, until)
+        writing::append::simulate_append(started, options, message, until)
     }
 
     fn unforced(
         &self,
         store: &Store,
-        _asked: &RecoveryOptions,
+        _options: &RecoveryOptions,
         place: &Location,
     ) -> Result<Vec<UnflushedRange>, ReadError> {
         writing::power::unflushed_ranges(store, place)
@@ -375,20 +375,20 @@ impl broker::Broker for Kafka {
     fn log_entries(
         &self,
         store: &Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         visit: &mut dyn FnMut(&str, i64, &[u8]),
     ) -> Result<(), ReadError> {
-        contents::dump::each_batch(store, request, visit)?;
+        contents::dump::each_batch(store, options, visit)?;
         store.is_listed()
     }
 
     fn dump(
         &self,
         store: &Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         line: &mut dyn FnMut(serde_json::Value),
     ) -> Result<(), ReadError> {
-        contents::dump::dump(store, request, line)?;
+        contents::dump::dump(store, options, line)?;
         store.is_listed()
     }
 
@@ -402,25 +402,25 @@ impl broker::Broker for Kafka {
     ) -> Result<LogScanProgress, ReadError> {
         let BrowseContext {
             store,
-            asked: request,
+            asked: options,
             known,
         } = contents;
-        contents::records::search(store, request, known, filter, from, budget, hit)
+        contents::records::search(store, options, known, filter, from, budget, hit)
     }
 
     fn open_message(
         &self,
         store: &Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         place: &Location,
     ) -> Result<MessageDetails, ReadError> {
-        contents::records::open(store, place, request)
+        contents::records::open(store, place, options)
     }
 
     fn fields(
         &self,
         store: &Store,
-        _asked: &RecoveryOptions,
+        _options: &RecoveryOptions,
         place: &Location,
     ) -> Result<FieldTree, ReadError> {
         contents::inspect::fields(store, place)
@@ -458,10 +458,10 @@ impl broker::Broker for Kafka {
     ) -> Result<(), ReadError> {
         let BrowseContext {
             store,
-            asked: request,
+            asked: options,
             known,
         } = contents;
-        contents::entries::for_each_entry(store, known, request, list, visit)
+        contents::entries::for_each_entry(store, known, options, list, visit)
     }
 
     fn fetch(
@@ -472,16 +472,16 @@ impl broker::Broker for Kafka {
     ) -> Result<FetchResponse, ReadError> {
         let BrowseContext {
             store,
-            asked: request,
+            asked: options,
             known,
         } = contents;
-        contents::look_up::fetch(store, known, request, fetch, image)
+        contents::look_up::fetch(store, known, options, fetch, image)
     }
 }
 
 /// Returns the version-specific recovery behaviour of the requested or detected Kafka release, or `None` if no release can be chosen.
-fn release_policy(store: &Store, request: &RecoveryOptions) -> Option<ReleaseBehavior> {
-    let chosen = Release::choose(request.release.as_deref(), store, detect_release);
+fn release_policy(store: &Store, options: &RecoveryOptions) -> Option<ReleaseBehavior> {
+    let chosen = Release::choose(options.release.as_deref(), store, detect_release);
     chosen
         .ok()
         .map(|(release, _)| release.known.recovery_behavior())

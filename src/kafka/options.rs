@@ -16,7 +16,7 @@ use std::collections::BTreeMap;
 
 /// The effective settings of one recovery, for the broker and for each topic.
 #[derive(Clone, Debug)]
-pub(crate) struct Options {
+pub(crate) struct Settings {
     default: TopicSettings,
     topics: BTreeMap<String, TopicSettings>,
     /// The value of `offsets.retention.minutes`, if it is set.
@@ -191,14 +191,14 @@ impl TopicSettings {
 const IRRELEVANT_TOPIC_SETTINGS: [&str; 2] = ["delete.retention.ms", "message.format.version"];
 
 /// The result of resolving the user's settings against the defaults and the files.
-pub(super) struct ResolvedOptions {
-    pub options: Options,
+pub(super) struct ResolvedSettings {
+    pub settings: Settings,
     pub used: OptionsUsed,
     /// The keys that the user set and that recovery does not use.
     pub ignored: Vec<String>,
 }
 
-impl Options {
+impl Settings {
     fn topic_settings(&self, topic: &str) -> TopicSettings {
         let known = self.topics.get(topic).copied();
         known.unwrap_or_else(|| self.default.for_topic(topic))
@@ -220,11 +220,11 @@ impl Options {
         &mut self,
         of_broker: &BTreeMap<String, String>,
         of_topics: &BTreeMap<String, BTreeMap<String, String>>,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
     ) {
         let mut running = self.default;
         for (key, value) in of_broker {
-            if !request.settings.contains_key(key) {
+            if !options.settings.contains_key(key) {
                 let _ = running.apply_setting(key, value);
             }
         }
@@ -233,9 +233,9 @@ impl Options {
         self.default.retention = running.retention;
         self.default.retention.is_ms_overridden |= of_broker.contains_key("log.retention.ms");
         self.default.retention.is_bytes_overridden |= of_broker.contains_key("log.retention.bytes");
-        for topic in of_topics.keys().chain(request.topics.keys()) {
+        for topic in of_topics.keys().chain(options.topics.keys()) {
             let mut settings = self.default.for_topic(topic);
-            let set = [of_topics.get(topic), request.topics.get(topic)];
+            let set = [of_topics.get(topic), options.topics.get(topic)];
             for (key, value) in set.into_iter().flatten().flatten() {
                 let _ = settings.apply_setting(key, value);
             }
@@ -282,9 +282,9 @@ impl Options {
 
 /// Resolves the settings of a recovery from the request, the evidence in the files and Kafka's defaults.
 pub(super) fn resolve_settings(
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     store: &Store,
-) -> Result<ResolvedOptions, BadSetting> {
+) -> Result<ResolvedSettings, BadSetting> {
     let mut default = TopicSettings::DEFAULT;
     let mut assumed = BTreeMap::from([
         (SEGMENT_INDEX_BYTES.to_owned(), SettingSource::Default),
@@ -298,14 +298,14 @@ pub(super) fn resolve_settings(
     }
     let (mut ignored, mut offsets_retention) = (Vec::new(), None);
     let mut expirations = BTreeMap::new();
-    for (key, value) in &request.settings {
+    for (key, value) in &options.settings {
         // Skip lines of `server.properties` that are unused, unknown or invalid, and simulate startup without them.
         // An invalid line would make the broker exit, which is reported separately.
         let is_used = SETTINGS.contains(&key.as_str());
-        if request.is_set_by_config_file(key)
+        if options.is_set_by_config_file(key)
             && (!is_used
                 || value == file::PROVIDED
-                || file::violated_constraint(key, value, request).is_some())
+                || file::violated_constraint(key, value, options).is_some())
         {
             continue;
         }
@@ -330,7 +330,7 @@ pub(super) fn resolve_settings(
         }
     }
     let mut topics = BTreeMap::new();
-    for (topic, given) in &request.topics {
+    for (topic, given) in &options.topics {
         let mut settings = default.for_topic(topic);
         for (key, value) in given {
             if !settings.apply_setting(key, value)?
@@ -362,8 +362,8 @@ pub(super) fn resolve_settings(
     ]);
     ignored.sort();
     ignored.dedup();
-    Ok(ResolvedOptions {
-        options: Options {
+    Ok(ResolvedSettings {
+        settings: Settings {
             default,
             topics,
             offsets_retention,

@@ -11,7 +11,7 @@ use super::contents::running::RunningBroker;
 use super::early_delivery;
 use super::format::message::property_value;
 use super::format::{layout, topics};
-use super::options::Options;
+use super::options::Settings;
 use super::release::{Release, SupportedRelease};
 use super::startup::metadata::config;
 use super::startup::record::delay_levels::DelayLevels;
@@ -34,7 +34,7 @@ pub(super) fn add_wrong_delay_offset_findings(
     original: &Store,
     started: &mut RecoveryResult,
     release: &Release,
-    options: &Options,
+    settings: &Settings,
 ) -> Result<(), ReadError> {
     let running = RunningBroker::new(started, release).filter(|running| running.serves);
     let Some(running) = running.filter(|_| layout::has_config(original)) else {
@@ -53,7 +53,7 @@ pub(super) fn add_wrong_delay_offset_findings(
     let is_file_lost = outcome
         .hazards()
         .any(|hazard| hazard.id == ids::HAZARD_DELIVERED_AGAIN);
-    let levels = DelayLevels::parse_until_error(&options.message_delay_level);
+    let levels = DelayLevels::parse_until_error(&settings.message_delay_level);
     let mut correct_offsets = BTreeMap::new();
     for queue in queues.map(|queue| queue.id).filter(|_| !is_truncated) {
         if is_file_lost

@@ -8,7 +8,7 @@
 use super::contents::running::RunningBroker;
 use super::format::consume_queue::Unit;
 use super::format::topics::SCHEDULE;
-use super::options::Options;
+use super::options::Settings;
 use super::release::Release;
 use super::startup::metadata::config;
 use super::startup::record::delay_levels::DelayLevels;
@@ -29,7 +29,7 @@ pub(super) fn count_early_deliveries(
     store: &Store,
     started: &RecoveryResult,
     release: &Release,
-    options: &Options,
+    settings: &Settings,
     at: Option<i64>,
 ) -> Result<u64, ReadError> {
     let outcome = &started.outcome;
@@ -42,7 +42,7 @@ pub(super) fn count_early_deliveries(
     };
     let last_write = outcome.map.clock.last().map_or(0, |(_, time)| *time);
     let now = at.unwrap_or(last_write);
-    let levels = DelayLevels::parse_until_error(&options.message_delay_level);
+    let levels = DelayLevels::parse_until_error(&settings.message_delay_level);
     let delivered = config::read_delay_queue_offsets(store, release.known)?;
     let mut early = 0u64;
     for queue in running.queues().filter(|queue| queue.topic == SCHEDULE) {

@@ -81,7 +81,7 @@ use crate::recovery::versions::matrix;
 use crate::recovery::versions::release::ReleaseGroups;
 use crate::recovery::{Finding, Location, Progress};
 use crate::store::{ReadAt, ReadError, Store, StorePath};
-use contents::inspect::options_of;
+use contents::inspect::settings_of;
 use open::detect_version::detect_version;
 use release::Release;
 use std::collections::BTreeSet;
@@ -106,9 +106,9 @@ impl broker::Broker for RocketMq {
         &self,
         input: &Store,
         folder: &StorePath,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
     ) -> (Store, Vec<Finding>) {
-        let setting = request.settings.get(options::LOG_FOLDERS);
+        let setting = options.settings.get(options::LOG_FOLDERS);
         let (mut store, mut findings) =
             open::log_roots::merge_log_folders(input, folder, setting.map(String::as_str));
         findings.retain(|finding| {
@@ -131,9 +131,9 @@ impl broker::Broker for RocketMq {
     fn file_uses<'s>(
         &self,
         store: &'s Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
     ) -> RequiredAccessLookup<'s> {
-        let chosen = Release::choose(request.release.as_deref(), store, detect_version);
+        let chosen = Release::choose(options.release.as_deref(), store, detect_version);
         let needs_index = chosen.is_ok_and(|(release, _)| release.is_since("5.1.0"));
         Box::new(move |path| open::file_use::required_access(store, path, needs_index))
     }
@@ -196,37 +196,37 @@ impl broker::Broker for RocketMq {
     fn recover(
         &self,
         store: &Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         with_state: bool,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<RecoveryResult, BadRequest> {
-        let (release, signs) = Release::choose(request.release.as_deref(), store, detect_version)?;
-        let request = &*options::file::with_detected_release(request, &release);
+        let (release, signs) = Release::choose(options.release.as_deref(), store, detect_version)?;
+        let options = &*options::file::with_detected_release(options, &release);
         let mut recovered = analysis::simulate_startup(
             store,
-            request,
+            options,
             release.clone(),
             with_state,
             None,
             progress,
         )?;
         // Ignore read errors in these additional analyses, so that the result of the startup is still reported.
-        let _ = timer::simulate_recovery(store, &mut recovered, request, &release);
+        let _ = timer::simulate_recovery(store, &mut recovered, options, &release);
         let _ = redelivery::add_duplicate_delivery_findings(store, &mut recovered, &release);
-        let options = options_of(store, request);
-        let is_slave = open::replication::is_fixed_slave(store, request, &options);
+        let settings = settings_of(store, options);
+        let is_slave = open::replication::is_fixed_slave(store, options, &settings);
         if !is_slave {
             let _ = delay_offsets::add_wrong_delay_offset_findings(
                 store,
                 &mut recovered,
                 &release,
-                &options,
+                &settings,
             );
         }
         // Without a startup time, or if the count fails, the finding keeps its upper bound.
-        if request.at.is_some()
+        if options.at.is_some()
             && let Ok(early) = early_delivery::count_early_deliveries(
-                store, &recovered, &release, &options, request.at,
+                store, &recovered, &release, &settings, options.at,
             )
         {
             early_delivery::narrow_finding(&mut recovered.outcome.findings, early);
@@ -248,35 +248,35 @@ impl broker::Broker for RocketMq {
     fn foresee(
         &self,
         store: &Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
     ) -> Result<StartupPreview, BadRequest> {
-        let (release, _) = Release::choose(request.release.as_deref(), store, detect_version)?;
-        let request = &*options::file::with_detected_release(request, &release);
-        Ok(analysis::preview(store, request, &release)?)
+        let (release, _) = Release::choose(options.release.as_deref(), store, detect_version)?;
+        let options = &*options::file::with_detected_release(options, &release);
+        Ok(analysis::preview(store, options, &release)?)
     }
 
     fn glance(
         &self,
         listed: &Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
     ) -> Result<StartupPreview, BadRequest> {
-        let (release, _) = Release::choose(request.release.as_deref(), listed, detect_version)?;
-        let request = &*options::file::with_detected_release(request, &release);
-        Ok(analysis::preview_from_listing(listed, request, &release)?)
+        let (release, _) = Release::choose(options.release.as_deref(), listed, detect_version)?;
+        let options = &*options::file::with_detected_release(options, &release);
+        Ok(analysis::preview_from_listing(listed, options, &release)?)
     }
 
     fn moments(
         &self,
         store: &Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         range: SubStepRange,
         limit: u32,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<SubSteps, BadRequest> {
-        let (release, _) = Release::choose(request.release.as_deref(), store, detect_version)?;
-        let request = &*options::file::with_detected_release(request, &release);
+        let (release, _) = Release::choose(options.release.as_deref(), store, detect_version)?;
+        let options = &*options::file::with_detected_release(options, &release);
         Ok(analysis::record_playback_sub_steps(
-            store, request, &release, range, limit, progress,
+            store, options, &release, range, limit, progress,
         )?)
     }
 
@@ -294,7 +294,7 @@ impl broker::Broker for RocketMq {
     fn check(
         &self,
         store: &Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         outcome: &Outcome,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<CheckReport, BadRequest> {
@@ -303,20 +303,20 @@ impl broker::Broker for RocketMq {
         }
         let release =
             Release::parse(&outcome.broker.release).unwrap_or_else(|_| Release::assumed());
-        let request = &*options::file::with_detected_release(request, &release);
-        Ok(check::validate(store, request, outcome, progress)?)
+        let options = &*options::file::with_detected_release(options, &release);
+        Ok(check::validate(store, options, outcome, progress)?)
     }
 
     fn losses(
         &self,
         original: &Store,
         recovered: &RecoveryResult,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         visit: &mut dyn FnMut(Loss),
         progress: &mut dyn FnMut(Progress),
     ) -> Result<u64, ReadError> {
         Ok(
-            advisor::visit_annotated_losses(original, recovered, request, visit, progress)?
+            advisor::visit_annotated_losses(original, recovered, options, visit, progress)?
                 .blocking,
         )
     }
@@ -325,13 +325,13 @@ impl broker::Broker for RocketMq {
         &self,
         original: &Store,
         recovered: &RecoveryResult,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         at: i64,
     ) -> Result<RetentionForecast, ReadError> {
         let release =
-            Release::choose_or_newest(request.release.as_deref(), original, detect_version);
+            Release::choose_or_newest(options.release.as_deref(), original, detect_version);
         analysis::retention::forecast_retention_after_startup(
-            original, recovered, request, &release, at,
+            original, recovered, options, &release, at,
         )
     }
 
@@ -339,11 +339,11 @@ impl broker::Broker for RocketMq {
         &self,
         original: &Store,
         recovered: &RecoveryResult,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
     ) -> Result<ConsumerOffsets, ReadError> {
         let release =
-            Release::choose_or_newest(request.release.as_deref(), original, detect_version);
-        consumer_offsets::analyse_offsets(original, recovered, request, &release)
+            Release::choose_or_newest(options.release.as_deref(), original, detect_version);
+        consumer_offsets::analyse_offsets(original, recovered, options, &release)
     }
 
     fn read_positions(&self, file: &StorePath, text: &str) -> Option<ConsumerOffsets> {
@@ -355,11 +355,11 @@ impl broker::Broker for RocketMq {
         original: &Store,
         edited: &Store,
         recovered: &RecoveryResult,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
     ) -> Result<Option<u64>, ReadError> {
         let release =
-            Release::choose_or_newest(request.release.as_deref(), original, detect_version);
-        consumer_offsets::delivered_twice(original, edited, recovered, request, &release).map(Some)
+            Release::choose_or_newest(options.release.as_deref(), original, detect_version);
+        consumer_offsets::delivered_twice(original, edited, recovered, options, &release).map(Some)
     }
 
     fn salvager(&self) -> Option<&dyn Salvager> {
@@ -373,19 +373,19 @@ impl broker::Broker for RocketMq {
     fn needed(
         &self,
         store: &Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         outcome: &Outcome,
     ) -> Option<Repair> {
-        let options = options_of(store, request);
-        let needed = repairs::required_repair(store, outcome, &options).ok()?;
+        let settings = settings_of(store, options);
+        let needed = repairs::required_repair(store, outcome, &settings).ok()?;
         let needed = match needed {
-            None => timer::dangling_slot_repair(store, outcome, &options).ok()?,
+            None => timer::dangling_slot_repair(store, outcome, &settings).ok()?,
             needed => needed,
         };
         let release = Release::parse(&outcome.broker.release).ok()?;
         let mut remedy = needed
             .or_else(|| delay_offsets::delay_offset_file_repair(store, outcome, release.known))?;
-        repairs::keep_idle_queues(store, &options, &mut remedy).ok()?;
+        repairs::keep_idle_queues(store, &settings, &mut remedy).ok()?;
         for edit in &mut remedy.edits {
             if let Edit::Set { setting, .. } = edit
                 && let Some(old) = options::file::legacy_setting_name(setting, &release)
@@ -399,26 +399,26 @@ impl broker::Broker for RocketMq {
     fn shortcuts(
         &self,
         store: &Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
     ) -> Result<Vec<Repair>, ReadError> {
         Ok(repairs::repairs_for_faster_startup(
             store,
-            &options_of(store, request),
+            &settings_of(store, options),
         ))
     }
 
     fn remedies(
         &self,
         store: &Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         damaged: &[Loss],
     ) -> Result<Vec<Repair>, ReadError> {
-        let release = Release::choose_or_newest(request.release.as_deref(), store, detect_version);
+        let release = Release::choose_or_newest(options.release.as_deref(), store, detect_version);
         repairs::propose_repairs(
             store,
-            request,
+            options,
             release,
-            &options_of(store, request),
+            &settings_of(store, options),
             damaged,
         )
     }
@@ -426,10 +426,10 @@ impl broker::Broker for RocketMq {
     fn to_put_back(
         &self,
         store: &Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         damaged: &[Loss],
     ) -> BTreeSet<StorePath> {
-        repairs::files_to_restore(store, &options_of(store, request), damaged)
+        repairs::files_to_restore(store, &settings_of(store, options), damaged)
     }
 
     fn emptied(&self, store: &Store) -> Vec<Edit> {
@@ -439,29 +439,29 @@ impl broker::Broker for RocketMq {
     fn live(
         &self,
         recovered: &RecoveryResult,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         message: &SimulatedMessageSpec,
         until: WriteStage,
     ) -> Result<Option<Store>, BadRequest> {
-        writing::simulate_writes::simulate_writes(recovered, request, message, until)
+        writing::simulate_writes::simulate_writes(recovered, options, message, until)
     }
 
     fn unforced(
         &self,
         store: &Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         place: &Location,
     ) -> Result<Vec<UnflushedRange>, ReadError> {
-        writing::power_failure::unflushed_ranges(store, place, &options_of(store, request))
+        writing::power_failure::unflushed_ranges(store, place, &settings_of(store, options))
     }
 
     fn log_entries(
         &self,
         store: &Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         visit: &mut dyn FnMut(&str, i64, &[u8]),
     ) -> Result<(), ReadError> {
-        contents::messages::for_each_message(store, request, &mut |offset, bytes| {
+        contents::messages::for_each_message(store, options, &mut |offset, bytes| {
             visit("commitlog", offset, bytes)
         })?;
         store.is_listed()
@@ -470,10 +470,10 @@ impl broker::Broker for RocketMq {
     fn dump(
         &self,
         store: &Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         line: &mut dyn FnMut(serde_json::Value),
     ) -> Result<(), ReadError> {
-        contents::messages::dump(store, request, line)?;
+        contents::messages::dump(store, options, line)?;
         store.is_listed()
     }
 
@@ -491,19 +491,19 @@ impl broker::Broker for RocketMq {
     fn open_message(
         &self,
         store: &Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         place: &Location,
     ) -> Result<MessageDetails, ReadError> {
-        contents::messages::read_message_details(store, place, &options_of(store, request))
+        contents::messages::read_message_details(store, place, &settings_of(store, options))
     }
 
     fn fields(
         &self,
         store: &Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         place: &Location,
     ) -> Result<FieldTree, ReadError> {
-        contents::inspect::fields(store, place, &options_of(store, request))
+        contents::inspect::fields(store, place, &settings_of(store, options))
     }
 
     fn records(
@@ -525,10 +525,17 @@ impl broker::Broker for RocketMq {
     ) -> Result<QueueOrIndexEntryList, ReadError> {
         let BrowseContext {
             store,
-            asked: request,
+            asked: options,
             known,
         } = contents;
-        contents::entries::entry_list(store, known, &options_of(store, request), kind, name, image)
+        contents::entries::entry_list(
+            store,
+            known,
+            &settings_of(store, options),
+            kind,
+            name,
+            image,
+        )
     }
 
     fn list_of(&self, store: &Store, kind: LaneKind, file: &StorePath) -> Option<String> {
@@ -544,10 +551,10 @@ impl broker::Broker for RocketMq {
     ) -> Result<(), ReadError> {
         let BrowseContext {
             store,
-            asked: request,
+            asked: options,
             known,
         } = contents;
-        contents::entries::for_each_row(store, known, &options_of(store, request), list, visit)
+        contents::entries::for_each_row(store, known, &settings_of(store, options), list, visit)
     }
 
     fn look_up(
@@ -558,10 +565,10 @@ impl broker::Broker for RocketMq {
     ) -> Result<KeyQueryResult, ReadError> {
         let BrowseContext {
             store,
-            asked: request,
+            asked: options,
             known,
         } = contents;
-        contents::look_up::look_up(store, known, &options_of(store, request), key, image)
+        contents::look_up::look_up(store, known, &settings_of(store, options), key, image)
     }
 
     fn pull(
@@ -572,12 +579,12 @@ impl broker::Broker for RocketMq {
     ) -> Result<PullResponse, ReadError> {
         let BrowseContext {
             store,
-            asked: request,
+            asked: options,
             known,
         } = contents;
-        let release = Release::choose_or_newest(request.release.as_deref(), store, detect_version);
-        let options = options_of(store, request);
-        contents::look_up::pull(store, known, &options, &release, pull, image)
+        let release = Release::choose_or_newest(options.release.as_deref(), store, detect_version);
+        let settings = settings_of(store, options);
+        contents::look_up::pull(store, known, &settings, &release, pull, image)
     }
 }
 

@@ -7,7 +7,7 @@ use super::contents::running::RunningBroker;
 use super::format::layout::{self, Layout, QueueKey};
 use super::format::topics;
 use super::open::replication;
-use super::options::Options;
+use super::options::Settings;
 use super::release::Release;
 use super::startup::metadata::config;
 use super::startup::rocksdb_store::rocksdb_queues;
@@ -37,14 +37,14 @@ pub(super) struct OffsetResets {
 pub(super) fn count_offset_resets(
     trial: &SimulatedStartup<'_>,
     release: &Release,
-    options: &Options,
+    settings: &Settings,
 ) -> Result<OffsetResets, ReadError> {
     let Some(running) = RunningBroker::new(trial.started, release) else {
         return Ok(OffsetResets::default());
     };
     let mut input = trial.found.clone();
     if running.memory.in_rocksdb && !trial.remedies.is_empty() {
-        for (path, entries) in rocksdb_queues::virtual_queue_files(trial.found, options)? {
+        for (path, entries) in rocksdb_queues::virtual_queue_files(trial.found, settings)? {
             input.insert(path, entries);
         }
     }
@@ -52,11 +52,11 @@ pub(super) fn count_offset_resets(
     let mut restarted = find_idle_queues(&input, is_empty)?;
     let mut missing = None;
     // A slave takes each queue offset from the master's messages, and never assigns one.
-    if !replication::is_fixed_slave(trial.edited, trial.asked, options) {
+    if !replication::is_fixed_slave(trial.edited, trial.asked, settings) {
         let mut without_files = find_queues_without_files(trial.found, release)?;
         without_files.retain(|queue, _| is_empty(queue));
         let longest = without_files.iter().max_by_key(|(_, end)| **end);
-        let has_peers = replication::is_elected(trial.edited, trial.asked, options);
+        let has_peers = replication::is_elected(trial.edited, trial.asked, settings);
         missing = longest.filter(|_| has_peers).map(|(queue, _)| {
             let facts = facts! { queues = without_files.len(), path = &queue.folder() };
             Finding::new(QUEUES_MISSING, Severity::Warning, None, facts)

@@ -20,7 +20,7 @@ use std::collections::BTreeMap;
 
 /// The broker settings for one simulated recovery. Sizes are `i32` because the broker keeps them in Java `int`s.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Options {
+pub struct Settings {
     pub mapped_file_size_commit_log: i32,
     pub mapped_file_size_consume_queue: i32,
     pub max_hash_slot_num: i32,
@@ -146,7 +146,7 @@ const DELAY_LEVELS: &str = "1s 5s 10s 30s 1m 2m 3m 4m 5m 6m 7m 8m 9m 10m 20m 30m
 const DEFAULT_LOG_DIR: &str = "commitlog";
 const STORE_TYPES: [&str; 2] = ["default", "defaultRocksDB"];
 
-impl Default for Options {
+impl Default for Settings {
     /// The broker's own defaults, which all releases share.
     fn default() -> Self {
         Self {
@@ -295,7 +295,7 @@ pub const UNSIMULATED_SETTINGS: [&str; 8] = [
     "transRocksDBEnable",
 ];
 
-impl Options {
+impl Settings {
     /// Returns the branches of the broker's recovery logic that exist in the selected release, except the one that a test has disabled.
     pub fn rules(&self) -> ActiveRules<'_> {
         ActiveRules::of(self.release).without(self.without_rule.as_deref())
@@ -510,7 +510,7 @@ fn round_timer_precision(requested_ms: i32) -> i64 {
 
 /// The options for a recovery, a record of where each value came from, and the requested settings that storescope ignores.
 pub struct ResolvedOptions {
-    pub options: Options,
+    pub options: Settings,
     pub used: OptionsUsed,
     pub ignored: Vec<String>,
     /// Findings about lines of `broker.conf` that do not have their intended effect.
@@ -519,11 +519,11 @@ pub struct ResolvedOptions {
 
 /// Combines the user's settings, values inferred from the files and the broker's defaults, in that order of priority.
 pub fn resolve_options(
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     store: &Store,
     layout: &Layout,
 ) -> Result<ResolvedOptions, BadSetting> {
-    let mut options = Options::default();
+    let mut settings = Settings::default();
     let mut assumed: BTreeMap<String, SettingSource> = SETTINGS
         .iter()
         .chain(&STORAGE_MODE_SETTINGS)
@@ -532,29 +532,29 @@ pub fn resolve_options(
     let is_extension =
         |role: &FileRole| *role == FileRole::Beside(auxiliary::AuxiliaryStore::QueueExtension);
     if let Some(size) = most_common_file_size(store, layout, is_extension) {
-        options.consume_queue_ext = true;
-        options.mapped_file_size_consume_queue_ext = size;
+        settings.consume_queue_ext = true;
+        settings.mapped_file_size_consume_queue_ext = size;
         assumed.insert(EXTENSION.to_owned(), SettingSource::Files);
     }
     // A RocksDB database without queue files implies `storeType=defaultRocksDB`, unless double write is enabled. In that case the queue
     // files were lost.
-    let twice = request.settings.get(DOUBLE_WRITE);
+    let twice = options.settings.get(DOUBLE_WRITE);
     if layout::queues_are_in_rocksdb(layout)
         && twice.is_none_or(|on| !on.trim().eq_ignore_ascii_case("true"))
     {
-        "defaultRocksDB".clone_into(&mut options.store_type);
+        "defaultRocksDB".clone_into(&mut settings.store_type);
         assumed.insert("storeType".to_owned(), SettingSource::Files);
     }
     if let Some(compaction) = CompactionOptions::infer_from_files(store) {
-        options.compaction = compaction;
+        settings.compaction = compaction;
     }
     if layout::dledger_dir(store).is_some() || layout::dledger_has_entries(store, layout) {
-        options.dledger_commit_log = true;
+        settings.dledger_commit_log = true;
         assumed.insert("enableDLegerCommitLog".to_owned(), SettingSource::Files);
     }
     let mut controller_files = EPOCHS.iter().chain(&IDENTITY);
     if controller_files.any(|name| store.get(&StorePath::new(name)).is_some()) {
-        options.controller_mode = true;
+        settings.controller_mode = true;
         assumed.insert("enableControllerMode".to_owned(), SettingSource::Files);
     }
     let is_log = |role: &FileRole| matches!(role, FileRole::CommitLog { .. });
@@ -563,13 +563,13 @@ pub fn resolve_options(
     // setting cannot be inferred from it.
     let shows_setting = |size: &i32| !is_only_file || size.checked_rem(PAGE_SIZE) == Some(0);
     if let Some(size) = most_common_file_size(store, layout, is_log).filter(shows_setting) {
-        options.mapped_file_size_commit_log = size;
+        settings.mapped_file_size_commit_log = size;
         assumed.insert("mappedFileSizeCommitLog".to_owned(), SettingSource::Files);
     }
     if let Some(size) =
         most_common_file_size(store, layout, |role| matches!(role, FileRole::Queue { .. }))
     {
-        options.mapped_file_size_consume_queue = round_up_to_entry_size(size);
+        settings.mapped_file_size_consume_queue = round_up_to_entry_size(size);
         assumed.insert(
             "mappedFileSizeConsumeQueue".to_owned(),
             SettingSource::Files,
@@ -578,21 +578,21 @@ pub fn resolve_options(
     let timer_log =
         |role: &FileRole| *role == FileRole::Beside(auxiliary::AuxiliaryStore::TimerLog);
     if let Some(size) = most_common_file_size(store, layout, timer_log) {
-        options.timer.mapped_file_size_timer_log = size;
+        settings.timer.mapped_file_size_timer_log = size;
     }
-    let default_size = index_size(options.max_hash_slot_num, options.max_index_num);
+    let default_size = index_size(settings.max_hash_slot_num, settings.max_index_num);
     if let Some((slots, entries)) =
         index_geometry::infer_slot_and_entry_counts(store, layout, default_size)
     {
-        options.max_hash_slot_num = slots;
-        options.max_index_num = entries;
+        settings.max_hash_slot_num = slots;
+        settings.max_index_num = entries;
         assumed.insert("maxHashSlotNum".to_owned(), SettingSource::Files);
         assumed.insert("maxIndexNum".to_owned(), SettingSource::Files);
     }
     let mut ignored = Vec::new();
-    let resolved = file::resolve_effective_settings(request, &options);
+    let resolved = file::resolve_effective_settings(options, &settings);
     for (key, value) in &resolved.settings {
-        if options.set(key, value)? {
+        if settings.set(key, value)? {
             if assumed.remove(key).is_some() && resolved.defaulted.contains(&key.as_str()) {
                 assumed.insert(key.clone(), SettingSource::Default);
             }
@@ -600,15 +600,15 @@ pub fn resolve_options(
             ignored.push(key.clone());
         }
     }
-    let settings = SETTINGS
+    let shown = SETTINGS
         .iter()
         .chain(&STORAGE_MODE_SETTINGS)
-        .map(|key| ((*key).to_owned(), options.display_value(key)))
+        .map(|key| ((*key).to_owned(), settings.display_value(key)))
         .collect();
     Ok(ResolvedOptions {
-        options,
+        options: settings,
         used: OptionsUsed {
-            settings,
+            settings: shown,
             assumed,
             at: None,
         },
@@ -653,6 +653,8 @@ pub fn index_size(slots: i32, entries: i32) -> Option<u64> {
 
 // Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
+pub use self::Settings as Options;
+#[doc(hidden)]
 pub use self::{
     CompactionOptions as Compaction, DoubleWriteOptions as DoubleWrite,
     QUEUE_SETTINGS as OF_QUEUES, RETENTION_SETTINGS as CLEAN_UP, ResolvedOptions as Chosen,
@@ -660,7 +662,7 @@ pub use self::{
     resolve_options as choose,
 };
 #[doc(hidden)]
-impl Options {
+impl Settings {
     pub fn follows_double_write(&self) -> bool {
         self.simulates_double_write()
     }
@@ -678,19 +680,19 @@ mod tests {
 
     #[test]
     fn queue_file_size_is_rounded_up_to_the_entry_size() {
-        let mut options = Options::default();
-        assert!(options.set("mappedFileSizeConsumeQueue", "1001").unwrap());
-        assert_eq!(options.mapped_file_size_consume_queue, 1020);
+        let mut settings = Settings::default();
+        assert!(settings.set("mappedFileSizeConsumeQueue", "1001").unwrap());
+        assert_eq!(settings.mapped_file_size_consume_queue, 1020);
     }
 
     #[test]
     fn invalid_value_reports_the_expected_type() {
-        let error = Options::default()
+        let error = Settings::default()
             .set("checkCRCOnRecover", "maybe")
             .unwrap_err();
         assert_eq!(error.takes, "true or false");
         assert!(
-            !Options::default().set("brokerName", "a").unwrap(),
+            !Settings::default().set("brokerName", "a").unwrap(),
             "not a setting that recovery reads"
         );
     }

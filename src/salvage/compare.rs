@@ -29,15 +29,15 @@ pub struct Node {
 /// Compares the nodes whose folders are all in one input. The text key of an error is `nodes.<id>`.
 pub(crate) fn compare_nodes_in_input(
     input: Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<ReplicaComparison, Explanation> {
     let nodes = brokers::ALL
-        .open_nodes(input, request, progress)
+        .open_nodes(input, options, progress)
         .into_iter();
     let nodes = nodes.map(|(name, opened)| Node {
         name,
-        request: request.with_config(opened.conf.as_ref()),
+        request: options.with_config(opened.conf.as_ref()),
         store: opened.store,
     });
     compare(&nodes.collect::<Vec<_>>(), progress)

@@ -23,12 +23,12 @@ use crate::store::{ReadError, Store};
 pub fn export_intact_messages(
     store: &Store,
     started: &RecoveryResult,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     selection: &ExportSelection,
     line: &mut dyn FnMut(&str),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<ExportSummary, ReadError> {
-    salvager_for(store, request)?.export(store, started, request, selection, line, progress)
+    salvager_for(store, options)?.export(store, started, options, selection, line, progress)
 }
 
 /// Returns the directories that a plan changes, and the settings that point the broker at their copies.
@@ -37,12 +37,12 @@ pub fn export_intact_messages(
 /// are relative. It shows which entry of a setting names which directory.
 pub fn copy_layout<'s>(
     store: &'s Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     plan: &Plan,
     location: Option<&str>,
 ) -> Result<CopyLayout<'s>, ReadError> {
-    match brokers::broker_for(store, request).salvager() {
-        Some(salvager) => salvager.copy_layout(store, request, plan, location),
+    match brokers::broker_for(store, options).salvager() {
+        Some(salvager) => salvager.copy_layout(store, options, plan, location),
         None => Ok(CopyLayout::of_one_directory(store, plan)),
     }
 }
@@ -50,7 +50,7 @@ pub fn copy_layout<'s>(
 /// Returns the broker's [`Salvager`] for a store, or an error if the store's messages cannot be read.
 fn salvager_for(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
 ) -> Result<&'static dyn Salvager, ReadError> {
     let error = |why: &str| ReadError {
         file: store.name().to_owned(),
@@ -59,12 +59,12 @@ fn salvager_for(
         why: why.to_owned(),
     };
     store.is_listed()?;
-    if Evidence::from_capsule_if_options_match(store, request).is_some() {
+    if Evidence::from_capsule_if_options_match(store, options).is_some() {
         return Err(error(
             "this capsule holds only the analysis; use the store itself",
         ));
     }
-    brokers::broker_for(store, request)
+    brokers::broker_for(store, options)
         .salvager()
         .ok_or_else(|| error("this broker's messages cannot be read"))
 }

@@ -18,9 +18,9 @@ const MAX_COPIED_BYTES: u64 = 8 << 20;
 /// Returns the repair that fills the gaps of `store` from its replicas, or `None` if they have nothing that fits.
 pub(crate) fn plan_repair_from_replicas(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
 ) -> Result<Option<Repair>, ReadError> {
-    let Some(salvager) = brokers::broker_for(store, request).salvager() else {
+    let Some(salvager) = brokers::broker_for(store, options).salvager() else {
         return Ok(None);
     };
     let mut repair = Repair::new(FROM_REPLICA, Vec::new());
@@ -30,8 +30,8 @@ pub(crate) fn plan_repair_from_replicas(
         if first_conflict(&group, &group_of(replica)?).is_some() {
             continue;
         }
-        let sources = salvager.log_copies(replica, request)?;
-        for (name, copy) in salvager.log_copies(&edit::apply(store, &repair.edits)?, request)? {
+        let sources = salvager.log_copies(replica, options)?;
+        for (name, copy) in salvager.log_copies(&edit::apply(store, &repair.edits)?, options)? {
             let Some(source) = sources.get(&name) else {
                 continue;
             };

@@ -63,25 +63,25 @@ impl AssessmentScope {
 pub(crate) fn count_losses(
     original: &Store,
     started: &RecoveryResult,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Option<LossCount>, ReadError> {
-    visit_losses(original, started, request, &mut drop, progress)
+    visit_losses(original, started, options, &mut drop, progress)
 }
 
 /// Like [`count_losses`], and passes each loss to `visit`.
 pub(crate) fn visit_losses(
     original: &Store,
     started: &RecoveryResult,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Option<LossCount>, ReadError> {
-    let skipped = files_skipped_in_loss_search(original, started, request)?;
+    let skipped = files_skipped_in_loss_search(original, started, options)?;
     let count = brokers::losses(
         &without_files(original, &skipped),
         started,
-        request,
+        options,
         visit,
         progress,
     )?;
@@ -96,9 +96,9 @@ pub(crate) fn visit_losses(
 pub fn record_losses(
     original: &Store,
     started: &mut RecoveryResult,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
 ) -> Result<(), ReadError> {
-    let counted = count_losses(original, started, request, &mut |_| {});
+    let counted = count_losses(original, started, options, &mut |_| {});
     started.outcome.losses =
         counted.inspect_err(|error| record_read_error(&mut started.outcome, error))?;
     Ok(())
@@ -108,9 +108,9 @@ pub fn record_losses(
 fn files_skipped_in_loss_search(
     store: &Store,
     started: &RecoveryResult,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
 ) -> Result<BTreeSet<StorePath>, ReadError> {
-    match brokers::broker_for(store, request).advisor() {
+    match brokers::broker_for(store, options).advisor() {
         Some(advisor) if started.outcome.ledger.total.bytes > LARGE_LOG_BYTES => {
             advisor.unaffected_files(store, started)
         }
@@ -122,7 +122,7 @@ fn files_skipped_in_loss_search(
 pub fn evaluate_repair_plans(
     store: &Store,
     started: &RecoveryResult,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     scope: AssessmentScope,
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
@@ -131,7 +131,7 @@ pub fn evaluate_repair_plans(
     assess(
         store,
         started,
-        request,
+        options,
         scope,
         other_versions,
         visit,
@@ -143,25 +143,25 @@ pub fn evaluate_repair_plans(
 pub(crate) fn assess(
     store: &Store,
     started: &RecoveryResult,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     scope: AssessmentScope,
     other_versions: OtherVersions,
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Vec<Plan>, SimulationError> {
     // A capsule (a saved analysis) without all bytes of the store cannot be assessed again, so return the plans that were saved in it.
-    if let Some(evidence) = Evidence::from_capsule_if_options_match(store, request) {
+    if let Some(evidence) = Evidence::from_capsule_if_options_match(store, options) {
         evidence.losses.iter().flatten().cloned().for_each(visit);
         return Ok(evidence.plans.clone().unwrap_or_default());
     }
-    let (outcome, broker) = (&started.outcome, brokers::broker_for(store, request));
+    let (outcome, broker) = (&started.outcome, brokers::broker_for(store, options));
     let skipped = match scope.whole_log {
         true => BTreeSet::new(),
-        false => files_skipped_in_loss_search(store, started, request)?,
+        false => files_skipped_in_loss_search(store, started, options)?,
     };
     let is_thorough = scope.whole_log || skipped.is_empty() && !outcome.has_many_files();
     let used = &outcome.broker;
-    let others = is_thorough.then(|| super::other_release_groups(store, request, used));
+    let others = is_thorough.then(|| super::other_release_groups(store, options, used));
     let others = others.into_iter().flatten();
     let search = PlanSearch {
         simulator: PlanSimulator {
@@ -169,10 +169,10 @@ pub(crate) fn assess(
             // Pin the broker version, because a repair could change the version that is inferred from the files.
             options: RecoveryOptions {
                 release: Some(used.release_option(&used.release)),
-                ..request.clone()
+                ..options.clone()
             },
             broker,
-            time_ms: request.at.or(scope.now_ms),
+            time_ms: options.at.or(scope.now_ms),
             skipped,
             progress,
             startups: 0,
@@ -195,7 +195,7 @@ pub(crate) fn assess(
     })?;
     let assessed = Assessed {
         store,
-        options: request,
+        options,
         started,
         other_versions: &other_versions.candidates,
         plans: &plans,
@@ -212,7 +212,7 @@ pub(crate) fn assess(
 pub fn find_plans(
     store: &Store,
     started: &RecoveryResult,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Vec<Plan>, SimulationError> {
     let scope = AssessmentScope {
@@ -220,7 +220,7 @@ pub fn find_plans(
         faster_plans: true,
         ..AssessmentScope::default()
     };
-    evaluate_repair_plans(store, started, request, scope, &mut drop, progress)
+    evaluate_repair_plans(store, started, options, scope, &mut drop, progress)
 }
 
 /// Assesses the store, and writes the count of losses and the advice into the outcome.
@@ -230,14 +230,14 @@ pub fn find_plans(
 pub fn assess_and_record_advice(
     store: &Store,
     started: &mut RecoveryResult,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     scope: AssessmentScope,
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Vec<Plan>, SimulationError> {
     let plans = match started.outcome.end.kind {
         EndKind::Unreadable => Ok(Vec::new()),
-        _ => evaluate_repair_plans(store, started, request, scope, visit, progress),
+        _ => evaluate_repair_plans(store, started, options, scope, visit, progress),
     };
     brokers::add_failed_read_findings(store, &mut started.outcome.findings);
     record_assessment(&mut started.outcome, plans.as_deref());

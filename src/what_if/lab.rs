@@ -28,11 +28,11 @@ pub struct FaultInjectionResult {
 /// Applies `actions` in order to a copy of `store`.
 pub fn apply_actions(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     actions: &[SimulatedWriteOrFault],
 ) -> Result<FaultInjectionResult, SimulationError> {
     // Detect the broker first, because an action may delete the files that identify it.
-    let broker = brokers::broker_for(store, request);
+    let broker = brokers::broker_for(store, options);
     let (mut now, mut baseline) = (store.clone(), store.clone());
     for action in actions {
         match action {
@@ -41,10 +41,10 @@ pub fn apply_actions(
                 baseline = now.clone();
             }
             SimulatedWriteOrFault::Live { message, until } => {
-                now = simulate_writes(broker, &now, request, message, *until)?;
+                now = simulate_writes(broker, &now, options, message, *until)?;
                 baseline = now.clone();
             }
-            damage => now = apply(&now, &action_to_edits(broker, &now, request, damage)?)?,
+            damage => now = apply(&now, &action_to_edits(broker, &now, options, damage)?)?,
         }
     }
     Ok(FaultInjectionResult {
@@ -57,13 +57,13 @@ pub fn apply_actions(
 fn simulate_writes(
     broker: &dyn Broker,
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     message: &SimulatedMessageSpec,
     until: WriteStage,
 ) -> Result<Store, SimulationError> {
-    let started = broker.recover(store, request, false, &mut |_| {})?;
+    let started = broker.recover(store, options, false, &mut |_| {})?;
     let left = match started.outcome.end.kind {
-        EndKind::Started => broker.live(&started, request, message, until)?,
+        EndKind::Started => broker.live(&started, options, message, until)?,
         _ => None,
     };
     Ok(left.unwrap_or_else(|| store.clone()))
@@ -73,7 +73,7 @@ fn simulate_writes(
 fn action_to_edits(
     broker: &dyn Broker,
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     action: &SimulatedWriteOrFault,
 ) -> Result<Vec<Edit>, ReadError> {
     let Some(path) = action.file() else {
@@ -135,7 +135,7 @@ fn action_to_edits(
         SimulatedWriteOrFault::Set {
             at, field, value, ..
         } => {
-            let fields = broker.fields(store, request, &Location::before(path, *at, 0))?;
+            let fields = broker.fields(store, options, &Location::before(path, *at, 0))?;
             let row = fields.rows.iter().find(|row| row.name == *field);
             match row.and_then(|row| Some((row, encode_field(row, value)?))) {
                 Some((row, EncodedField::Number(bytes))) => write(row.start, bytes),
@@ -144,7 +144,7 @@ fn action_to_edits(
             }
         }
         SimulatedWriteOrFault::Checksum { at, .. } => {
-            let fields = broker.fields(store, request, &Location::before(path, *at, 0))?;
+            let fields = broker.fields(store, options, &Location::before(path, *at, 0))?;
             let right = |row: &FieldRow| match row.value {
                 Value::Differs { computed, .. } => {
                     Some(write(row.start, computed.to_be_bytes().to_vec()))
@@ -155,7 +155,7 @@ fn action_to_edits(
         }
         SimulatedWriteOrFault::PowerLoss { at, kept, .. } => {
             let place = Location::before(path, *at, 0);
-            let written = broker.unforced(store, request, &place)?;
+            let written = broker.unforced(store, options, &place)?;
             let mut edits = Vec::new();
             let mut random = match kept {
                 SurvivingPages::Some { seed } => Xorshift::of(*seed),

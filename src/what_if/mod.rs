@@ -107,8 +107,8 @@ impl WhatIf {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<RecoveryResult, SimulationError> {
         let edited = edit::apply(store, &self.edits)?;
-        let request = options_with_setting_edits(&self.asked, &self.edits);
-        Ok(brokers::recover(&edited, &request, false, progress)?)
+        let options = options_with_setting_edits(&self.asked, &self.edits);
+        Ok(brokers::recover(&edited, &options, false, progress)?)
     }
 
     /// Simulates the startup in this scenario, and compares it step by step with `outcome`.
@@ -119,15 +119,15 @@ impl WhatIf {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<RecoveryComparison, SimulationError> {
         let mut other = self.recover(store, progress)?;
-        let request = options_with_setting_edits(&self.asked, &self.edits);
+        let options = options_with_setting_edits(&self.asked, &self.edits);
         // Count the losses of this scenario too, so that they can be compared with the baseline's. For a small log, a read error becomes a
         // finding.
         match other.outcome.ledger.total.bytes {
             ..=LARGE_LOG_BYTES => drop(brokers::count_losses(
-                store, &mut other, &request, &mut drop,
+                store, &mut other, &options, &mut drop,
             )),
             _ => {
-                other.outcome.losses = assessment::count_losses(store, &other, &request, progress)?
+                other.outcome.losses = assessment::count_losses(store, &other, &options, progress)?
             }
         }
         text::fill_sentences(&mut other.outcome);
@@ -135,11 +135,11 @@ impl WhatIf {
     }
 
     /// Returns the scenario that changes only the version.
-    pub fn with_release(request: &RecoveryOptions, release: String) -> Self {
+    pub fn with_release(options: &RecoveryOptions, release: String) -> Self {
         Self {
             asked: RecoveryOptions {
                 release: Some(release),
-                ..request.clone()
+                ..options.clone()
             },
             edits: Vec::new(),
         }
@@ -147,32 +147,32 @@ impl WhatIf {
 }
 
 /// Returns the options with every `Edit::Set` in `edits` applied. These edits change broker settings, which are not in the store's files.
-pub fn options_with_setting_edits(request: &RecoveryOptions, edits: &[Edit]) -> RecoveryOptions {
-    let mut request = request.clone();
+pub fn options_with_setting_edits(options: &RecoveryOptions, edits: &[Edit]) -> RecoveryOptions {
+    let mut options = options.clone();
     for edit in edits {
         if let Edit::Set { setting, value } = edit {
-            request.settings.insert(setting.clone(), value.clone());
-            if let Some(keys) = &mut request.file_settings {
+            options.settings.insert(setting.clone(), value.clone());
+            if let Some(keys) = &mut options.file_settings {
                 keys.remove(setting);
             }
-            for topic in request.topics.values_mut() {
+            for topic in options.topics.values_mut() {
                 if let Some(own) = topic.get_mut(setting) {
                     own.clone_from(value);
                 }
             }
         }
     }
-    request
+    options
 }
 
 /// Returns the other groups of broker versions that could have written the files, or none if the options name a version.
 fn other_release_groups(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     used: &BrokerUsed,
 ) -> Vec<Vec<&'static str>> {
-    let mut groups = match request.release {
-        None => brokers::broker_for(store, request).courses(store).allowed,
+    let mut groups = match options.release {
+        None => brokers::broker_for(store, options).courses(store).allowed,
         Some(_) => Vec::new(),
     };
     let own = used.rules_of.as_ref().unwrap_or(&used.release);
@@ -205,22 +205,22 @@ impl OtherVersions {
 /// The result is empty if the options name a version, if the store has no verdict, or if it has a large log or thousands of files.
 pub fn try_other_releases(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     outcome: &Outcome,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Vec<AlternativeReleases>, SimulationError> {
-    Ok(simulate_other_versions(store, request, outcome, progress)?.candidates)
+    Ok(simulate_other_versions(store, options, outcome, progress)?.candidates)
 }
 
 /// Like [`try_other_releases`], and also keeps the startups.
 pub(crate) fn simulate_other_versions(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     outcome: &Outcome,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<OtherVersions, SimulationError> {
-    let stored = Evidence::from_capsule_if_options_match(store, request)
-        .filter(|stored| stored.asked.release == request.release);
+    let stored = Evidence::from_capsule_if_options_match(store, options)
+        .filter(|stored| stored.asked.release == options.release);
     if let Some(evidence) = stored {
         return Ok(OtherVersions::without_startups(
             &evidence.outcome.candidates,
@@ -231,13 +231,13 @@ pub(crate) fn simulate_other_versions(
     if is_large || outcome.end.kind == EndKind::Unreadable {
         return Ok(others);
     }
-    for group in other_release_groups(store, request, &outcome.broker) {
+    for group in other_release_groups(store, options, &outcome.broker) {
         // Versions with identical recovery can differ in their earlier checks, such as those of settings. If such a check stops one version
         // from starting, the rest of its group is simulated separately.
         let mut rest = group.as_slice();
         while let Some((release, later)) = rest.split_first() {
             let version = outcome.broker.release_option(release);
-            let under = WhatIf::with_release(&request.for_trial(), version.clone());
+            let under = WhatIf::with_release(&options.for_trial(), version.clone());
             let mut started = under.recover(store, progress)?;
             let other = &mut started.outcome;
             let (alike, untried) = match other.end.beside && !outcome.end.beside {
@@ -280,8 +280,8 @@ impl WhatIf {
     ) -> Result<RecoveryComparison, SimulationError> {
         self.compare(store, outcome, progress)
     }
-    pub fn under(request: &RecoveryOptions, release: String) -> Self {
-        Self::with_release(request, release)
+    pub fn under(options: &RecoveryOptions, release: String) -> Self {
+        Self::with_release(options, release)
     }
 }
 #[doc(hidden)]

@@ -16,7 +16,7 @@ use crate::store::{ReadError, Store};
 /// Returns a node's consumer offsets. The text key of an error is `nodes.<id>`.
 pub fn read_node_offsets(
     input: Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<ConsumerOffsets, Explanation> {
     if let Some(parsed) = parse_offsets_json(&input).map_err(read_error_reason)? {
@@ -25,15 +25,15 @@ pub fn read_node_offsets(
     let name = Fact::path(input.name());
     let failed =
         |why: String| Explanation::new("unread", facts! { path = name.clone(), why = why });
-    let opened = brokers::ALL.open(input, request, progress);
+    let opened = brokers::ALL.open(input, options, progress);
     let opened = opened.map_err(|bad| failed(bad.to_string()))?;
-    let request = request.with_config(opened.conf.as_ref());
-    let started = brokers::recover(&opened.store, &request, false, progress);
+    let options = options.with_config(opened.conf.as_ref());
+    let started = brokers::recover(&opened.store, &options, false, progress);
     let started = started.map_err(|bad| failed(bad.to_string()))?;
     let offsets = match started.outcome.end.kind {
         EndKind::Unreadable => Err(Explanation::new("no-store", facts! { path = name })),
         _ => {
-            brokers::consumer_offsets(&opened.store, &started, &request).map_err(read_error_reason)
+            brokers::consumer_offsets(&opened.store, &started, &options).map_err(read_error_reason)
         }
     };
     // A comparison of nodes has no place for findings, so any failed read prevents it.

@@ -32,21 +32,21 @@ const MAX_COMBINATIONS: usize = 32;
 pub fn available_repairs(
     store: &Store,
     started: &RecoveryResult,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
 ) -> Result<Vec<Repair>, SimulationError> {
     let mut damaged = Vec::new();
     brokers::losses(
         store,
         started,
-        request,
+        options,
         &mut |loss| collect_if_damaged(&mut damaged, &loss),
         &mut |_| {},
     )?;
     propose_repairs(
-        brokers::broker_for(store, request),
+        brokers::broker_for(store, options),
         store,
         store,
-        request,
+        options,
         &damaged,
     )
 }
@@ -56,13 +56,13 @@ fn propose_repairs(
     broker: &dyn Broker,
     store: &Store,
     examined: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     damaged: &[Loss],
 ) -> Result<Vec<Repair>, SimulationError> {
-    let mut repairs = broker.remedies(examined, request, damaged)?;
+    let mut repairs = broker.remedies(examined, options, damaged)?;
     if let Some(advisor) = broker.advisor() {
         for repair in &mut repairs {
-            advisor.narrow_repair(store, request, repair)?;
+            advisor.narrow_repair(store, options, repair)?;
         }
     }
     Ok(repairs)
@@ -80,7 +80,7 @@ pub struct RepairScriptDirectory<'s> {
 /// Returns the directory that a plan changes. It is an error if the plan changes several; [`salvage::copy_layout`] covers that too.
 pub fn repair_script_directory<'s>(
     store: &'s Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     plan: &Plan,
 ) -> Result<RepairScriptDirectory<'s>, String> {
     let mut target = RepairScriptDirectory {
@@ -106,9 +106,9 @@ pub fn repair_script_directory<'s>(
         [] => {}
         [(folder, files)] => {
             (target.folder, target.files) = (Some(folder), files);
-            let advisor = brokers::broker_for(store, request).advisor();
+            let advisor = brokers::broker_for(store, options).advisor();
             target.plan.paths =
-                advisor.map_or_else(Vec::new, |advisor| advisor.path_settings(files, request));
+                advisor.map_or_else(Vec::new, |advisor| advisor.path_settings(files, options));
         }
         several => {
             let folders: Vec<&str> = several.iter().map(|(folder, _)| folder.as_str()).collect();

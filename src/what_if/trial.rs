@@ -76,14 +76,14 @@ impl PlanSimulator<'_> {
     pub fn recover(
         &mut self,
         store: &Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
     ) -> Result<RecoveryResult, SimulationError> {
         let before = self.startups;
         self.startups = before.saturating_add(1);
         let progress = &mut *self.progress;
         Ok(brokers::recover(
             store,
-            &request.for_trial(),
+            &options.for_trial(),
             false,
             &mut |one| {
                 // The number of startups in the search is not known in advance, so the total assumes that one more follows this one.
@@ -111,7 +111,7 @@ impl PlanSimulator<'_> {
         &mut self,
         edited: &Store,
         started: &RecoveryResult,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         remedies: &[Repair],
         visit: &mut dyn FnMut(Loss),
     ) -> Result<SimulatedPlan, SimulationError> {
@@ -139,7 +139,7 @@ impl PlanSimulator<'_> {
                 edited,
                 remedies,
                 started,
-                asked: request,
+                asked: options,
                 time_ms: self.time_ms,
             };
             match advisor {
@@ -147,7 +147,7 @@ impl PlanSimulator<'_> {
                 None => {
                     impact.blocking =
                         self.broker
-                            .losses(&examined, started, request, visit, self.progress)?
+                            .losses(&examined, started, options, visit, self.progress)?
                 }
             }
             losses = Some(LossCount {
@@ -155,7 +155,7 @@ impl PlanSimulator<'_> {
                 ..count
             });
         }
-        let needs = self.broker.needed(edited, request, outcome);
+        let needs = self.broker.needed(edited, options, outcome);
         let never_ready = (outcome.end.kind == EndKind::Hangs).then(|| NEVER_READY.to_owned());
         let beside = outcome.end.beside.then(|| "beside".to_owned());
         let plan = Plan {
@@ -186,7 +186,7 @@ impl PlanSimulator<'_> {
             damage: Vec::new(),
             basis: None,
             retention: impact.retention,
-            paths: advisor.map_or_else(Vec::new, |advisor| advisor.path_settings(edited, request)),
+            paths: advisor.map_or_else(Vec::new, |advisor| advisor.path_settings(edited, options)),
         };
         Ok(SimulatedPlan {
             plan,
@@ -215,7 +215,7 @@ impl PlanSimulator<'_> {
     pub fn count_permanently_lost_messages(
         &self,
         started: &RecoveryResult,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         (known, known_startup): (&Plan, &RecoveryResult),
     ) -> Result<Option<u64>, ReadError> {
         // Whether a replica sends a message again can depend on the version.
@@ -232,7 +232,7 @@ impl PlanSimulator<'_> {
         let losses = brokers::losses(
             &self.files_to_examine(started)?,
             started,
-            request,
+            options,
             &mut drop,
             &mut |_| {},
         )?;
@@ -259,10 +259,10 @@ impl PlanSimulator<'_> {
             return Ok(CrashAfterStartupCost::default());
         };
         let steps: Vec<Edit> = plan.steps().cloned().collect();
-        let request = options_with_setting_edits(&self.options, &steps);
-        let again = self.recover(&running.after.to_store(), &request)?;
+        let options = options_with_setting_edits(&self.options, &steps);
+        let again = self.recover(&running.after.to_store(), &options)?;
         let lost = self
-            .count_permanently_lost_messages(&again, &request, (plan, started))?
+            .count_permanently_lost_messages(&again, &options, (plan, started))?
             .unwrap_or(0);
         let ledger = again.outcome.ledger;
         let truncated = [ledger.cut_readable, ledger.cut_unreadable, ledger.unwritten];

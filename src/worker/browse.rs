@@ -19,7 +19,7 @@ pub struct BrowseState {
 
 impl BrowseState {
     /// Prepares to browse the store that `outcome` describes.
-    pub fn new(outcome: &Outcome, request: &RecoveryOptions) -> Self {
+    pub fn new(outcome: &Outcome, options: &RecoveryOptions) -> Self {
         Self {
             recovered_log: RecoveredLogState::of(outcome),
             // Pin the version and settings that were inferred from the input files, so that browsing the recovered files uses the same
@@ -27,7 +27,7 @@ impl BrowseState {
             options: RecoveryOptions {
                 release: Some(outcome.broker.release_option(&outcome.broker.release)),
                 settings: outcome.options.settings_as_strings(),
-                ..request.clone()
+                ..options.clone()
             },
             search: None,
         }

@@ -193,7 +193,7 @@ impl<H: Host> RequestHandler<H> {
             }
             Question::Replicas => {
                 // Each replica has its own settings file, so only the broker release is taken from the open store's options.
-                let request = RecoveryOptions {
+                let options = RecoveryOptions {
                     release: self
                         .open
                         .as_ref()
@@ -202,7 +202,7 @@ impl<H: Host> RequestHandler<H> {
                 };
                 let comparison = salvage::compare_nodes_in_input(
                     self.host.dropped()?,
-                    &request,
+                    &options,
                     &mut report_progress,
                 );
                 (Answer::Replicas(comparison.map(Box::new)), None)
@@ -221,23 +221,23 @@ impl<H: Host> RequestHandler<H> {
 
     /// Returns the open store. If none is open, opens the best candidate among the input files.
     fn current_store(&mut self) -> Result<&mut StoreSession, String> {
-        let request = match &self.open {
+        let options = match &self.open {
             Some(open) => open.analysis.options().clone(),
             None => RecoveryOptions::default(),
         };
-        self.open_with_options(&request, false)
+        self.open_with_options(&options, false)
     }
 
     /// Returns the store that the options select, and opens it if necessary. `read_all` is true if a recovery will read the files next.
     fn open_with_options(
         &mut self,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         read_all: bool,
     ) -> Result<&mut StoreSession, String> {
         let is_open = self
             .open
             .as_ref()
-            .is_some_and(|open| brokers::options_open_same_store(open.analysis.options(), request));
+            .is_some_and(|open| brokers::options_open_same_store(open.analysis.options(), options));
         if !is_open {
             if read_all {
                 self.host.expect_reading();
@@ -250,19 +250,19 @@ impl<H: Host> RequestHandler<H> {
                 &mut silent
             };
             let (opened, cache) = brokers::ALL
-                .open_with_read_cache(self.host.dropped()?, request, progress)
+                .open_with_read_cache(self.host.dropped()?, options, progress)
                 .map_err(|bad| bad.to_string())?;
             let edited =
-                edit::apply(&opened.store, &request.edits).map_err(|error| error.to_string())?;
-            let left = lab::apply_actions(&edited, request, &request.actions)
+                edit::apply(&opened.store, &options.edits).map_err(|error| error.to_string())?;
+            let left = lab::apply_actions(&edited, options, &options.actions)
                 .map_err(|error| error.to_string())?;
             let store = left.store;
             let mut findings = opened.findings.clone();
             // Add a finding for an edited store, so that an exported report mentions the edits too.
-            let files = plans::changed_files(&request.edits).len();
+            let files = plans::changed_files(&options.edits).len();
             let changed = [
                 (ids::CHANGED_COPY, files),
-                (ids::LAB_COPY, request.actions.len()),
+                (ids::LAB_COPY, options.actions.len()),
             ];
             let changed = changed.into_iter().filter(|(_, n)| *n > 0);
             findings.extend(
@@ -295,7 +295,7 @@ impl<H: Host> RequestHandler<H> {
                 }));
             }
             let input = opened.store.clone();
-            let baseline = if request.actions.is_empty() {
+            let baseline = if options.actions.is_empty() {
                 input.clone()
             } else {
                 left.held
@@ -305,8 +305,8 @@ impl<H: Host> RequestHandler<H> {
                 findings,
                 ..opened
             };
-            let mut analysis = Analysis::new(edited, request, AssessmentScope::default());
-            if !request.has_no_store_edits() {
+            let mut analysis = Analysis::new(edited, options, AssessmentScope::default());
+            if !options.has_no_store_edits() {
                 analysis = analysis.with_unedited_store(baseline);
             }
             self.open = Some(StoreSession {
@@ -326,11 +326,11 @@ impl<H: Host> RequestHandler<H> {
         self.open.as_mut().ok_or_else(|| NOTHING_OPEN.to_owned())
     }
 
-    fn recover_and_send_results(&mut self, request: RecoveryOptions) -> Result<(), String> {
+    fn recover_and_send_results(&mut self, options: RecoveryOptions) -> Result<(), String> {
         let open = self.open.as_mut().ok_or(NOTHING_OPEN)?;
-        open.analysis.restart(&request);
-        let request = open.analysis.options().clone();
-        if let Some(preview) = brokers::preview_startup(open.analysis.store(), &request) {
+        open.analysis.restart(&options);
+        let options = open.analysis.options().clone();
+        if let Some(preview) = brokers::preview_startup(open.analysis.store(), &options) {
             let response = Response::Foreseen(Box::new(preview));
             self.host.post(&response, None);
         }
@@ -357,7 +357,7 @@ impl<H: Host> RequestHandler<H> {
                 StageName::Shutdown => {}
             }
         }
-        open.browse_state = BrowseState::new(outcome, &request);
+        open.browse_state = BrowseState::new(outcome, &options);
         let is_small = outcome.ledger.total.bytes <= LARGE_LOG_BYTES;
         open.outcome = Some(outcome.clone());
         open.is_counted = false;

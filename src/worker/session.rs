@@ -58,12 +58,12 @@ const MAX_LOST_TOPICS: usize = 50;
 
 impl StoreSession {
     /// Stores the result of a recovery that another worker ran, so that this worker can answer questions about it.
-    pub fn set_outcome_from_other_worker(&mut self, outcome: Outcome, request: &RecoveryOptions) {
-        let with_conf = request.with_config(self.analysis.opened().conf.as_ref());
+    pub fn set_outcome_from_other_worker(&mut self, outcome: Outcome, options: &RecoveryOptions) {
+        let with_conf = options.with_config(self.analysis.opened().conf.as_ref());
         // With unchanged options, `outcome` only adds detail to the current result, so the cached search and recovery stay valid.
         if self.outcome.is_none() || *self.analysis.options() != with_conf {
-            self.browse_state = BrowseState::new(&outcome, request);
-            self.analysis.restart(request);
+            self.browse_state = BrowseState::new(&outcome, options);
+            self.analysis.restart(options);
         }
         self.outcome = Some(outcome);
     }

@@ -44,9 +44,9 @@ impl<H: Host> RequestHandler<H> {
         }
         open.cache.set_assume_trailing_zeros(false);
         if verification.found_data {
-            let asked = open.analysis.options().clone();
+            let options = open.analysis.options().clone();
             self.send(&Response::Revised);
-            self.recover_and_send_results(asked)?;
+            self.recover_and_send_results(options)?;
         }
         self.send_trailing_zero_offsets();
         self.send(&Response::Verified);

@@ -32,7 +32,7 @@ pub struct Args {
     pub paths: Vec<PathBuf>,
     /// The paths of each further store.
     pub other_stores: Vec<Vec<PathBuf>>,
-    pub request: RecoveryOptions,
+    pub options: RecoveryOptions,
     /// The options that select the store and its broker, as typed. They are repeated in the command that the summary suggests next.
     pub store_options: Vec<String>,
     pub verbose: bool,
@@ -100,8 +100,8 @@ impl Args {
             _ => now_ms(),
         };
         RecoveryOptions {
-            at: self.request.at.or(now),
-            ..self.request.clone()
+            at: self.options.at.or(now),
+            ..self.options.clone()
         }
     }
 
@@ -159,7 +159,7 @@ pub struct OpenArgs {
 pub struct ComparisonTarget {
     pub path: Option<PathBuf>,
     /// The recovery options of the second store or startup: the options before `--with`, overridden by those after it.
-    pub request: Option<RecoveryOptions>,
+    pub options: Option<RecoveryOptions>,
 }
 
 /// What the arguments ask the program to do.
@@ -257,7 +257,7 @@ fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> 
     if has("with") && spec.command != Command::Compare {
         return Err("--with is for compare".to_owned());
     }
-    let (request, right) = parse_comparison_options(&options)?;
+    let (left, right) = parse_comparison_options(&options)?;
     note_ignored_options(spec, &has);
     let path = matches.get_one::<PathBuf>("path").cloned();
     let others = matches.try_get_many::<PathBuf>("others").ok().flatten();
@@ -287,7 +287,7 @@ fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> 
         last("plan").map(|plan| values::parse_positive("--plan takes a positive number", plan));
     Ok(Args {
         command: spec.command,
-        request,
+        options: left,
         store_options: store_option_arguments(&options),
         verbose: has("verbose"),
         json: has("json"),
@@ -317,7 +317,7 @@ fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> 
                 .first()
                 .filter(|_| spec.command != Command::Open)
                 .cloned(),
-            request: right,
+            options: right,
         },
         open: OpenArgs {
             others,
@@ -369,7 +369,7 @@ fn parse_comparison_options(
                 .apply_option(name, value)?,
         }
     }
-    if !left.request.edits.is_empty() {
+    if !left.options.edits.is_empty() {
         return Err("--delete and --create are for compare, after --with".to_owned());
     }
     Ok((left.finish(), right.map(RecoveryOptionsBuilder::finish)))
@@ -378,35 +378,35 @@ fn parse_comparison_options(
 /// Collects the store options of one side of a comparison.
 #[derive(Clone, Default)]
 struct RecoveryOptionsBuilder {
-    request: RecoveryOptions,
+    options: RecoveryOptions,
     conf: Option<BrokerConf>,
 }
 
 impl RecoveryOptionsBuilder {
     fn apply_option(&mut self, option: &str, value: &str) -> Result<(), String> {
-        let request = &mut self.request;
+        let options = &mut self.options;
         match option {
-            "store" => request.store = Some(value.to_owned()),
-            "at" => request.at = Some(values::parse_startup_time(value)?),
+            "store" => options.store = Some(value.to_owned()),
+            "at" => options.at = Some(values::parse_startup_time(value)?),
             "replicas" => {
                 let usage = "--replicas takes the number of copies, this node included";
-                request.replicas = Some(values::parse_positive(usage, value)?);
+                options.replicas = Some(values::parse_positive(usage, value)?);
             }
-            "user" => request.user = Some(values::parse_user(value)?),
-            "broker" => request.release = Some(values::normalize_version(value)),
+            "user" => options.user = Some(values::parse_user(value)?),
+            "broker" => options.release = Some(values::normalize_version(value)),
             "set" => {
                 let (key, value) = value
                     .split_once('=')
                     .ok_or_else(|| format!("--set takes KEY=VALUE, and got {value}"))?;
-                request.settings.insert(key.to_owned(), value.to_owned());
+                options.settings.insert(key.to_owned(), value.to_owned());
             }
-            "delete" => request.edits.push(Edit::delete(StorePath::new(value))),
-            "create" => request.edits.push(Edit::Create {
+            "delete" => options.edits.push(Edit::delete(StorePath::new(value))),
+            "create" => options.edits.push(Edit::Create {
                 path: StorePath::new(value),
                 bytes: HexBytes::default(),
             }),
             "settings" => {
-                request.topics = serde_json::from_str(value).map_err(|error| {
+                options.topics = serde_json::from_str(value).map_err(|error| {
                     format!("--settings takes JSON, topic → setting → value: {error}")
                 })?;
             }
@@ -422,6 +422,6 @@ impl RecoveryOptionsBuilder {
     }
 
     fn finish(self) -> RecoveryOptions {
-        self.request.with_config(self.conf.as_ref())
+        self.options.with_config(self.conf.as_ref())
     }
 }

@@ -49,9 +49,9 @@ pub fn read(path: &Path) -> Result<Store, String> {
 
 /// Opens the store that the arguments name, for the analysis that their command needs.
 pub fn open_analysis(args: &mut Args) -> Result<Analysis, String> {
-    let mut request = args.request.clone();
-    let opened = open_with_replicas(args, &args.paths, &mut request)?;
-    args.request = request;
+    let mut options = args.options.clone();
+    let opened = open_with_replicas(args, &args.paths, &mut options)?;
+    args.options = options;
     let analysis = Analysis::new(opened, &args.startup_options(), args.assessment_scope());
     Ok(analysis.with_state(args.command == Command::Recover && args.state))
 }
@@ -60,9 +60,9 @@ pub fn open_analysis(args: &mut Args) -> Result<Analysis, String> {
 pub fn open_with_replicas(
     args: &Args,
     paths: &[PathBuf],
-    request: &mut RecoveryOptions,
+    options: &mut RecoveryOptions,
 ) -> Result<OpenedStore, String> {
-    let mut opened = open_paths(paths, request)?;
+    let mut opened = open_paths(paths, options)?;
     if matches!(args.command, Command::Plan | Command::Repair) {
         add_replicas(args, &mut opened)?;
     }
@@ -111,20 +111,20 @@ fn add_replicas(args: &Args, opened: &mut OpenedStore) -> Result<(), String> {
 }
 
 /// Opens the store at `path`, and adds the settings of its configuration file, if it has one, to the recovery options.
-pub fn open_store(path: &Path, request: &mut RecoveryOptions) -> Result<OpenedStore, String> {
-    open_paths(&[path.to_owned()], request)
+pub fn open_store(path: &Path, options: &mut RecoveryOptions) -> Result<OpenedStore, String> {
+    open_paths(&[path.to_owned()], options)
 }
 
 /// Like [`open_store`], for a store that may be in several directories.
-pub fn open_paths(paths: &[PathBuf], request: &mut RecoveryOptions) -> Result<OpenedStore, String> {
+pub fn open_paths(paths: &[PathBuf], options: &mut RecoveryOptions) -> Result<OpenedStore, String> {
     let input = match paths {
         [path] => read(path)?,
         several => with_listing_progress(|listed| list_input_files(several, listed))?,
     };
-    let opened = with_read_progress(|progress| brokers::ALL.open(input, request, progress));
+    let opened = with_read_progress(|progress| brokers::ALL.open(input, options, progress));
     let opened = opened.map_err(|bad| bad.to_string())?;
     failed_reads::watch(&opened.store);
-    *request = request.with_config(opened.conf.as_ref());
+    *options = options.with_config(opened.conf.as_ref());
     if let Some(about) = &opened.capsule {
         queue_note(&Language::English.plain("capsule.of", &about.facts()));
         let findings = opened.findings.iter();
@@ -135,7 +135,7 @@ pub fn open_paths(paths: &[PathBuf], request: &mut RecoveryOptions) -> Result<Op
     }
     if let [first, others @ ..] = opened.stores.as_slice()
         && !others.is_empty()
-        && request.store.is_none()
+        && options.store.is_none()
     {
         queue_note(&format!(
             "found {} stores and read {first}; to read another, use --store {}; to compare them, use `storescope replicas`",

@@ -8,7 +8,7 @@ use super::offset_set::OffsetSet;
 use crate::kafka::format::layout::PartitionDirName;
 use crate::kafka::format::record::RecordError;
 use crate::kafka::open::replicas::NodeReplicationState;
-use crate::kafka::options::Options;
+use crate::kafka::options::Settings;
 use crate::kafka::release::ReleaseBehavior;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, exception_for_record_error};
 use crate::kafka::startup::load_log::PartitionLog;
@@ -88,7 +88,7 @@ impl OpenTransaction {
 /// The in-memory state of a broker that has loaded its logs.
 pub(crate) struct LoadedBroker {
     pub partitions: Vec<ServedPartition>,
-    pub options: Options,
+    pub settings: Settings,
     pub policy: ReleaseBehavior,
     pub rules: ActiveRules<'static>,
     /// True if another controller can resend any metadata that this node truncates. See [`NodeReplicationState::has_other_controllers`].
@@ -117,7 +117,7 @@ impl LoadedBroker {
         });
         Self {
             partitions: served.collect(),
-            options: broker.options.clone(),
+            settings: broker.settings.clone(),
             policy: broker.policy,
             rules: broker.rules.with_all_rules_enabled(),
             has_other_controllers: replicas.has_other_controllers,
@@ -133,7 +133,7 @@ impl LoadedBroker {
         progress: &'s mut dyn FnMut(Progress),
     ) -> StartupContext<'s> {
         let mut broker =
-            StartupContext::new(original, &self.options, self.policy, self.rules, progress);
+            StartupContext::new(original, &self.settings, self.policy, self.rules, progress);
         broker.disk = after.clone();
         broker
     }

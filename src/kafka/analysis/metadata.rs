@@ -25,11 +25,11 @@ pub(crate) const DISPENSABLE_SNAPSHOT_FINDINGS: [&str; 2] =
 /// a migration.
 pub(crate) fn is_metadata_log_simulated(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     release: &Release,
 ) -> bool {
     let version = read_property(store, &StorePath::new(layout::META_PROPERTIES), "version");
-    let roles = request.settings.get("process.roles");
+    let roles = options.settings.get("process.roles");
     let has_zookeeper = version.as_deref() == Some("0")
         && roles.is_none_or(|roles| roles.trim().is_empty())
         && !release.is_since("4.0");
@@ -39,10 +39,10 @@ pub(crate) fn is_metadata_log_simulated(
 /// Returns an upper bound on the bytes of the metadata log that startup reads: the size of all its segments.
 pub(crate) fn metadata_log_size(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     release: &Release,
 ) -> u64 {
-    if !is_metadata_log_simulated(store, request, release) {
+    if !is_metadata_log_simulated(store, options, release) {
         return 0;
     }
     let folder = store.rooted_at(&StorePath::new(layout::METADATA_DIR));
@@ -144,7 +144,7 @@ pub(crate) fn newly_replaced_records(found: &Store, replaced: u64) -> Result<u64
 /// (`MetadataLoader#handleLoadSnapshot`). Otherwise the node runs without that metadata.
 pub(crate) fn torn_snapshot_finding(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     image: &ClusterImage,
     release: &Release,
 ) -> Result<Option<Finding>, ReadError> {
@@ -152,7 +152,7 @@ pub(crate) fn torn_snapshot_finding(
         return Ok(None);
     };
     let is_controller =
-        !preflight::runs_kraft(request) || preflight::has_role(request, "controller");
+        !preflight::runs_kraft(options) || preflight::has_role(options, "controller");
     let lacks_version = image.snapshot_lacks_version && release.is_since("4.0");
     let exits = is_controller && (image.has_dangling_record || lacks_version);
     let dispensable = ClusterImage::dispensable_snapshots(store, &place.file)?;

@@ -74,31 +74,31 @@ use std::rc::Rc;
 /// `without_rule` disables one rule of the decision table in `kafka::rules`, to show which results depend on that rule.
 pub fn recover_without(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     release: Release,
     with_state: bool,
     without_rule: Option<&str>,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<RecoveryResult, BadSetting> {
-    let mut chosen = options::resolve_settings(request, store)?;
-    if let Some(at) = request.at {
+    let mut chosen = options::resolve_settings(options, store)?;
+    if let Some(at) = options.at {
         chosen
-            .options
+            .settings
             .set_startup_time(at, release.is_since("3.4.0"));
     }
     let policy = release.known.recovery_behavior();
     let rules = ActiveRules::of(release.known).without(without_rule);
-    let before_image = chosen.options.clone();
+    let before_image = chosen.settings.clone();
     let mut broker = StartupContext::new(store, &before_image, policy, rules, progress);
-    let opens_metadata = metadata::is_metadata_log_simulated(store, request, &release);
+    let opens_metadata = metadata::is_metadata_log_simulated(store, options, &release);
     // Fail if the store's files could not all be listed, because simulating on a partial listing would give a wrong result.
     let opened = match store.is_listed() {
         Ok(()) if opens_metadata => broker.open_metadata_log(),
         listed => listed.map_err(BrokerException::from),
     };
-    let metadata = ClusterMetadata::read(&broker, store, request, opens_metadata, opened.is_ok());
-    metadata.apply_topic_settings(store, request, &mut chosen.options);
-    broker.options = &chosen.options;
+    let metadata = ClusterMetadata::read(&broker, store, options, opens_metadata, opened.is_ok());
+    metadata.apply_topic_settings(store, options, &mut chosen.settings);
+    broker.settings = &chosen.settings;
     let loaded = opened.and_then(|()| broker.load_logs());
     let mut stages = vec![Stage {
         name: StageName::Load,
@@ -107,10 +107,10 @@ pub fn recover_without(
     let mut end = classify_startup_result(&loaded, broker.offline.as_ref());
     let sums = ledger::compute_recovery_byte_totals(&broker, end.kind == EndKind::Started);
     let sums = value_or_end_unreadable(sums, &mut end);
-    let torn_snapshot = metadata.torn_snapshot_finding(store, request, &release);
+    let torn_snapshot = metadata.torn_snapshot_finding(store, options, &release);
     let torn_snapshot = value_or_end_unreadable(torn_snapshot, &mut end);
     let image = metadata.image_for_strays(torn_snapshot.as_ref());
-    let strays = stray::find_stray_partitions(&broker, request, image);
+    let strays = stray::find_stray_partitions(&broker, options, image);
     let partitions = broker.partition_fates(&sums);
     let marks = broker.partition_offset_summary();
     let files = broker.file_fates(&end);
@@ -131,7 +131,7 @@ pub fn recover_without(
     if is_started {
         findings.extend(stray::stray_findings(&broker, &strays));
     }
-    findings.extend(input_findings(&broker, store, request, &release, &metadata));
+    findings.extend(input_findings(&broker, store, options, &release, &metadata));
     if is_started {
         findings.extend(serving_findings(&broker, store, &memory, &partitions));
     }
@@ -191,7 +191,7 @@ impl ClusterMetadata {
     fn read(
         broker: &StartupContext<'_>,
         store: &Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         is_simulated: bool,
         is_open: bool,
     ) -> Self {
@@ -205,9 +205,9 @@ impl ClusterMetadata {
             .as_ref()
             .is_some_and(|image| image.first_hole.is_some());
         let replicas = if is_truncated || has_hole {
-            NodeReplicationState::read(store, request)
+            NodeReplicationState::read(store, options)
         } else {
-            NodeReplicationState::from_image(store, request, image.as_ref())
+            NodeReplicationState::from_image(store, options, image.as_ref())
         };
         Self {
             is_simulated,
@@ -221,8 +221,8 @@ impl ClusterMetadata {
     fn apply_topic_settings(
         &self,
         store: &Store,
-        request: &RecoveryOptions,
-        settings: &mut options::Options,
+        options: &RecoveryOptions,
+        settings: &mut options::Settings,
     ) {
         let refetched = self
             .is_refetched
@@ -230,7 +230,7 @@ impl ClusterMetadata {
         match refetched.flatten().as_ref().or(self.image.as_ref()) {
             Some(image) => {
                 let broker_configs = image.of_broker(read_node_id(store));
-                settings.apply_cluster_configs(&broker_configs, &image.configs, request);
+                settings.apply_cluster_configs(&broker_configs, &image.configs, options);
             }
             None => settings.mark_topics_compacted(retention::compacted_topics(store)),
         }
@@ -239,12 +239,12 @@ impl ClusterMetadata {
     fn torn_snapshot_finding(
         &self,
         store: &Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         release: &Release,
     ) -> Result<Option<Finding>, ReadError> {
         match &self.image {
             Some(image) if self.is_simulated => {
-                metadata::torn_snapshot_finding(store, request, image, release)
+                metadata::torn_snapshot_finding(store, options, image, release)
             }
             _ => Ok(None),
         }
@@ -271,26 +271,26 @@ impl ClusterMetadata {
 fn input_findings(
     broker: &StartupContext<'_>,
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     release: &Release,
     metadata: &ClusterMetadata,
 ) -> Vec<Finding> {
     let image = metadata.image.as_ref();
     let mut findings = Vec::new();
     findings.extend(partial::missing_file_findings(broker));
-    findings.extend(missing_directories_finding(store, request, image));
+    findings.extend(missing_directories_finding(store, options, image));
     findings.extend(absent_partitions_finding(broker));
     findings.extend(expired_producers_finding(broker));
     findings.extend(held_lock_finding(store));
-    findings.extend(windows::windows_finding(store, request));
-    findings.extend(broker.corrupt_late_checkpoint_findings(request, release));
+    findings.extend(windows::windows_finding(store, options));
+    findings.extend(broker.corrupt_late_checkpoint_findings(options, release));
     findings.extend(preflight::startup_blocking_setting_findings(
-        store, request, release,
+        store, options, release,
     ));
-    findings.extend(preflight::provided_setting_findings(request));
-    findings.extend(open::ids::finding(store, request));
+    findings.extend(preflight::provided_setting_findings(options));
+    findings.extend(open::ids::finding(store, options));
     findings.extend(image.and_then(|image| metadata::unsupported_version_finding(image, release)));
-    findings.extend(unknown_topic_findings(store, request));
+    findings.extend(unknown_topic_findings(store, options));
     findings.extend(bootstrap::finding(store, release));
     let log_starts = broker.observations.log_starts.offsets.as_ref();
     findings.extend(full_disk::half_written_file_findings(store, log_starts));
@@ -321,18 +321,18 @@ fn serving_findings(
 /// Previews a startup by simulating only the steps that do not read segments.
 pub fn preview(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     release: &Release,
 ) -> Result<StartupPreview, BadSetting> {
-    let chosen = options::resolve_settings(request, store)?;
+    let chosen = options::resolve_settings(options, store)?;
     let rules = ActiveRules::of(release.known);
     let progress = &mut |_| {};
     let policy = release.known.recovery_behavior();
-    let mut broker = StartupContext::new(store, &chosen.options, policy, rules, progress);
+    let mut broker = StartupContext::new(store, &chosen.settings, policy, rules, progress);
     let reads = broker.predict_bytes_read();
     let is_refused = matches!(reads, Err(BrokerException::Fatal(_)));
     let (trace, _) = broker.recorder.finish();
-    let before = metadata::metadata_log_size(store, request, release);
+    let before = metadata::metadata_log_size(store, options, release);
     let reads = reads
         .ok()
         .flatten()
@@ -343,7 +343,7 @@ pub fn preview(
 /// Reports topics that the user gave settings for and that have no partition here. The name is probably mistyped.
 fn unknown_topic_findings(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
 ) -> impl Iterator<Item = Finding> {
     let has_partition = |topic: &str| {
         let mut names = store
@@ -351,7 +351,7 @@ fn unknown_topic_findings(
             .filter_map(|dir| layout::parse_dir_name(dir.as_str(), &layout::DirSuffix::ALL));
         names.any(|name| name.topic == topic)
     };
-    let unknown = request
+    let unknown = options
         .topics
         .keys()
         .filter(move |topic| !has_partition(topic));

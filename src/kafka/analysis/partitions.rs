@@ -160,7 +160,7 @@ impl StartupContext<'_> {
     /// gets its leader (`Partition#createLog`), and the cleaner's offsets when it starts (`LogCleanerManager#allCleanerCheckpoints`).
     pub(super) fn corrupt_late_checkpoint_findings(
         &self,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         release: &Release,
     ) -> Vec<Finding> {
         let meta = self.store.get(&StorePath::new(layout::META_PROPERTIES));
@@ -169,7 +169,7 @@ impl StartupContext<'_> {
         if meta.is_none() || !has_partition || !release.is_since("1.0") {
             return Vec::new();
         }
-        let cleaner = request.settings.get(CLEANER_ENABLED);
+        let cleaner = options.settings.get(CLEANER_ENABLED);
         let is_cleaner_off =
             cleaner.is_some_and(|value| value.trim().eq_ignore_ascii_case("false"));
         LATE_CHECKPOINTS

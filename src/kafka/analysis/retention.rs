@@ -68,7 +68,7 @@ pub(crate) fn predict_retention_deletions(
     let was_idle = |ms: i64| ms >= 0 && newest.is_some_and(|newest| at.saturating_sub(newest) > ms);
     let mut sum = RetentionDeletionTotals::default();
     for partition in partitions() {
-        let retention = loaded.options.retention(&partition.name.topic);
+        let retention = loaded.settings.retention(&partition.name.topic);
         let old = expired_segments(&mut broker, partition, retention, at);
         let is_emptied = was_idle(retention.ms) && old.len() == partition.segments.len();
         sum.add_partition(&mut broker, partition, &old, is_emptied);
@@ -111,7 +111,7 @@ pub(crate) fn settings_to_keep_segments(
         let Some(name) = layout::parse_dir_name(path.parent().as_str(), &DirSuffix::ALL) else {
             continue;
         };
-        let limits = loaded.options.retention(&name.topic);
+        let limits = loaded.settings.retention(&name.topic);
         match deletion.because {
             DeletionReason::Age if !limits.is_ms_overridden => {
                 names.insert("log.retention.ms");
@@ -152,7 +152,7 @@ pub(crate) fn blocked_retention_finding(
     let mut blocked = served
         .filter(|log| log.segments.len() > 1)
         .filter_map(|log| {
-            let retention = loaded.options.retention(&log.name.topic);
+            let retention = loaded.settings.retention(&log.name.topic);
             if !retention.deletes || retention.ms < 0 {
                 return None;
             }

@@ -31,21 +31,21 @@ pub(crate) enum StrayReason {
 /// Returns the non-empty partitions that the broker will not serve, by folder.
 pub(crate) fn find_stray_partitions(
     broker: &StartupContext<'_>,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     image: Option<&ClusterImage>,
 ) -> BTreeMap<StorePath, StrayReason> {
     let store = broker.store;
     let meta = StorePath::new(layout::META_PROPERTIES);
     let is_of_zookeeper = read_property(store, &meta, "version").as_deref() == Some("0");
     if !(is_kraft_meta_properties(store, &meta)
-        || is_of_zookeeper && preflight::runs_kraft(request))
+        || is_of_zookeeper && preflight::runs_kraft(options))
     {
         return BTreeMap::new();
     }
     // Detect a ZooKeeper directory that was never migrated. A migration puts the topics into the metadata log, so that log must have
     // topics. If there is no metadata log, a controller role rules out a migration, which uses separate controllers.
     let is_not_migrated = is_of_zookeeper
-        && image.map_or(preflight::has_role(request, "controller"), |image| {
+        && image.map_or(preflight::has_role(options, "controller"), |image| {
             image.topic_ids().is_empty()
         });
     let node = read_node_id(store);

@@ -10,7 +10,7 @@ use crate::recovery::{Finding, Location, Severity};
 use crate::store::{Store, StorePath};
 
 /// Reports a segment that was left half renamed, or else a log directory on a Windows drive.
-pub(crate) fn windows_finding(store: &Store, request: &RecoveryOptions) -> Option<Finding> {
+pub(crate) fn windows_finding(store: &Store, options: &RecoveryOptions) -> Option<Finding> {
     let mut paths = store.files().map(|(path, _)| path);
     if let Some(path) = paths.find(|path| is_half_renamed(store, path)) {
         let place = Some(Location::whole(path, 0));
@@ -24,7 +24,7 @@ pub(crate) fn windows_finding(store: &Store, request: &RecoveryOptions) -> Optio
     }
     let dirs = ["log.dirs", "log.dir"].into_iter();
     let mut dirs = dirs
-        .filter_map(|key| request.host_settings.get(key))
+        .filter_map(|key| options.host_settings.get(key))
         .flat_map(|dirs| split_list(dirs));
     dirs.any(has_drive_letter)
         .then(|| Finding::new(ids::K_WINDOWS, Severity::Warning, None, facts! {}))

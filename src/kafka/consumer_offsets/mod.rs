@@ -38,7 +38,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub fn consumer_offsets(
     original: &Store,
     started: &RecoveryResult,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
 ) -> Result<ConsumerOffsets, ReadError> {
     let loaded = started.memory.downcast_ref::<LoadedBroker>();
     let (Some(stage), Some(loaded), true) = (
@@ -47,7 +47,7 @@ pub fn consumer_offsets(
         started.outcome.end.gets_ready(),
     ) else {
         return Ok(ConsumerOffsets {
-            at: request.at,
+            at: options.at,
             ..ConsumerOffsets::default()
         });
     };
@@ -60,13 +60,13 @@ pub fn consumer_offsets(
     let mut analysis = ConsumerOffsetAnalysis {
         broker: loaded.context_for_reading(original, &stage.after, progress),
         logs: served.map(|log| (name(log), log.clone())).collect(),
-        at: request.at,
-        retention: loaded.options.offsets_retention_ms(&loaded.policy),
+        at: options.at,
+        retention: loaded.settings.offsets_retention_ms(&loaded.policy),
         truncated: cut.map(|fate| fate.name.as_str()).collect(),
         notes: FindingCollector::default(),
     };
     let topics = analysis.partition_offset_ranges(fates)?;
-    let mut input_segments = list_segment_files(original, request);
+    let mut input_segments = list_segment_files(original, options);
     input_segments.retain(|segment| segment.path.as_str().starts_with(GROUPS_TOPIC));
     let groups = analysis.group_progress_rows(&input_segments)?;
     incidents::report_stray_partitions(&mut analysis.notes, loaded.partitions.iter());
@@ -79,7 +79,7 @@ pub fn consumer_offsets(
     findings.extend(analysis.notes.finish());
     findings.sort_by_key(incidents::predates_this_startup);
     Ok(ConsumerOffsets {
-        at: request.at,
+        at: options.at,
         topics,
         groups,
         findings,
@@ -90,10 +90,10 @@ pub fn consumer_offsets(
 /// Reads the committed offsets from every intact batch of `__consumer_offsets`, including those that startup truncates.
 pub(crate) fn committed_offset_ranges(
     original: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     by: GroupCoordinatorBehavior,
 ) -> Result<CommittedOffsetRanges, ReadError> {
-    let mut offsets_segments = list_segment_files(original, request);
+    let mut offsets_segments = list_segment_files(original, options);
     offsets_segments.retain(|segment| {
         parse_dir_name(segment.path.parent().as_str(), &[])
             .is_some_and(|name| name.topic == GROUPS_TOPIC)

@@ -17,10 +17,10 @@ use serde_json::{Map, Value as Json, json};
 /// Passes one JSON object to `line` for every segment, batch and record. The format matches the test dumps taken from real brokers.
 pub fn dump(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     mut line: impl FnMut(Json),
 ) -> Result<(), ReadError> {
-    for segment in segments_sorted_by_partition(store, request) {
+    for segment in segments_sorted_by_partition(store, options) {
         let size = segment.file.size();
         line(json!({"t": "log", "file": segment.path.as_str(), "size": size}));
         dump_segment(segment.batches(0), size, &mut line)?;
@@ -31,10 +31,10 @@ pub fn dump(
 /// Passes the partition, base offset and bytes of every batch to `visit`. The rest of a segment is skipped after an unreadable batch.
 pub fn each_batch(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     visit: &mut dyn FnMut(&str, i64, &[u8]),
 ) -> Result<(), ReadError> {
-    for segment in segments_sorted_by_partition(store, request) {
+    for segment in segments_sorted_by_partition(store, options) {
         let partition = segment.path.parent();
         let mut batches = segment.batches(0);
         loop {
@@ -57,9 +57,9 @@ pub fn each_batch(
 /// Returns the segments sorted by partition folder and file name, which is the order of the test dumps taken from real brokers.
 fn segments_sorted_by_partition<'s>(
     store: &'s Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
 ) -> Vec<SegmentFile<'s>> {
-    let mut segments = list_segment_files(store, request);
+    let mut segments = list_segment_files(store, options);
     segments.sort_by_key(|segment| (segment.path.parent(), segment.path));
     segments
 }

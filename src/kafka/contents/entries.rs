@@ -94,11 +94,11 @@ fn partition_index_paths(store: &Store, dir: &StorePath) -> Vec<StorePath> {
 pub fn for_each_entry(
     store: &Store,
     recovered: &RecoveredLogState,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     list: &QueueOrIndexEntryList,
     mut visit: impl FnMut(u64, EntryRow) -> bool,
 ) -> Result<(), ReadError> {
-    let mut logs = SegmentLookup::new(store, recovered, request, list.image);
+    let mut logs = SegmentLookup::new(store, recovered, options, list.image);
     let mut row = 0u64;
     for piece in &list.pieces {
         let (Some(file), Some((index_kind, base))) = (

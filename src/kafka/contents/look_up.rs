@@ -30,12 +30,12 @@ const MAX_LISTED_BATCHES: usize = 24;
 pub fn fetch(
     store: &Store,
     recovered: &RecoveredLogState,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     wanted: &FetchRequest,
     image: StoreSnapshotPoint,
 ) -> Result<FetchResponse, ReadError> {
     let dir = StorePath::new(&wanted.partition);
-    let mut of_partition: Vec<(i64, SegmentFile<'_>)> = list_segment_files(store, request)
+    let mut of_partition: Vec<(i64, SegmentFile<'_>)> = list_segment_files(store, options)
         .into_iter()
         .filter(|segment| segment.path.parent() == dir)
         .filter_map(|segment| Some((layout::offset_from_name(segment.path.name()).ok()?, segment)))
@@ -45,7 +45,7 @@ pub fn fetch(
         disk: Overlay::over(store),
         store,
         image,
-        policy: requested_release(request).recovery_behavior(),
+        policy: requested_release(options).recovery_behavior(),
         segments: of_partition,
         bounds: recovered.bounds(&wanted.partition, image),
         fetched: FetchResponse::default(),

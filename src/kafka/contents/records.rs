@@ -34,7 +34,7 @@ use crate::store::{ReadAt, ReadError, Store, StorePath};
 /// receives the position of the row's batch, the number of log bytes before it, and the row.
 pub fn search(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     recovered: &RecoveredLogState,
     filter: &Filter,
     from: ScanPosition,
@@ -42,7 +42,7 @@ pub fn search(
     hit: &mut dyn FnMut(ScanPosition, u64, &MessageRow) -> bool,
 ) -> Result<LogScanProgress, ReadError> {
     let axis = SegmentDiagramLayout::new(store);
-    let segments = list_segment_files(store, request);
+    let segments = list_segment_files(store, options);
     let sizes = segments.iter().map(|segment| segment.file.size());
     let of = sizes.clone().fold(0u64, u64::saturating_add);
     let mut before = sizes.take(from.file).fold(0u64, u64::saturating_add);
@@ -337,7 +337,7 @@ fn key_or_value_preview(bytes: &[u8]) -> TextPrefix {
 pub fn open(
     store: &Store,
     place: &Location,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
 ) -> Result<MessageDetails, ReadError> {
     let none = || {
         Ok(MessageDetails {
@@ -345,7 +345,7 @@ pub fn open(
             ..MessageDetails::default()
         })
     };
-    let segments = list_segment_files(store, request);
+    let segments = list_segment_files(store, options);
     let Some(segment) = segments.iter().find(|one| *one.path == place.file) else {
         return none();
     };

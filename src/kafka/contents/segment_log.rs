@@ -33,10 +33,10 @@ impl<'s> SegmentLookup<'s> {
     pub fn new(
         store: &'s Store,
         recovered: &'s RecoveredLogState,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         image: StoreSnapshotPoint,
     ) -> Self {
-        let segments = list_segment_files(store, request).into_iter();
+        let segments = list_segment_files(store, options).into_iter();
         Self {
             store,
             known: recovered,

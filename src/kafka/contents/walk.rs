@@ -90,18 +90,18 @@ impl SegmentFile<'_> {
 /// Returns the segments of all partitions, ordered by path.
 pub(crate) fn list_segment_files<'s>(
     store: &'s Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
 ) -> Vec<SegmentFile<'s>> {
-    let policy = requested_release(request).recovery_behavior();
-    let options = options::resolve_settings(request, store)
+    let policy = requested_release(options).recovery_behavior();
+    let settings = options::resolve_settings(options, store)
         .ok()
-        .map(|chosen| chosen.options);
+        .map(|chosen| chosen.settings);
     let largest = |path: &StorePath| {
         let dir = path.parent();
         let named = layout::parse_dir_name(dir.as_str(), &DirSuffix::ALL);
         let topic = named.map_or_else(String::new, |named| named.topic);
-        let options = options.as_ref()?;
-        options.segment_config(&topic, &policy).largest_message
+        let settings = settings.as_ref()?;
+        settings.segment_config(&topic, &policy).largest_message
     };
     let is_segment = |path: &StorePath| {
         let dir = path.parent();
@@ -120,8 +120,8 @@ pub(crate) fn list_segment_files<'s>(
 }
 
 /// Returns the requested release, or the default one if the request names no valid release.
-pub(crate) fn requested_release(request: &RecoveryOptions) -> release::SupportedRelease {
-    match request.release.as_deref().map(release::Release::parse) {
+pub(crate) fn requested_release(options: &RecoveryOptions) -> release::SupportedRelease {
+    match options.release.as_deref().map(release::Release::parse) {
         Some(Ok(release)) => release.known,
         _ => release::Release::assumed().known,
     }

@@ -107,10 +107,10 @@ const RESERVED_DIRECTORY_IDS: u128 = 100;
 
 /// Returns a finding if the directory's `meta.properties` stops the broker from starting. The check runs only for KRaft brokers, which are
 /// recognised by a metadata log, by `process.roles` or by the file's version.
-pub fn finding(store: &Store, request: &RecoveryOptions) -> Option<Finding> {
+pub fn finding(store: &Store, options: &RecoveryOptions) -> Option<Finding> {
     let path = StorePath::new(layout::META_PROPERTIES);
     let has_metadata_log = store.is_dir(&StorePath::new(METADATA_DIR));
-    let setting = |key: &str| request.settings.get(key).map(|value| value.trim());
+    let setting = |key: &str| options.settings.get(key).map(|value| value.trim());
     let bytes = match store.get(&path) {
         Some(file) => Some(read_small_file(&**file).ok()?),
         None => None,

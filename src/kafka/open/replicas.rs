@@ -38,10 +38,10 @@ pub(crate) struct NodeReplicationState {
 
 impl NodeReplicationState {
     /// Determines the replication state by replaying the metadata log, skipping any damage.
-    pub fn read(store: &Store, request: &RecoveryOptions) -> Self {
+    pub fn read(store: &Store, options: &RecoveryOptions) -> Self {
         Self::from_image(
             store,
-            request,
+            options,
             ClusterImage::read_past_damage(store)
                 .ok()
                 .flatten()
@@ -52,7 +52,7 @@ impl NodeReplicationState {
     /// Determines the replication state from cluster metadata (`image`) that the caller has already read from the metadata log.
     pub fn from_image(
         store: &Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         image: Option<&ClusterImage>,
     ) -> Self {
         let node = read_node_id(store);
@@ -63,20 +63,20 @@ impl NodeReplicationState {
         if let Some(image) = image.filter(|_| voters.is_empty()) {
             voters.clone_from(&image.voters);
         }
-        let is_only_broker = request
+        let is_only_broker = options
             .settings
             .get("process.roles")
             .is_some_and(|roles| roles.trim() == "broker");
         let has_other_controllers = is_only_broker || voters.iter().any(is_other);
         let image = image.filter(|_| node.is_some());
         let is_outdated = image.is_some_and(ClusterImage::may_be_outdated);
-        let with_other_in_sync = match request.replicas {
+        let with_other_in_sync = match options.replicas {
             None if is_outdated => ReplicationRole::Elected,
             _ => ReplicationRole::Follower,
         };
         let partitions = image.into_iter().flat_map(ClusterImage::partitions).map(
             |(topic, _, number, partition)| {
-                let replication = if request.replicas == Some(1) {
+                let replication = if options.replicas == Some(1) {
                     ReplicationRole::OnlyCopy
                 } else if partition
                     .isr
@@ -96,14 +96,14 @@ impl NodeReplicationState {
         let is_single_node = !voters.is_empty()
             && !has_other_controllers
             && image.is_some_and(|image| !image.registered.keys().any(is_other));
-        let (otherwise, source) = match request.replicas {
+        let (otherwise, source) = match options.replicas {
             Some(1) => (ReplicationRole::OnlyCopy, PremiseState::Given),
             _ if is_single_node => (ReplicationRole::OnlyCopy, PremiseState::Read),
             Some(_) if is_outdated => (ReplicationRole::Unknown, PremiseState::Given),
             _ if image.is_some() => (ReplicationRole::Unknown, PremiseState::Read),
             Some(_) => (ReplicationRole::Follower, PremiseState::Given),
             // If the other nodes' files are at hand, a plan copies what they have and nothing needs to be assumed.
-            None if store.replicas.is_empty() && settings_suggest_replicas(request) => {
+            None if store.replicas.is_empty() && settings_suggest_replicas(options) => {
                 (ReplicationRole::Follower, PremiseState::Inferred)
             }
             None => (ReplicationRole::Unknown, PremiseState::Unknown),
@@ -188,10 +188,10 @@ impl NodeReplicationState {
 }
 
 /// Returns true if the broker's defaults give a topic several replicas. A topic can override them.
-fn settings_suggest_replicas(request: &RecoveryOptions) -> bool {
+fn settings_suggest_replicas(options: &RecoveryOptions) -> bool {
     let values = REPLICATION_SETTINGS
         .iter()
-        .filter_map(|key| request.settings.get(*key));
+        .filter_map(|key| options.settings.get(*key));
     values
         .filter_map(|value| java::parse_int(value.trim()))
         .any(|copies| copies > 1)

@@ -80,9 +80,9 @@ pub(crate) fn is_rejected_by_any_version(key: &str, value: &str) -> bool {
 pub(crate) fn violated_constraint(
     key: &str,
     value: &str,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
 ) -> Option<&'static str> {
-    let release = request.release.as_deref();
+    let release = options.release.as_deref();
     let other = match release.and_then(|name| Release::parse(name).ok()) {
         Some(release) if release.is_since("4.1") => "3",
         Some(release) if !release.is_since("4.0") => "4",

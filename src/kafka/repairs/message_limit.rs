@@ -21,12 +21,12 @@ const BROKER_LIMIT_KEY: &str = "message.max.bytes";
 /// Returns a repair that raises the message size limit, so that recovery accepts every valid message. Returns `None` if none is too large.
 pub(super) fn raise_message_size_limit(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     policy: &ReleaseBehavior,
 ) -> Result<Option<Repair>, ReadError> {
     let chosen = policy
         .checks_max_message_size
-        .then(|| options::resolve_settings(request, store));
+        .then(|| options::resolve_settings(options, store));
     let Some(Ok(chosen)) = chosen else {
         return Ok(None);
     };
@@ -35,9 +35,9 @@ pub(super) fn raise_message_size_limit(
         let Some(name) = layout::parse_dir_name(dir.as_str(), &[]) else {
             continue;
         };
-        let config = chosen.options.segment_config(&name.topic, policy);
+        let config = chosen.settings.segment_config(&name.topic, policy);
         let limit = config.largest_message.map_or(i64::MAX, i64::from);
-        let of_topic = request.topics.get(&name.topic).unwrap_or(&request.settings);
+        let of_topic = options.topics.get(&name.topic).unwrap_or(&options.settings);
         let setting = match of_topic.contains_key(TOPIC_LIMIT_KEY) {
             true => TOPIC_LIMIT_KEY,
             false => BROKER_LIMIT_KEY,

@@ -85,7 +85,7 @@ fn delete_dispensable_snapshots(
 /// ones.
 pub(super) fn repair_for_failed_startup(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     outcome: &Outcome,
     policy: &ReleaseBehavior,
 ) -> Result<Option<Repair>, ReadError> {
@@ -99,7 +99,7 @@ pub(super) fn repair_for_failed_startup(
         layout::is_index_file_name(path.name()) || path.name() == layout::LEADER_EPOCHS;
     if path.as_str().split('/').next() == Some(layout::METADATA_DIR) && !is_derived {
         let smallest = delete_dispensable_snapshots(store, &path)?;
-        return Ok(smallest.or_else(|| delete_metadata_log_for_refetch(request)));
+        return Ok(smallest.or_else(|| delete_metadata_log_for_refetch(options)));
     }
     let is_segment =
         layout::file_role(&path) == "segment" && layout::offset_from_name(path.name()).is_ok();
@@ -110,7 +110,7 @@ pub(super) fn repair_for_failed_startup(
         .iter()
         .filter(|step| step.kind == StepKind::Rebuild);
     let is_built = built.any(|step| step.place.as_ref().is_some_and(|place| place.file == path));
-    let replicas = NodeReplicationState::read(store, request);
+    let replicas = NodeReplicationState::read(store, options);
     if (is_segment || is_built)
         && replicas.partition_replication(&path.parent()) == ReplicationRole::Follower
     {
@@ -160,8 +160,8 @@ pub(super) fn repair_for_failed_startup(
 
 /// Returns a repair that deletes the metadata log of a broker-only node, which then fetches the log again.
 /// Returns `None` for a controller, whose log may be the only copy and determines how it votes.
-fn delete_metadata_log_for_refetch(request: &RecoveryOptions) -> Option<Repair> {
-    let is_broker = request.settings.get("process.roles")?.trim() == "broker";
+fn delete_metadata_log_for_refetch(options: &RecoveryOptions) -> Option<Repair> {
+    let is_broker = options.settings.get("process.roles")?.trim() == "broker";
     let edits = vec![Edit::delete(StorePath::new(layout::METADATA_DIR))];
     is_broker.then(|| Repair::new(ids::REPAIR_METADATA_ANEW, edits))
 }
@@ -175,15 +175,15 @@ pub(super) const FILLER_REPAIR_IDS: [&str; 2] = [ids::REPAIR_LOG_MENDED, ids::RE
 /// consider the segments very old, and delete them within a minute.
 pub(super) fn available_repairs(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     policy: &ReleaseBehavior,
     damaged: &[Loss],
 ) -> Result<Vec<Repair>, ReadError> {
-    let replicas = NodeReplicationState::read(store, request);
+    let replicas = NodeReplicationState::read(store, options);
     let is_follower =
         |dir: &StorePath| replicas.partition_replication(dir) == ReplicationRole::Follower;
     let mut remedies = Vec::from_iter(message_limit::raise_message_size_limit(
-        store, request, policy,
+        store, options, policy,
     )?);
     if !replicas.has_other_controllers {
         remedies.extend(metadata::repair_metadata_log(

@@ -91,14 +91,14 @@ struct Exporter<'e> {
 pub(super) fn export(
     store: &Store,
     started: &RecoveryResult,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     selection: &ExportSelection,
     line: &mut dyn FnMut(&str),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<ExportSummary, ReadError> {
     let loaded = started.memory.downcast_ref::<LoadedBroker>();
     let policy = loaded.map_or_else(
-        || requested_release(request).recovery_behavior(),
+        || requested_release(options).recovery_behavior(),
         |loaded| loaded.policy,
     );
     let mut summary = ExportSummary::default();
@@ -107,12 +107,12 @@ pub(super) fn export(
         advisor::scan_losses(
             store,
             started,
-            request,
+            options,
             &mut |loss| add_loss_to_export_selection(&mut lost, &mut summary, &loss),
             progress,
         )?;
     }
-    let committed = consumer_offsets::committed_offset_ranges(store, request, policy.coordinator)?;
+    let committed = consumer_offsets::committed_offset_ranges(store, options, policy.coordinator)?;
     let starts: BTreeMap<&StorePath, i64> = loaded
         .iter()
         .flat_map(|loaded| &loaded.partitions)

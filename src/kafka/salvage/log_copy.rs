@@ -34,12 +34,12 @@ struct PartitionReplica {
 /// A partition that is assigned to this node but has no folder counts as an empty copy.
 pub(super) fn read_partition_replicas(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
 ) -> Result<LogCopies, ReadError> {
-    let reading = requested_release(request).recovery_behavior().read_mode;
+    let reading = requested_release(options).recovery_behavior().read_mode;
     let image = ClusterImage::read_past_damage(store)?;
     let (replicas, node) = (
-        NodeReplicationState::from_image(store, request, image.as_ref()),
+        NodeReplicationState::from_image(store, options, image.as_ref()),
         read_node_id(store),
     );
     let assigned = image.iter().flat_map(ClusterImage::partitions);

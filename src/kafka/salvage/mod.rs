@@ -30,20 +30,20 @@ impl Salvager for KafkaSalvager {
         &self,
         store: &Store,
         started: &RecoveryResult,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         selection: &ExportSelection,
         line: &mut dyn FnMut(&str),
         progress: &mut dyn FnMut(Progress),
     ) -> Result<ExportSummary, ReadError> {
-        export::export(store, started, request, selection, line, progress)
+        export::export(store, started, options, selection, line, progress)
     }
 
     fn earlier_truncations(
         &self,
         store: &Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
     ) -> Result<Vec<Finding>, ReadError> {
-        truncation::earlier_truncation_findings(store, request)
+        truncation::earlier_truncation_findings(store, options)
     }
 
     fn inspect_record(&self, bytes: &[u8]) -> RecordInspection {
@@ -71,18 +71,18 @@ impl Salvager for KafkaSalvager {
         lines.filter_map(finding).take(MAX_LISTED).collect()
     }
 
-    fn log_copies(&self, store: &Store, request: &RecoveryOptions) -> Result<LogCopies, ReadError> {
-        log_copy::read_partition_replicas(store, request)
+    fn log_copies(&self, store: &Store, options: &RecoveryOptions) -> Result<LogCopies, ReadError> {
+        log_copy::read_partition_replicas(store, options)
     }
 
     fn copy_layout<'s>(
         &self,
         store: &'s Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         plan: &Plan,
         location: Option<&str>,
     ) -> Result<CopyLayout<'s>, ReadError> {
-        repaired_copy::copy_layout(store, request, plan, location)
+        repaired_copy::copy_layout(store, options, plan, location)
     }
 
     fn group_identity(&self, store: &Store) -> Result<GroupIdentity, ReadError> {

@@ -24,7 +24,7 @@ const METADATA_LOG_DIR: &str = "metadata.log.dir";
 /// broker to the repaired copy.
 pub(super) fn copy_layout<'s>(
     store: &'s Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     plan: &Plan,
     location: Option<&str>,
 ) -> Result<CopyLayout<'s>, ReadError> {
@@ -32,7 +32,7 @@ pub(super) fn copy_layout<'s>(
         true => CopyLayout::of_one_directory(store, plan).directories,
         false => divide_steps(store, plan)?,
     };
-    let mut settings = match ConfiguredDirectories::of(request) {
+    let mut settings = match ConfiguredDirectories::of(options) {
         Some(configured) => configured.new_log_dirs(&directories, location),
         None => inferred_log_dirs(store, &directories)?,
     };
@@ -41,7 +41,7 @@ pub(super) fn copy_layout<'s>(
         .position(|directory| directory.is_copied && has_metadata(directory.files));
     // The setting must follow its directory even if the directory has lost its metadata log.
     let metadata = metadata.or_else(|| {
-        let configured = ConfiguredDirectories::of(request)?;
+        let configured = ConfiguredDirectories::of(options)?;
         let index = configured.metadata_directory(&directories, location)?;
         directories.get(index)?.is_copied.then_some(index)
     });
@@ -239,9 +239,9 @@ struct ConfiguredDirectories<'r> {
 
 impl<'r> ConfiguredDirectories<'r> {
     /// Returns `None` if the settings do not give the list, or leave it to a config provider.
-    fn of(request: &'r RecoveryOptions) -> Option<Self> {
+    fn of(options: &'r RecoveryOptions) -> Option<Self> {
         let get = |key| {
-            let value = request.settings.get(key).or(request.host_settings.get(key));
+            let value = options.settings.get(key).or(options.host_settings.get(key));
             value.map(|value| value.trim())
         };
         let list = get(LOG_DIRS).or_else(|| get("log.dir"))?;

@@ -73,9 +73,9 @@ struct GroupOffsetCommit {
 /// Reports each partition that was truncated, and the truncated segments that are still on disk.
 pub(super) fn earlier_truncation_findings(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
 ) -> Result<Vec<Finding>, ReadError> {
-    let reading = requested_release(request).recovery_behavior().read_mode;
+    let reading = requested_release(options).recovery_behavior().read_mode;
     let is_of_users = |dir: &&StorePath| {
         layout::parse_dir_name(dir.as_str(), &[]).is_some_and(|name| !name.topic.starts_with("__"))
     };
@@ -85,7 +85,7 @@ pub(super) fn earlier_truncation_findings(
         findings.extend(deleted_segments_finding(store, dir, reading)?);
         epochs.insert(dir.as_str(), LeaderEpochs::read(store, dir)?);
     }
-    findings.extend(commits_past_truncations(store, request, &epochs)?);
+    findings.extend(commits_past_truncations(store, options, &epochs)?);
     findings.truncate(MAX_LISTED);
     Ok(findings)
 }
@@ -94,16 +94,16 @@ pub(super) fn earlier_truncation_findings(
 /// assigned again. The module's documentation describes the evidence.
 fn commits_past_truncations(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     epochs: &BTreeMap<&str, LeaderEpochs>,
 ) -> Result<Vec<Finding>, ReadError> {
     let recovered = RecoveredLogState::default();
-    let mut logs = SegmentLookup::new(store, &recovered, request, StoreSnapshotPoint::Before);
+    let mut logs = SegmentLookup::new(store, &recovered, options, StoreSnapshotPoint::Before);
     let mut dated: BTreeMap<String, Vec<(i64, i64)>> = BTreeMap::new();
     let mut evidence: BTreeMap<String, CommitsPastTruncation> = BTreeMap::new();
     // The offset and the time of the previous commit, by partition and group.
     let mut previous: BTreeMap<(String, String), (i64, i64)> = BTreeMap::new();
-    for_each_offset_commit(store, request, &mut |commit| {
+    for_each_offset_commit(store, options, &mut |commit| {
         let Some(of_partition) = epochs.get(commit.partition.as_str()) else {
             return Ok(());
         };
@@ -249,10 +249,10 @@ fn first_offset_rewritten_after_commit(
 /// Visits every offset commit in `__consumer_offsets`, including those that later ones have replaced.
 fn for_each_offset_commit(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     visit: &mut dyn FnMut(GroupOffsetCommit) -> Result<(), ReadError>,
 ) -> Result<(), ReadError> {
-    for segment in list_segment_files(store, request) {
+    for segment in list_segment_files(store, options) {
         let dir = segment.path.parent();
         if layout::parse_dir_name(dir.as_str(), &[]).is_none_or(|name| name.topic != GROUPS_TOPIC) {
             continue;

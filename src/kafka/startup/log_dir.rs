@@ -53,7 +53,7 @@ impl StartupContext<'_> {
                 had_clean_shutdown,
                 recovery_point: offset(&recovery_points).unwrap_or(0),
                 log_start: offset(&log_starts).unwrap_or(0),
-                config: self.options.segment_config(&name.topic, &self.policy),
+                config: self.settings.segment_config(&name.topic, &self.policy),
             };
             let loaded = match self.policy.old {
                 Some(old) => PartitionLog::load_legacy(self, &dir, name, known, old),

@@ -37,7 +37,7 @@ pub(crate) mod segment;
 pub(crate) mod server_log;
 
 use super::format::checkpoint::TextFileError;
-use super::options::Options;
+use super::options::Settings;
 use super::release::{ReleaseBehavior, SupportedRelease};
 use super::rules;
 use crate::facts;
@@ -129,7 +129,7 @@ pub(crate) fn malformed_file_message_args(path: &StorePath, bad: &TextFileError)
 /// The state of one simulated startup: the broker's memory, its writes, and the steps recorded so far.
 pub(crate) struct StartupContext<'s> {
     pub(crate) store: &'s Store,
-    pub(crate) options: &'s Options,
+    pub(crate) settings: &'s Settings,
     pub(crate) policy: ReleaseBehavior,
     pub(crate) rules: ActiveRules<'s>,
     pub(crate) disk: Overlay,
@@ -157,7 +157,7 @@ impl<'s> StartupContext<'s> {
     /// Creates the state of a broker that has not loaded anything yet.
     pub(crate) fn new(
         store: &'s Store,
-        options: &'s Options,
+        settings: &'s Settings,
         policy: ReleaseBehavior,
         rules: ActiveRules<'s>,
         progress: &'s mut dyn FnMut(Progress),
@@ -165,7 +165,7 @@ impl<'s> StartupContext<'s> {
         let map = SegmentDiagramLayout::new(store);
         Self {
             store,
-            options,
+            settings,
             policy,
             rules,
             disk: Overlay::over(store),

@@ -496,7 +496,7 @@ impl ProducerState {
                             continue;
                         }
                         if producer.txn_first_offset.is_none()
-                            && broker.options.is_producer_expired(producer.last_timestamp)
+                            && broker.settings.is_producer_expired(producer.last_timestamp)
                         {
                             let forgotten = &mut broker.observations.expired_producers;
                             forgotten.insert(entry.producer_id);

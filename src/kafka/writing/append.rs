@@ -43,7 +43,7 @@ pub fn edits_to_empty(store: &Store) -> Vec<Edit> {
 /// resulting directory.
 pub fn simulate_append(
     started: &RecoveryResult,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     message: &SimulatedMessageSpec,
     until: WriteStage,
 ) -> Result<Option<Store>, BadRequest> {
@@ -63,8 +63,8 @@ pub fn simulate_append(
     if until != WriteStage::Stopped {
         return Ok(Some(left));
     }
-    let (release, _) = Release::choose(request.release.as_deref(), &left, detect_release)?;
-    let stopped = recover_without(&left, request, release, false, None, &mut |_| {})?;
+    let (release, _) = Release::choose(options.release.as_deref(), &left, detect_release)?;
+    let stopped = recover_without(&left, options, release, false, None, &mut |_| {})?;
     Ok(stopped.stages.last().map(|stage| stage.after.to_store()))
 }
 

@@ -6,12 +6,12 @@ mod unaffected;
 
 use super::analysis::losses::{self, QueueDefects};
 use super::consumer_offsets::tables::ConfigTables;
-use super::contents::inspect::options_of;
+use super::contents::inspect::settings_of;
 use super::contents::running::{BrokerStateAfterStartup, RunningBroker};
 use super::format::{layout, topics};
 use super::open::detect_version::detect_version;
 use super::open::replication;
-use super::options::Options;
+use super::options::Settings;
 use super::release::Release;
 use super::startup::metadata::config;
 use super::{consumer_offsets, early_delivery, offset_resets, repairs, timer};
@@ -106,11 +106,11 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
         let SimulatedStartup {
             edited, started, ..
         } = *trial;
-        let request = &RecoveryOptions {
+        let options = &RecoveryOptions {
             at: trial.time_ms,
             ..trial.asked.clone()
         };
-        let release = Release::choose_or_newest(request.release.as_deref(), edited, detect_version);
+        let release = Release::choose_or_newest(options.release.as_deref(), edited, detect_version);
         let (mut count, mut undecided) = (LossCount::default(), 0u64);
         let mut log_lacks_messages = false;
         let visit = &mut |loss: Loss| {
@@ -129,20 +129,20 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
             }
             visit(loss);
         };
-        let defects = visit_annotated_losses(trial.examined, started, request, visit, progress)?;
+        let defects = visit_annotated_losses(trial.examined, started, options, visit, progress)?;
         let positions = match edited.is_dir(&layout::config_dir()) {
-            true => consumer_offsets::analyse_offsets(edited, started, request, &release)?,
+            true => consumer_offsets::analyse_offsets(edited, started, options, &release)?,
             false => ConsumerOffsets::default(),
         };
-        let clean_up = match request.at {
+        let clean_up = match options.at {
             Some(at) => super::analysis::retention::forecast_retention_after_startup(
-                edited, started, request, &release, at,
+                edited, started, options, &release, at,
             )?,
             None => RetentionForecast::default(),
         };
-        let options = options_of(edited, request);
-        let replication = replication::replication_role(edited, request, &options);
-        let is_slave = replication::is_fixed_slave(edited, request, &options);
+        let settings = settings_of(edited, options);
+        let replication = replication::replication_role(edited, options, &settings);
+        let is_slave = replication::is_fixed_slave(edited, options, &settings);
         let outcome = &started.outcome;
         // Only a master delivers delayed, timer and transactional messages. A follower that fetches lost messages again also refills its
         // queues, so its consumers are not reset.
@@ -160,7 +160,7 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
             replication,
             ReplicationRole::Source | ReplicationRole::Elected | ReplicationRole::Unknown
         );
-        let resets = offset_resets::count_offset_resets(trial, &release, &options)?;
+        let resets = offset_resets::count_offset_resets(trial, &release, &settings)?;
         let effects = StartupSideEffects {
             redelivered: if delivers {
                 consumer_offsets::count_redelivered(trial.found, &positions, started, &release)?
@@ -168,7 +168,7 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
                 0
             },
             delivered_early: early_delivery::count_early_deliveries(
-                edited, started, &release, &options, request.at,
+                edited, started, &release, &settings, options.at,
             )?,
             transactions_stuck: defects.blocking_transactions,
             transactions_changed: undecided,
@@ -255,10 +255,10 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
     fn narrow_repair(
         &self,
         store: &Store,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         repair: &mut Repair,
     ) -> Result<(), ReadError> {
-        repairs::keep_idle_queues(store, &options_of(store, request), repair)
+        repairs::keep_idle_queues(store, &settings_of(store, options), repair)
     }
 
     /// Returns the longer of the recovery scan and the dispatch after it, which both end where the log does. Without queues, dispatch
@@ -271,7 +271,7 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
 
     /// Returns the path settings for a broker that runs on this store. Each path is explicit, because `broker.conf` can place it outside
     /// the root folder. Up to 4.9.3 the commit log path does not follow `storePathRootDir` even by default.
-    fn path_settings(&self, store: &Store, request: &RecoveryOptions) -> Vec<(String, StorePath)> {
+    fn path_settings(&self, store: &Store, options: &RecoveryOptions) -> Vec<(String, StorePath)> {
         let ([epochs, _], [identity, _]) = (layout::EPOCHS, layout::IDENTITY);
         let mut paths = vec![
             ("storePathRootDir", StorePath::new("")),
@@ -280,7 +280,7 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
         if layout::dledger_dir(store).is_some() {
             paths.push(("storePathDLedgerCommitLog", layout::log_dir(store)));
         }
-        if Release::choose_or_newest(request.release.as_deref(), store, detect_version)
+        if Release::choose_or_newest(options.release.as_deref(), store, detect_version)
             .is_since("5.0.0")
         {
             paths.push(("storePathEpochFile", StorePath::new(epochs)));
@@ -297,22 +297,22 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
 pub(super) fn visit_annotated_losses(
     original: &Store,
     started: &RecoveryResult,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<QueueDefects, ReadError> {
     let release =
         Release::parse(&started.outcome.broker.release).unwrap_or_else(|_| Release::assumed());
-    let options = Options {
+    let settings = Settings {
         release: release.known,
-        ..options_of(original, request)
+        ..settings_of(original, options)
     };
     let tables = ConfigTables::of(&config::load(original, release.known)?, &release);
     let slowest = LowestCommittedOffsets::new(&tables);
     let is_follower =
-        replication::replication_role(original, request, &options) == ReplicationRole::Follower;
+        replication::replication_role(original, options, &settings) == ReplicationRole::Follower;
     let follower = RunningBroker::new(started, &release).filter(|_| is_follower);
-    let is_slave = replication::is_fixed_slave(original, request, &options);
+    let is_slave = replication::is_fixed_slave(original, options, &settings);
     let annotate = &mut |mut loss: Loss| {
         // A timer message that a slave's timer wheel never delivers is not lost, because the master's wheel delivers it.
         if is_slave && loss.fate == LossFate::Undelivered {
@@ -330,7 +330,7 @@ pub(super) fn visit_annotated_losses(
         let committed = slowest.get(&loss.topic, loss.slot.queue_number());
         loss.split_at_committed(committed, visit);
     };
-    losses::scan_losses(original, started, &options, annotate, progress)
+    losses::scan_losses(original, started, &settings, annotate, progress)
 }
 
 /// The lowest committed offset of any group on each queue of a user topic.

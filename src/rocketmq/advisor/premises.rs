@@ -7,7 +7,7 @@ use crate::recovery::result::basis::{Premise, PremiseState};
 use crate::recovery::result::effects::ReplicationRole;
 use crate::recovery::retention::RetentionForecast;
 use crate::recovery::{Finding, Severity};
-use crate::rocketmq::contents::inspect::options_of;
+use crate::rocketmq::contents::inspect::settings_of;
 use crate::rocketmq::format::layout;
 use crate::rocketmq::ids;
 use crate::rocketmq::open::replication;
@@ -23,11 +23,11 @@ const WRITE_LIMIT_PERCENT: u64 = 90;
 pub(super) fn premises(
     store: &Store,
     started: &RecoveryResult,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
 ) -> BrokerPremises {
     let (role, premise) =
-        replication::role_and_premise(store, request, &options_of(store, request));
-    let flush_type = request.settings.get(FLUSH_TYPE);
+        replication::role_and_premise(store, options, &settings_of(store, options));
+    let flush_type = options.settings.get(FLUSH_TYPE);
     let may_lack_messages = store.get(&layout::abort_file()).is_some()
         && flush_type.is_none_or(|value| value != SYNC_FLUSH)
         && role != ReplicationRole::Follower;

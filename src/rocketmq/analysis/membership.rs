@@ -22,8 +22,8 @@ use crate::store::{ReadError, StorePath};
 pub(crate) fn epoch_and_identity_findings(
     broker: &StartupContext<'_>,
 ) -> Result<Vec<Finding>, ReadError> {
-    let confirm_policy = broker.options.release.policy().confirm_offset;
-    if !broker.options.controller_mode || confirm_policy == ConfirmOffset::NotKept {
+    let confirm_policy = broker.settings.release.policy().confirm_offset;
+    if !broker.settings.controller_mode || confirm_policy == ConfirmOffset::NotKept {
         return Ok(Vec::new());
     }
     let mut findings: Vec<Finding> = epoch_finding(broker)?.into_iter().collect();

@@ -52,25 +52,25 @@ use std::rc::Rc;
 /// `with_state` adds a dump of the broker's state. `without_rule` disables one branch of the recovery logic, to show what depends on it.
 pub fn simulate_startup(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     release: Release,
     with_state: bool,
     without_rule: Option<&str>,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<RecoveryResult, BadSetting> {
     let layout = Layout::of(store);
-    let mut chosen = options::resolve_options(request, store, &layout)?;
+    let mut chosen = options::resolve_options(options, store, &layout)?;
     chosen.options.release = release.known;
     chosen.options.without_rule = without_rule.map(str::to_owned);
     let mut broker = StartupContext::new(store, &chosen.options, &layout, progress);
     broker.observations.with_state = with_state;
-    broker.index.counts_only = request.is_trial;
+    broker.index.counts_only = options.is_trial;
     broker.store_log = SimulatedBrokerLog::new(chosen.options.release, with_state);
 
     let mut stages = Vec::new();
     let (after_load, ended) = broker.load_and_start(&mut stages);
     let without_peers = if chosen.options.dledger_commit_log {
-        preflight::missing_dledger_peers_finding(store, request)
+        preflight::missing_dledger_peers_finding(store, options)
     } else {
         None
     };
@@ -92,7 +92,7 @@ pub fn simulate_startup(
     let mut findings = ignored_setting_and_file_findings(store, &layout, &chosen.ignored);
     findings.append(&mut chosen.findings);
     findings.extend(auxiliary::findings(store, &layout, &chosen.options));
-    findings.extend(preflight::findings(store, request, &release));
+    findings.extend(preflight::findings(store, options, &release));
     findings.extend(without_peers);
     broker.adjust_findings_for_dledger(&release, &mut findings);
     findings.append(&mut broker.observations.findings);
@@ -153,11 +153,11 @@ pub fn simulate_startup(
 /// Previews a startup by running it up to the point where it would scan the log.
 pub fn preview(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     release: &Release,
 ) -> Result<StartupPreview, BadSetting> {
     let layout = Layout::of(store);
-    let mut chosen = options::resolve_options(request, store, &layout)?;
+    let mut chosen = options::resolve_options(options, store, &layout)?;
     chosen.options.release = release.known;
     let progress = &mut |_| {};
     let mut broker = StartupContext::new(store, &chosen.options, &layout, progress);
@@ -174,11 +174,11 @@ pub fn preview(
 /// Previews a startup from the file listing. It reports only whether the shutdown was clean, because the rest depends on file sizes.
 pub fn preview_from_listing(
     listed: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     release: &Release,
 ) -> Result<StartupPreview, BadSetting> {
     let layout = Layout::of(listed);
-    let mut chosen = options::resolve_options(request, listed, &layout)?;
+    let mut chosen = options::resolve_options(options, listed, &layout)?;
     chosen.options.release = release.known;
     let progress = &mut |_| {};
     let mut broker = StartupContext::new(listed, &chosen.options, &layout, progress);
@@ -190,14 +190,14 @@ pub fn preview_from_listing(
 /// Repeats a startup to record how it handles each message in `range`, so that the page can replay it. About `limit` events are kept.
 pub fn record_playback_sub_steps(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     release: &Release,
     range: SubStepRange,
     limit: u32,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<SubSteps, BadSetting> {
     let layout = Layout::of(store);
-    let mut chosen = options::resolve_options(request, store, &layout)?;
+    let mut chosen = options::resolve_options(options, store, &layout)?;
     chosen.options.release = release.known;
     let mut broker = StartupContext::new(store, &chosen.options, &layout, progress);
     broker.moments = Some(SubStepRecorder::new(range, limit));

@@ -88,8 +88,8 @@ impl<'b, 's> ProvidedLogFiles<'b, 's> {
     /// Returns a finding id, and the number of missing older files that the recovery scan would read if they were present. If the scan has
     /// to search for its first file, the number is an upper bound.
     fn missing_files_in_scan(&self) -> (&'static str, i64) {
-        let StartupContext { scan, options, .. } = self.broker;
-        let normal_start = options.release.policy().normal_start;
+        let StartupContext { scan, settings, .. } = self.broker;
+        let normal_start = settings.release.policy().normal_start;
         let to_queues = self.count_missing_files_from(self.broker.observations.queues_max);
         let exactly = |files| (ids::PARTIAL_SCANNED, files);
         let at_most = |files| (ids::PARTIAL_SEARCHED, files);
@@ -98,8 +98,8 @@ impl<'b, 's> ProvidedLogFiles<'b, 's> {
         let first_would_match = scan.mode == Some(RecoveryMode::Normal)
             && to_queues == 0
             && scan.files.first().is_some_and(|file| file.messages > 0)
-            && !options.message_index_safe
-            && !options.writes_twice();
+            && !settings.message_index_safe
+            && !settings.writes_twice();
         match (scan.mode, normal_start) {
             _ if scan.start > 0 || scan.start_matched => exactly(0),
             // Even if DLedger's scan would begin in the provided files, older entries can still prevent startup.
@@ -114,7 +114,7 @@ impl<'b, 's> ProvidedLogFiles<'b, 's> {
                 at_most(i64::MAX)
             }
             _ if first_would_match => exactly(0),
-            _ => at_most(i64::from(options.max_recovery_files()).saturating_sub(self.files)),
+            _ => at_most(i64::from(settings.max_recovery_files()).saturating_sub(self.files)),
         }
     }
 
@@ -122,13 +122,13 @@ impl<'b, 's> ProvidedLogFiles<'b, 's> {
     fn missing_files_in_dispatch(&self) -> i64 {
         let StartupContext {
             observations: facts,
-            options,
+            settings,
             ..
         } = self.broker;
-        let from = match options.release.policy().reput_start {
+        let from = match settings.release.policy().reput_start {
             _ if facts.reput_from_at_start != Some(self.start) => None,
             ReputStart::FurthestQueue => Some(facts.queues_max),
-            _ if options.waits_for_role() => {
+            _ if settings.waits_for_role() => {
                 let checkpoint = facts.checkpoint_before.as_ref();
                 Some(checkpoint.map_or(0, |(_, read)| read.confirm_phy_offset))
             }
@@ -190,7 +190,7 @@ impl<'b, 's> ProvidedLogFiles<'b, 's> {
     /// names the file just before the first provided one.
     fn older_queue_file_findings(&self) -> impl Iterator<Item = Finding> {
         let map = &self.broker.map.before;
-        let size = i64::from(self.broker.options.mapped_file_size_consume_queue);
+        let size = i64::from(self.broker.settings.mapped_file_size_consume_queue);
         let lanes = map.files.chunk_by(|one, next| one.lane == next.lane);
         lanes.filter_map(move |files| {
             let first = files.first().filter(|file| file.start >= size)?;

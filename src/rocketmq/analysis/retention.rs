@@ -18,13 +18,13 @@ use crate::decode::num::pos_of;
 use crate::facts;
 use crate::recovery::retention::{DeletionReason, RetentionForecast, ScheduledDeletion};
 use crate::recovery::{Fact, Finding, Location, Severity};
-use crate::rocketmq::contents::inspect::options_of;
+use crate::rocketmq::contents::inspect::settings_of;
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::consume_queue::UNIT;
 use crate::rocketmq::format::index_file::read_header;
 use crate::rocketmq::format::layout;
 use crate::rocketmq::ids;
-use crate::rocketmq::options::{Options, is_hour_list};
+use crate::rocketmq::options::{Settings, is_hour_list};
 use crate::rocketmq::release::Release;
 use crate::store::{DiskUsage, ReadAt, ReadError, Store};
 use std::collections::BTreeMap;
@@ -48,11 +48,11 @@ pub(crate) struct LogFileAges<'r> {
 
 impl<'r> LogFileAges<'r> {
     /// Creates the lookup for a running broker. Modification times come from the input store `original`.
-    pub fn new(original: &'r Store, running: RunningBroker<'r>, options: &Options) -> Self {
+    pub fn new(original: &'r Store, running: RunningBroker<'r>, settings: &Settings) -> Self {
         Self {
             original,
             running,
-            reserved: i64::from(options.file_reserved_time).saturating_mul(HOUR),
+            reserved: i64::from(settings.file_reserved_time).saturating_mul(HOUR),
             written: BTreeMap::new(),
         }
     }
@@ -120,20 +120,20 @@ impl<'r> LogFileAges<'r> {
 pub(crate) fn forecast_retention_after_startup(
     original: &Store,
     started: &RecoveryResult,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     release: &Release,
     at: i64,
 ) -> Result<RetentionForecast, ReadError> {
-    let options = Options {
+    let settings = Settings {
         release: release.known,
-        ..options_of(original, request)
+        ..settings_of(original, options)
     };
     // A broker that never becomes ready deletes nothing. DLedger has its own retention, which is not simulated.
     match RunningBroker::new(started, release)
-        .filter(|running| running.serves && !options.dledger_commit_log)
-        .filter(|_| is_hour_list(&options.delete_when))
+        .filter(|running| running.serves && !settings.dledger_commit_log)
+        .filter(|_| is_hour_list(&settings.delete_when))
     {
-        Some(running) => simulate_retention(original, started, running, &options, at),
+        Some(running) => simulate_retention(original, started, running, &settings, at),
         None => Ok(RetentionForecast::default()),
     }
 }
@@ -143,18 +143,18 @@ fn simulate_retention(
     original: &Store,
     started: &RecoveryResult,
     running: RunningBroker<'_>,
-    options: &Options,
+    settings: &Settings,
     at: i64,
 ) -> Result<RetentionForecast, ReadError> {
     let mut simulation = RetentionSimulation {
         running,
-        options,
+        settings,
         at,
-        ages: LogFileAges::new(original, running, options),
+        ages: LogFileAges::new(original, running, settings),
         forecast: RetentionForecast::default(),
     };
     let expired = simulation.ages.count_expired(at)?;
-    let (max_used, forcibly) = options.disk_usage_thresholds();
+    let (max_used, forcibly) = settings.disk_usage_thresholds();
     let above = |threshold| {
         original.disk().map_or(0, |disk| {
             simulation.files_deleted_for_space(disk, threshold, expired)
@@ -213,7 +213,7 @@ fn simulate_retention(
 /// `all` also includes those that wait for `deleteWhen`.
 struct RetentionSimulation<'r> {
     running: RunningBroker<'r>,
-    options: &'r Options,
+    settings: &'r Settings,
     at: i64,
     ages: LogFileAges<'r>,
     forecast: RetentionForecast,
@@ -236,7 +236,7 @@ impl RetentionSimulation<'_> {
         expired: usize,
     ) -> usize {
         let all = self.running.memory.log.files.len().saturating_sub(1);
-        let (_, forcibly) = self.options.disk_usage_thresholds();
+        let (_, forcibly) = self.settings.disk_usage_thresholds();
         let mut deleted = 0usize;
         for _ in 0..CHECKS_IN_FIRST_HOUR {
             let until = match disk.percent() {
@@ -355,9 +355,9 @@ impl RetentionSimulation<'_> {
             files = to.saturating_sub(from),
             bytes = self.size_of_files(from, to),
             until = until.unwrap_or(0),
-            hours = self.options.file_reserved_time,
-            when = Fact::one_of(&["04"], &self.options.delete_when),
-            most = self.options.disk_usage_thresholds().0,
+            hours = self.settings.file_reserved_time,
+            when = Fact::one_of(&["04"], &self.settings.delete_when),
+            most = self.settings.disk_usage_thresholds().0,
             full = full,
             enough = Fact::word(enough),
         };

@@ -115,7 +115,7 @@ impl StartupContext<'_> {
             tree.insert("afterLoad".into(), state);
         }
         if let (false, Some(from)) = (load_failed, self.observations.reput_from) {
-            let reput_start = self.options.release.policy().reput_start;
+            let reput_start = self.settings.release.policy().reput_start;
             let behind = match reput_start {
                 ReputStart::LogEnd | ReputStart::FurthestQueue => {
                     self.log.max_offset().wrapping_sub(from)
@@ -207,7 +207,7 @@ impl StartupContext<'_> {
             .map(|ok| if ok { "normal" } else { "abnormal" });
         let start = scan.visited.first();
         // The broker logs the buffer position at which its scan ended only in abnormal recovery, and 4.4 never logs it.
-        let end = lines::END_ABNORMALLY.row(self.options.release);
+        let end = lines::END_ABNORMALLY.row(self.settings.release);
         let logs_end_position = scan.mode == Some(RecoveryMode::Abnormal)
             && end.is_some_and(|row| row.text.contains("{position}"));
         json!({
@@ -235,7 +235,7 @@ impl StartupContext<'_> {
             .iter()
             .map(|file| self.index_state(file))
             .collect::<Result<Vec<_>, _>>()?;
-        let longs = self.options.release.policy().checkpoint_longs;
+        let longs = self.settings.release.policy().checkpoint_longs;
         let kept = |at: usize, long: i64| (at < longs).then_some(long);
         let mut state = json!({
             "commitLog": self.log_state(),
@@ -253,7 +253,7 @@ impl StartupContext<'_> {
         });
         if let Value::Object(members) = &mut state {
             members.extend(self.dledger_and_compaction_state()?);
-            if self.options.writes_twice() {
+            if self.settings.writes_twice() {
                 members.insert("rocksdbCopy".into(), json!(self.rocksdb_copy_state()));
             }
         }

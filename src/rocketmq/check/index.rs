@@ -93,8 +93,8 @@ impl<'s> IndexChecker<'s> {
         layout: &Layout,
         notes: &mut FindingCollector,
     ) -> Result<Self, ReadError> {
-        let slots = context.options.max_hash_slot_num;
-        let max_entries = i64::from(context.options.max_index_num);
+        let slots = context.settings.max_hash_slot_num;
+        let max_entries = i64::from(context.settings.max_index_num);
         let mut files = Vec::new();
         for (path, role) in layout.files() {
             let Some(data) = context.store.get(path).filter(|_| *role == FileRole::Index) else {
@@ -145,10 +145,10 @@ impl<'s> IndexChecker<'s> {
         }
         // Only a broker that keeps an index creates its directory, and a store without `lock` may be a copy of only the newest files.
         let dir = layout::index_dir();
-        let expects_full_index = context.options.message_index_enable
+        let expects_full_index = context.settings.message_index_enable
             && context.store.is_dir(&dir)
             && context.store.get(&layout::lock_file()).is_some();
-        if files.is_empty() && context.options.message_index_enable && !expects_full_index {
+        if files.is_empty() && context.settings.message_index_enable && !expects_full_index {
             notes.add(
                 ids::INDEX_NONE,
                 Severity::Info,
@@ -366,7 +366,7 @@ impl<'s> IndexChecker<'s> {
             *messages = messages.saturating_add(1);
         }
         let rest_is_empty = self.current >= self.files.len();
-        if wanted.is_empty() || !covered || !context.options.message_index_enable {
+        if wanted.is_empty() || !covered || !context.settings.message_index_enable {
             return Ok(());
         }
         if rest_is_empty && message.offset > self.last_offset {

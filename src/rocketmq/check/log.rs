@@ -111,7 +111,7 @@ pub(super) fn check_log<'s>(
 impl LogChecker<'_, '_> {
     /// Reports a wrong file size, and a gap or an overlap with the next file.
     fn check_size_and_adjacency(&mut self, file: &LogFile, next: Option<&LogFile>) {
-        let expected = i64::from(self.context.options.mapped_file_size_commit_log);
+        let expected = i64::from(self.context.settings.mapped_file_size_commit_log);
         let found = self
             .context
             .store
@@ -229,11 +229,11 @@ impl LogChecker<'_, '_> {
             crc: true,
             body: true,
             dup_info: false,
-            property_crc: self.context.options.force_verify_prop_crc,
+            property_crc: self.context.settings.force_verify_prop_crc,
             buffer: BrokerCopyBufferSize::PER_RECORD,
             delays: &self.context.delays,
-            splits_values: self.context.options.release.policy().splits_values,
-            rules: self.context.options.rules(),
+            splits_values: self.context.settings.release.policy().splits_values,
+            rules: self.context.settings.rules(),
         }
     }
 
@@ -330,7 +330,7 @@ impl LogChecker<'_, '_> {
         // The invalid range is a harmless leftover of an earlier truncation if the shutdown was clean and no queue entry points that far.
         // This does not hold for a file of the wrong size, which is damaged in any case.
         let has_full_size =
-            long_of(size) == i64::from(self.context.options.mapped_file_size_commit_log);
+            long_of(size) == i64::from(self.context.settings.mapped_file_size_commit_log);
         let is_leftover = self.context.stopped_cleanly
             && file.is_last
             && has_full_size
@@ -418,7 +418,7 @@ impl LogChecker<'_, '_> {
         }
         let topic = request.topic_bytes(message.texts);
         let properties = request.property_bytes(message.texts);
-        let has_v6_hosts = self.context.options.rules().has(&rules::CHECK_V6_HOSTS);
+        let has_v6_hosts = self.context.settings.rules().has(&rules::CHECK_V6_HOSTS);
         let hosts = message::host_flags(request.sys_flag, has_v6_hosts);
         let fixed_len = message::expected_length(request.version, hosts, 0, 0, 0);
         let texts_len = u64_of(topic.len().saturating_add(properties.len()));

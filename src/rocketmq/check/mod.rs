@@ -19,7 +19,7 @@ mod log;
 mod units;
 
 use super::format::layout::{self, Layout};
-use super::options::{self, Options};
+use super::options::{self, Settings};
 use super::release::Release;
 use super::rules;
 use super::startup::record::delay_levels::DelayLevels;
@@ -64,7 +64,7 @@ impl LogMessage<'_> {
 /// The inputs and the progress of one check.
 struct CheckContext<'s> {
     store: &'s Store,
-    options: Options,
+    settings: Settings,
     delays: DelayLevels,
     /// True if there is no `abort` file. A crash then cannot explain an inconsistency, which must have existed while the broker ran.
     stopped_cleanly: bool,
@@ -88,12 +88,12 @@ impl CheckContext<'_> {
 /// each problem is linked to the recovery step that it affects.
 pub fn validate(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     outcome: &Outcome,
     on_progress: &mut dyn FnMut(Progress),
 ) -> Result<CheckReport, BadSetting> {
     let layout = Layout::of(store);
-    let mut chosen = options::resolve_options(request, store, &layout)?;
+    let mut chosen = options::resolve_options(options, store, &layout)?;
     if let Ok(release) = Release::parse(&outcome.broker.release) {
         chosen.options.release = release.known;
     }
@@ -112,7 +112,7 @@ pub fn validate(
     let mut context = CheckContext {
         store,
         delays: DelayLevels::parse_until_error(&chosen.options.message_delay_level),
-        options: chosen.options,
+        settings: chosen.options,
         stopped_cleanly: store.get(&layout::abort_file()).is_none(),
         progress: Progress { bytes: 0, of },
         on_progress,
@@ -120,7 +120,7 @@ pub fn validate(
     };
     let mut notes = FindingCollector::default();
     // If DLedger is enabled but its log was not provided, there is no log to check the queues and the index against.
-    let unread = if context.options.dledger_commit_log && layout::dledger_dir(store).is_none() {
+    let unread = if context.settings.dledger_commit_log && layout::dledger_dir(store).is_none() {
         None
     } else {
         check_all_files(&mut context, &layout, &mut notes).err()

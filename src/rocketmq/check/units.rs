@@ -91,7 +91,7 @@ impl<'s> QueueChecker<'s> {
             by_topic: HashMap::default(),
             log_end: -1,
             log_start: 0,
-            special_queues: RocksDbAndBatchQueues::detect(layout, &context.options),
+            special_queues: RocksDbAndBatchQueues::detect(layout, &context.settings),
         };
         let (mut log_start, mut log_end) = (i64::MAX, 0);
         for (path, role) in layout.files() {
@@ -339,7 +339,7 @@ fn transaction_state_allows_queueing(sys_flag: i32) -> bool {
 impl<'s> CheckedQueue<'s> {
     /// Reports files of the wrong size, and gaps between files.
     fn check_sizes_and_gaps(&self, context: &CheckContext<'_>, notes: &mut FindingCollector) {
-        let expected = i64::from(context.options.mapped_file_size_consume_queue);
+        let expected = i64::from(context.settings.mapped_file_size_consume_queue);
         for (number, file) in self.files.iter().enumerate() {
             let found = file.data.size();
             if found != pos_of(expected) {

@@ -9,7 +9,7 @@ use crate::rocketmq::format::index_file::{
     self, ENTRY, IndexEntry, IndexHeader, entry_at, read_header,
 };
 use crate::rocketmq::format::layout;
-use crate::rocketmq::options::Options;
+use crate::rocketmq::options::Settings;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 
 const SECOND: i64 = 1000;
@@ -17,21 +17,21 @@ const SECOND: i64 = 1000;
 /// Looks up store times in the index files of the input.
 struct IndexedStoreTimeLookup<'s> {
     files: Vec<(&'s StorePath, &'s dyn ReadAt, IndexHeader)>,
-    options: &'s Options,
+    settings: &'s Settings,
 }
 
 /// Fills in the time range of the deleted messages that each group skips.
 pub fn estimate_skipped_message_times(
     original: &Store,
     running: &RunningBroker<'_>,
-    options: &Options,
+    settings: &Settings,
     rows: &mut [GroupProgress],
 ) -> Result<(), ReadError> {
     let mut cleaned = rows.iter_mut().filter(|row| row.next.why.id == "cleaned");
     let Some(first) = cleaned.next() else {
         return Ok(());
     };
-    let clock = IndexedStoreTimeLookup::new(original, options)?;
+    let clock = IndexedStoreTimeLookup::new(original, settings)?;
     for row in std::iter::once(first).chain(cleaned) {
         let (topic, id) = (row.topic.as_str(), row.queue_id);
         if let Some(span) = &mut row.next.skipped {
@@ -52,14 +52,14 @@ fn last_offset(span: &MessageSpan) -> i64 {
 }
 
 impl<'s> IndexedStoreTimeLookup<'s> {
-    fn new(original: &'s Store, options: &'s Options) -> Result<Self, ReadError> {
+    fn new(original: &'s Store, settings: &'s Settings) -> Result<Self, ReadError> {
         let mut files = Vec::new();
         let dir = layout::index_dir();
         for (path, file) in original.files().filter(|(path, _)| path.parent() == dir) {
             let header = read_header(path, &**file)?;
             files.extend(header.map(|header| (path, &**file, header)));
         }
-        Ok(Self { files, options })
+        Ok(Self { files, settings })
     }
 
     /// Returns the store time of the message at a log offset, or of the next message that has a key.
@@ -71,7 +71,7 @@ impl<'s> IndexedStoreTimeLookup<'s> {
         };
         let entry = |number: i64| -> Result<Option<IndexEntry>, ReadError> {
             let mut bytes = [0; 20];
-            let at = entry_at(self.options.max_hash_slot_num, number);
+            let at = entry_at(self.settings.max_hash_slot_num, number);
             if file.size() < at.saturating_add(ENTRY) {
                 return Ok(None);
             }

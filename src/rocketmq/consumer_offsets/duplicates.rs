@@ -32,11 +32,11 @@ pub fn delivered_twice(
     original: &Store,
     edited: &Store,
     started: &RecoveryResult,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     release: &Release,
 ) -> Result<u64, ReadError> {
     let offsets = match edited.is_dir(&layout::config_dir()) {
-        true => super::analyse_offsets(edited, started, request, release)?,
+        true => super::analyse_offsets(edited, started, options, release)?,
         false => ConsumerOffsets::default(),
     };
     count_redelivered(original, &offsets, started, release)

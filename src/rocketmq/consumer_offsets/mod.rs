@@ -25,7 +25,7 @@ mod retries;
 pub mod tables;
 
 use super::analysis::losses::records;
-use super::contents::inspect::options_of;
+use super::contents::inspect::settings_of;
 use super::contents::look_up;
 use super::contents::running::RunningBroker;
 use super::format::index_file::read_header;
@@ -59,12 +59,12 @@ const MAX_EMPTY_QUEUES: usize = 100_000;
 pub fn analyse_offsets(
     original: &Store,
     started: &RecoveryResult,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     release: &Release,
 ) -> Result<ConsumerOffsets, ReadError> {
     let loaded = config::load(original, release.known)?;
     let mut offsets = ConsumerOffsets {
-        at: request.at,
+        at: options.at,
         sources: offset_file_statuses(&loaded),
         ..ConsumerOffsets::default()
     };
@@ -119,11 +119,11 @@ pub fn analyse_offsets(
         offsets.groups.extend(client.rows(&running, release)?);
         offsets.sources.push(client.offset_file_status());
     }
-    let options = options_of(original, request);
+    let settings = settings_of(original, options);
     deleted_times::estimate_skipped_message_times(
         original,
         &running,
-        &options,
+        &settings,
         &mut offsets.groups,
     )?;
     let outcome = &started.outcome;
@@ -137,8 +137,8 @@ pub fn analyse_offsets(
     )?;
     let written = offsets.topics.iter();
     let written = written.filter_map(|queue| queue.last_update).max();
-    if !options.dledger_commit_log {
-        UnreadMessageRetention::new(original, &running, &options)
+    if !settings.dledger_commit_log {
+        UnreadMessageRetention::new(original, &running, &settings)
             .add_deadlines_and_findings(&mut offsets, &mut notes)?;
     }
     retries::report_failing_consumers(&running, &offsets, written.unwrap_or(0), &mut notes)?;

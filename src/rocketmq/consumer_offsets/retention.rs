@@ -13,7 +13,7 @@ use crate::rocketmq::analysis::retention::LogFileAges;
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::layout;
 use crate::rocketmq::ids;
-use crate::rocketmq::options::Options;
+use crate::rocketmq::options::Settings;
 use crate::store::{ReadError, Store};
 
 const HOUR: i64 = 3_600_000;
@@ -21,7 +21,7 @@ const HOUR: i64 = 3_600_000;
 /// Works out when retention deletes the messages that consumer groups have not read yet.
 pub struct UnreadMessageRetention<'r> {
     running: &'r RunningBroker<'r>,
-    options: &'r Options,
+    settings: &'r Settings,
     ages: LogFileAges<'r>,
 }
 
@@ -42,11 +42,15 @@ struct UnreadMessages<'g> {
 
 impl<'r> UnreadMessageRetention<'r> {
     /// Creates the analysis for a running broker. File times come from the input store `original`.
-    pub fn new(original: &'r Store, running: &'r RunningBroker<'r>, options: &'r Options) -> Self {
+    pub fn new(
+        original: &'r Store,
+        running: &'r RunningBroker<'r>,
+        settings: &'r Settings,
+    ) -> Self {
         Self {
             running,
-            options,
-            ages: LogFileAges::new(original, *running, options),
+            settings,
+            ages: LogFileAges::new(original, *running, settings),
         }
     }
 
@@ -131,7 +135,7 @@ impl<'r> UnreadMessageRetention<'r> {
             return Ok(());
         };
         if written.saturating_add(self.ages.reserved) > at {
-            let facts = facts! { hours = self.options.file_reserved_time, written = written };
+            let facts = facts! { hours = self.settings.file_reserved_time, written = written };
             let place = Location::whole(&layout::commit_log_dir(), 0);
             notes.add(
                 ids::POSITIONS_DISK_WAS_FULL,
@@ -164,8 +168,8 @@ impl<'r> UnreadMessageRetention<'r> {
             return Ok(());
         };
         let mut facts = facts! {
-            files = expired.files, hours = self.options.file_reserved_time,
-            when = Fact::one_of(&["04"], &self.options.delete_when),
+            files = expired.files, hours = self.settings.file_reserved_time,
+            when = Fact::one_of(&["04"], &self.settings.delete_when),
         };
         // Suggest a retention time that keeps the oldest file for one more week.
         let age = self.ages.last_write_time(0)?.zip(at);

@@ -18,7 +18,7 @@ use crate::rocketmq::format::index_file::{entry_at, read_header};
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::format::message::{self, Transaction};
 use crate::rocketmq::format::{consume_queue, index_file, queue_ext};
-use crate::rocketmq::options::Options;
+use crate::rocketmq::options::Settings;
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 
@@ -27,7 +27,7 @@ use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 pub fn entry_list(
     store: &Store,
     recovered: &RecoveredLogState,
-    options: &Options,
+    settings: &Settings,
     kind: LaneKind,
     name: &str,
     image: StoreSnapshotPoint,
@@ -35,7 +35,7 @@ pub fn entry_list(
     let (columns, pieces): (&[&str], _) = match kind {
         LaneKind::Index => (
             &["keyHash", "phyOffset", "timeDiff", "prevIndex"],
-            index_file_entry_ranges(store, options, name)?,
+            index_file_entry_ranges(store, settings, name)?,
         ),
         _ => (
             &["offset", "size", "tagsCode"],
@@ -102,7 +102,7 @@ pub(crate) fn queue_file_entry_ranges(
 /// file can hold.
 fn index_file_entry_ranges(
     store: &Store,
-    options: &Options,
+    settings: &Settings,
     name: &str,
 ) -> Result<Vec<FileEntryRange>, ReadError> {
     let path = layout::index_dir().join(name);
@@ -113,7 +113,7 @@ fn index_file_entry_ranges(
         return Ok(Vec::new());
     };
     // Entry 0 is never used.
-    let start = entry_at(options.max_hash_slot_num, 1);
+    let start = entry_at(settings.max_hash_slot_num, 1);
     let capacity = file.size().saturating_sub(start) / index_file::ENTRY;
     let count = pos_of(i64::from(header.index_count))
         .saturating_sub(1)
@@ -131,11 +131,11 @@ fn index_file_entry_ranges(
 pub fn for_each_row(
     store: &Store,
     recovered: &RecoveredLogState,
-    options: &Options,
+    settings: &Settings,
     list: &QueueOrIndexEntryList,
     mut visit: impl FnMut(u64, EntryRow) -> bool,
 ) -> Result<(), ReadError> {
-    let mut log = MessageReader::new(store, options);
+    let mut log = MessageReader::new(store, settings);
     let mut row = 0u64;
     for piece in &list.pieces {
         let Some(file) = store.get(&piece.file) else {

@@ -11,7 +11,7 @@ use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::format::message;
 use crate::rocketmq::format::{batch_queue, dledger, queue_ext, timer};
 use crate::rocketmq::format::{checkpoint, consume_queue, index_file};
-use crate::rocketmq::options::{self, Options};
+use crate::rocketmq::options::{self, Settings};
 use crate::rocketmq::startup::record::check_message::{NeedMore, RecordCheckResult, check_message};
 use crate::rocketmq::startup::record::summary::integrity_options;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
@@ -20,7 +20,11 @@ use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 const MAX_DECODED_BYTES: usize = 32 << 20;
 
 /// Decodes the fields of the record, entry or header at a location.
-pub fn fields(store: &Store, place: &Location, options: &Options) -> Result<FieldTree, ReadError> {
+pub fn fields(
+    store: &Store,
+    place: &Location,
+    settings: &Settings,
+) -> Result<FieldTree, ReadError> {
     let Some(file) = store.get(&place.file) else {
         let mut tree = FieldTree::new("", place.offset);
         tree.stopped = Some("there is no such file".to_owned());
@@ -38,7 +42,7 @@ pub fn fields(store: &Store, place: &Location, options: &Options) -> Result<Fiel
         }
         FileRole::CommitLog { start } => message_fields(&**file, start.unwrap_or(0), place.offset),
         FileRole::Queue { .. } => queue_entry_fields(&**file, place.offset),
-        FileRole::Index => index_fields(&**file, place.offset, options),
+        FileRole::Index => index_fields(&**file, place.offset, settings),
         FileRole::Checkpoint => decode_fields(&**file, 0, 48, "checkpoint", |cursor, tree| {
             checkpoint::parse_checkpoint(cursor, tree).is_ok()
         }),
@@ -328,8 +332,8 @@ fn queue_entry_fields(file: &dyn ReadAt, at: u64) -> Result<FieldTree, ReadError
     })
 }
 
-fn index_fields(file: &dyn ReadAt, at: u64, options: &Options) -> Result<FieldTree, ReadError> {
-    let entries_at = pos_of(i64::from(options.max_hash_slot_num))
+fn index_fields(file: &dyn ReadAt, at: u64, settings: &Settings) -> Result<FieldTree, ReadError> {
+    let entries_at = pos_of(i64::from(settings.max_hash_slot_num))
         .saturating_mul(index_file::SLOT)
         .saturating_add(index_file::HEADER);
     if at < index_file::HEADER {
@@ -453,9 +457,11 @@ fn classify_non_record(bytes: &[u8], left: u64) -> (RecordKind, u64, String) {
 
 /// Returns the broker settings for reading a store, such as the slot count of its index files. If a setting is invalid, it returns the
 /// broker's defaults.
-pub fn options_of(store: &Store, request: &crate::broker::RecoveryOptions) -> Options {
+pub fn settings_of(store: &Store, options: &crate::broker::RecoveryOptions) -> Settings {
     let layout = Layout::of(store);
-    options::resolve_options(request, store, &layout)
+    options::resolve_options(options, store, &layout)
         .map(|chosen| chosen.options)
         .unwrap_or_default()
 }
+#[doc(hidden)]
+pub use self::settings_of as options_of;

@@ -17,7 +17,7 @@ use crate::facts;
 use crate::recovery::Location;
 use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::rocketmq::format::{consume_queue, index_file};
-use crate::rocketmq::options::Options;
+use crate::rocketmq::options::Settings;
 use crate::rocketmq::release::Release;
 use crate::store::{ReadError, ReadWindow, Store};
 
@@ -28,7 +28,7 @@ const MAX_QUERY_RESULTS: u32 = 64;
 pub fn look_up(
     store: &Store,
     recovered: &RecoveredLogState,
-    options: &Options,
+    settings: &Settings,
     query: &KeyQuery,
     image: StoreSnapshotPoint,
 ) -> Result<KeyQueryResult, ReadError> {
@@ -39,7 +39,7 @@ pub fn look_up(
         ..KeyQueryResult::default()
     };
     let limit = usize_of(u64::from(query.most.min(MAX_QUERY_RESULTS)));
-    let mut log = MessageReader::new(store, options);
+    let mut log = MessageReader::new(store, settings);
     let mut offsets: Vec<i64> = Vec::new();
     let mut over = false;
     for path in entries::index_files(store).into_iter().rev() {
@@ -67,7 +67,7 @@ pub fn look_up(
                         &mut log,
                         &ChainQuery {
                             recovered,
-                            options,
+                            settings,
                             query,
                             hash,
                             image,
@@ -103,7 +103,7 @@ fn overlaps_time_range(header: &index_file::IndexHeader, query: &KeyQuery) -> bo
 /// The parameters for following one hash chain.
 struct ChainQuery<'c> {
     recovered: &'c RecoveredLogState,
-    options: &'c Options,
+    settings: &'c Settings,
     query: &'c KeyQuery,
     hash: i64,
     image: StoreSnapshotPoint,
@@ -172,7 +172,7 @@ fn follow_hash_chain(
             end = "enough";
             break;
         }
-        let at = index_file::entry_at(chain.options.max_hash_slot_num, i64::from(number));
+        let at = index_file::entry_at(chain.settings.max_hash_slot_num, i64::from(number));
         let bytes = window
             .bytes_at(at, usize_of(index_file::ENTRY))
             .map_err(|error| error.in_file(search.file.as_str()))?;
@@ -219,7 +219,7 @@ fn read_hash_slot(
     window: &mut ReadWindow<'_>,
     chain: &ChainQuery<'_>,
 ) -> Result<Option<i32>, ReadError> {
-    let number = java_rem(chain.hash, i64::from(chain.options.max_hash_slot_num));
+    let number = java_rem(chain.hash, i64::from(chain.settings.max_hash_slot_num));
     let at = index_file::HEADER.saturating_add(pos_of(number).saturating_mul(index_file::SLOT));
     let bytes = window
         .bytes_at(at, usize_of(index_file::SLOT))
@@ -285,7 +285,7 @@ fn read_query_result(
 pub fn pull(
     store: &Store,
     recovered: &RecoveredLogState,
-    options: &Options,
+    settings: &Settings,
     release: &Release,
     query: &PullRequest,
     image: StoreSnapshotPoint,
@@ -295,7 +295,7 @@ pub fn pull(
         next_offset: query.offset,
         ..PullResponse::default()
     };
-    let mut log = MessageReader::new(store, options);
+    let mut log = MessageReader::new(store, settings);
     let units = QueueReader::new(store, recovered, &query.queue, image)?;
     (pull.min_offset, pull.max_offset) = units.offset_range(log.min_offset())?;
     let status = if units.list.is_empty() {
@@ -337,7 +337,8 @@ pub fn pull(
         };
         let code = extension::resolve_tags_code(store, &query.queue, int_field(&row, "tagsCode"))?
             .tags_code(int_field(&row, "tagsCode"));
-        let why = pull_outcome_for_entry(&row, code, &pull.codes, &mut roll_to, options, recovered);
+        let why =
+            pull_outcome_for_entry(&row, code, &pull.codes, &mut roll_to, settings, recovered);
         if why == "taken" {
             taken = taken.saturating_add(1);
             "FOUND".clone_into(&mut pull.status);
@@ -404,7 +405,7 @@ fn pull_outcome_for_entry(
     code: Option<i64>,
     codes: &[(String, i64)],
     roll_to: &mut Option<i64>,
-    options: &Options,
+    settings: &Settings,
     recovered: &RecoveredLogState,
 ) -> &'static str {
     let offset = int_field(row, "offset");
@@ -420,7 +421,7 @@ fn pull_outcome_for_entry(
         || (row.place.image != StoreSnapshotPoint::Before && recovered.is_cut(offset))
     {
         // The message is missing, so the broker skips all entries up to the next log file.
-        let size = i64::from(options.mapped_file_size_commit_log);
+        let size = i64::from(settings.mapped_file_size_commit_log);
         *roll_to = Some(
             offset
                 .saturating_add(size)

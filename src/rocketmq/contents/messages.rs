@@ -20,7 +20,7 @@ use crate::rocketmq::format::message::{
     self, Frame, Host, RecordHeaderAndBody, TopicAndProperties,
 };
 use crate::rocketmq::format::{body, dledger, layout};
-use crate::rocketmq::options::Options;
+use crate::rocketmq::options::Settings;
 use crate::rocketmq::release::Release;
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::record::check_message::{
@@ -53,8 +53,8 @@ struct DecodedMessage<'w> {
 }
 
 /// Returns true if the requested release supports IPv6 hosts, as all do since 4.6. Returns true if no release was requested.
-fn supports_ipv6_hosts(request: &RecoveryOptions) -> bool {
-    let release = request.release.as_deref().map(Release::parse);
+fn supports_ipv6_hosts(options: &RecoveryOptions) -> bool {
+    let release = options.release.as_deref().map(Release::parse);
     release.is_none_or(|release| {
         release.is_ok_and(|release| ActiveRules::of(release.known).has(&rules::CHECK_V6_HOSTS))
     })
@@ -181,10 +181,10 @@ impl<'w> DecodedMessage<'w> {
 /// first record that does not decode, with an object that gives the reason.
 pub fn dump(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     mut line: impl FnMut(Json),
 ) -> Result<(), ReadError> {
-    let v6_hosts = supports_ipv6_hosts(request);
+    let v6_hosts = supports_ipv6_hosts(options);
     for (path, file) in log_files(store) {
         let name = path.name();
         scan_file(&*file, 0, file.block(), v6_hosts, |at, item| {
@@ -202,10 +202,10 @@ pub fn dump(
 /// Visits every message of the commit log with its physical offset and its bytes. Files whose name is not an offset are skipped.
 pub fn for_each_message(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     visit: &mut dyn FnMut(i64, &[u8]),
 ) -> Result<(), ReadError> {
-    let v6_hosts = supports_ipv6_hosts(request);
+    let v6_hosts = supports_ipv6_hosts(options);
     for (path, file) in log_files(store) {
         let Some(start) = java::parse_long(path.name()) else {
             continue;
@@ -279,7 +279,7 @@ fn message_id(host: Host<'_>, physical_offset: i64) -> String {
 pub fn search(
     BrowseContext {
         store,
-        asked: request,
+        asked: options,
         known: recovered,
     }: BrowseContext<'_>,
     filter: &Filter,
@@ -287,7 +287,7 @@ pub fn search(
     budget: u64,
     hit: &mut dyn FnMut(ScanPosition, u64, &MessageRow) -> bool,
 ) -> Result<LogScanProgress, ReadError> {
-    let (files, v6_hosts) = (log_files(store), supports_ipv6_hosts(request));
+    let (files, v6_hosts) = (log_files(store), supports_ipv6_hosts(options));
     let sizes = files.iter().map(|(_, file)| file.size());
     let of = sizes.clone().fold(0u64, u64::saturating_add);
     let mut before = sizes.take(from.file).fold(0u64, u64::saturating_add);
@@ -594,12 +594,12 @@ impl LocatedMessage<'_> {
 
 impl<'s> MessageReader<'s> {
     /// Creates a reader for the commit log of a store.
-    pub fn new(store: &'s Store, options: &Options) -> Self {
+    pub fn new(store: &'s Store, settings: &Settings) -> Self {
         Self {
             store,
             dir: layout::log_dir(store),
-            file_size: i64::from(options.mapped_file_size_commit_log),
-            v6_hosts: ActiveRules::of(options.release).has(&rules::CHECK_V6_HOSTS),
+            file_size: i64::from(settings.mapped_file_size_commit_log),
+            v6_hosts: ActiveRules::of(settings.release).has(&rules::CHECK_V6_HOSTS),
             window: None,
         }
     }
@@ -667,12 +667,12 @@ impl<'s> MessageReader<'s> {
 pub fn read_message_details(
     store: &Store,
     place: &Location,
-    options: &Options,
+    settings: &Settings,
 ) -> Result<MessageDetails, ReadError> {
     /// The maximum number of body bytes that are shown.
     const MAX_BODY_BYTES: u64 = 1 << 20;
     const MAX_COMPRESSED_BYTES: u64 = 64 << 20;
-    let fields = inspect::fields(store, place, options)?;
+    let fields = inspect::fields(store, place, settings)?;
     let (mut open, mut sys_flag) = (MessageDetails::default(), 0);
     let Some(file) = store.get(&place.file) else {
         return Ok(MessageDetails { fields, ..open });

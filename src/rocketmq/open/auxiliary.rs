@@ -15,7 +15,7 @@ use crate::rocketmq::format::auxiliary::{AuxiliaryStore, is_dledger_data};
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::format::{batch_queue, dledger, timer};
 use crate::rocketmq::ids;
-use crate::rocketmq::options::{DOUBLE_WRITE, Options};
+use crate::rocketmq::options::{DOUBLE_WRITE, Settings};
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 
 /// The files of one kind of auxiliary store, with their sizes.
@@ -37,7 +37,7 @@ impl AuxiliaryFiles {
 }
 
 /// Returns the findings about each kind of auxiliary store that is present.
-pub fn findings(store: &Store, layout: &Layout, options: &Options) -> Vec<Finding> {
+pub fn findings(store: &Store, layout: &Layout, settings: &Settings) -> Vec<Finding> {
     let mut kinds: Vec<AuxiliaryFiles> = Vec::new();
     for (path, role) in layout.files() {
         let FileRole::Beside(kind) = role else {
@@ -57,7 +57,7 @@ pub fn findings(store: &Store, layout: &Layout, options: &Options) -> Vec<Findin
         .files()
         .any(|(_, role)| matches!(role, FileRole::Queue { .. }));
     let mut findings = Vec::new();
-    if options.transient_store_pool {
+    if settings.transient_store_pool {
         findings.push(Finding::new(
             ids::BESIDE_POOL,
             Severity::Info,
@@ -66,33 +66,33 @@ pub fn findings(store: &Store, layout: &Layout, options: &Options) -> Vec<Findin
         ));
     }
     // Do not warn about consume queues in RocksDB if their recovery is simulated for this release.
-    let are_simulated = options.has_rocksdb_queues() && options.release.policy().rocksdb_queues;
+    let are_simulated = settings.has_rocksdb_queues() && settings.release.policy().rocksdb_queues;
     kinds.retain(|auxiliary| !(are_simulated && auxiliary.kind == AuxiliaryStore::RocksDbQueues));
     // Do not warn about a RocksDB copy of the queue files if `rocksdbCQDoubleWriteEnable` explains why it exists. That copy is simulated,
     // disabled, or reported below as an unsupported setting.
     let is_explained =
-        both_forms && options.double_write.enable.is_some() || options.writes_twice();
+        both_forms && settings.double_write.enable.is_some() || settings.writes_twice();
     kinds.retain(|auxiliary| match auxiliary.kind {
         AuxiliaryStore::RocksDbQueues => !is_explained,
-        AuxiliaryStore::QueueExtension => !options.consume_queue_ext,
+        AuxiliaryStore::QueueExtension => !settings.consume_queue_ext,
         _ => true,
     });
-    findings.extend(unsimulated_double_write_finding(options));
+    findings.extend(unsimulated_double_write_finding(settings));
     for auxiliary in &kinds {
         // Read errors are ignored here, because they only make the counts in a finding too low.
         findings.extend(auxiliary_store_findings(
-            store, auxiliary, options, both_forms,
+            store, auxiliary, settings, both_forms,
         ));
     }
     findings
 }
 
-fn unsimulated_double_write_finding(options: &Options) -> Option<Finding> {
-    let (id, facts) = match options.simulates_double_write() {
-        false if options.writes_twice() => {
+fn unsimulated_double_write_finding(settings: &Settings) -> Option<Finding> {
+    let (id, facts) = match settings.simulates_double_write() {
+        false if settings.writes_twice() => {
             (ids::SETTING_NOT_FOLLOWED, facts! { key = DOUBLE_WRITE })
         }
-        true if options.reads_copy() => (ids::COPY_READ, facts! {}),
+        true if settings.reads_copy() => (ids::COPY_READ, facts! {}),
         _ => return None,
     };
     Some(Finding::new(id, Severity::Warning, None, facts).limiting())
@@ -110,7 +110,7 @@ fn top_level_folder(path: &StorePath) -> StorePath {
 fn auxiliary_store_findings(
     store: &Store,
     auxiliary: &AuxiliaryFiles,
-    options: &Options,
+    settings: &Settings,
     both_forms: bool,
 ) -> Vec<Finding> {
     let place = auxiliary
@@ -152,7 +152,7 @@ fn auxiliary_store_findings(
             limiting_finding(ids::BESIDE_DLEDGER, Severity::Warning, facts)
         }
         AuxiliaryStore::TimerWheel => {
-            let mut findings = wrong_wheel_size_findings(auxiliary, options);
+            let mut findings = wrong_wheel_size_findings(auxiliary, settings);
             let unsupported = timer_unsupported_reason(store);
             findings.extend(unsupported.into_iter().flat_map(|id| {
                 let facts = facts.clone();
@@ -196,11 +196,11 @@ pub fn timer_unsupported_reason(store: &Store) -> Option<&'static str> {
 
 /// Reports a timer wheel file of the wrong size. The broker fails to start with that file, because `TimerWheel` throws after the store is
 /// loaded.
-fn wrong_wheel_size_findings(auxiliary: &AuxiliaryFiles, options: &Options) -> Vec<Finding> {
+fn wrong_wheel_size_findings(auxiliary: &AuxiliaryFiles, settings: &Settings) -> Vec<Finding> {
     const ID: &str = ids::TIMER_WHEEL_LENGTH;
     // With snapshots, the broker may open another file than `timerwheel`.
-    let is_opened = options.release.policy().has_timer_wheel
-        && options.timer.wheel_enable
+    let is_opened = settings.release.policy().has_timer_wheel
+        && settings.timer.wheel_enable
         && auxiliary
             .files
             .iter()

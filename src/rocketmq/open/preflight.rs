@@ -10,24 +10,24 @@ use crate::facts;
 use crate::recovery::{Fact, Finding, Location};
 use crate::rocketmq::format::layout;
 use crate::rocketmq::ids;
-use crate::rocketmq::options::{NAME_SERVERS, Options, PORTS, file};
+use crate::rocketmq::options::{NAME_SERVERS, PORTS, Settings, file};
 use crate::rocketmq::release::Release;
 use crate::store::Store;
 
 /// Returns the findings about the lock file, the settings and the ports.
-pub fn findings(store: &Store, request: &RecoveryOptions, release: &Release) -> Vec<Finding> {
+pub fn findings(store: &Store, options: &RecoveryOptions, release: &Release) -> Vec<Finding> {
     check_lock(store)
         .into_iter()
-        .chain(Finding::malformed_setting(&request.settings))
-        .chain(check_settings(request, release))
-        .chain(check_thread_pools(request))
-        .chain(check_ports(request, release))
+        .chain(Finding::malformed_setting(&options.settings))
+        .chain(check_settings(options, release))
+        .chain(check_thread_pools(options))
+        .chain(check_ports(options, release))
         .collect()
 }
 
 /// Repeats the checks that `BrokerStartup` makes before it creates the broker.
-fn check_settings(request: &RecoveryOptions, release: &Release) -> Option<Finding> {
-    let settings = file::resolve_effective_settings(request, &Options::default());
+fn check_settings(options: &RecoveryOptions, release: &Release) -> Option<Finding> {
+    let settings = file::resolve_effective_settings(options, &Settings::default());
     let is_on = |key| settings.get(key) == Some("true");
     let is_address = |address: &str| {
         let port = address
@@ -39,7 +39,7 @@ fn check_settings(request: &RecoveryOptions, release: &Release) -> Option<Findin
     let servers = settings.get(NAME_SERVERS).filter(is_checked);
     // A missing `brokerId` defaults to 0, the master's id, only if the role comes from `broker.conf`. Otherwise the id is unknown.
     let id = settings.get("brokerId").and_then(java::parse_long);
-    let has_master_id = id.map_or(request.is_set_by_config_file("brokerRole"), |id| id <= 0);
+    let has_master_id = id.map_or(options.is_set_by_config_file("brokerRole"), |id| id <= 0);
     if servers.is_some_and(|servers| !servers.trim_end_matches(';').split(';').all(is_address)) {
         Some(Finding::invalid_setting(
             NAME_SERVERS,
@@ -69,16 +69,16 @@ fn check_settings(request: &RecoveryOptions, release: &Release) -> Option<Findin
 /// Reports a `broker.conf` that enables DLedger without naming its peers, on a store that has never used DLedger (`DLedgerCommitLog`).
 pub(crate) fn missing_dledger_peers_finding(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
 ) -> Option<Finding> {
-    let is_unmet = request.is_set_by_config_file("enableDLegerCommitLog")
-        && !request.settings.contains_key("dLegerPeers")
+    let is_unmet = options.is_set_by_config_file("enableDLegerCommitLog")
+        && !options.settings.contains_key("dLegerPeers")
         && layout::dledger_dir(store).is_none();
     is_unmet.then(|| Finding::unmet_setting_dependency("enableDLegerCommitLog=true", "dLegerPeers"))
 }
 
-fn check_thread_pools(request: &RecoveryOptions) -> Option<Finding> {
-    let mut lines = request.settings.iter();
+fn check_thread_pools(options: &RecoveryOptions) -> Option<Finding> {
+    let mut lines = options.settings.iter();
     let (key, _) = lines.find(|(key, value)| file::is_nonpositive_pool_size(key, value))?;
     Some(Finding::invalid_setting(key, "INT >= 1".to_owned()))
 }
@@ -100,8 +100,8 @@ fn check_lock(store: &Store) -> Option<Finding> {
 
 /// Reports an invalid or conflicting port setting. A broker listens on the client port, on that port minus 2 (the VIP channel), and on a
 /// port for slaves. A value that is not a number counts as unset.
-fn check_ports(request: &RecoveryOptions, release: &Release) -> Option<Finding> {
-    let [clients, slaves] = PORTS.map(|key| java::parse_int(request.settings.get(key)?));
+fn check_ports(options: &RecoveryOptions, release: &Release) -> Option<Finding> {
+    let [clients, slaves] = PORTS.map(|key| java::parse_int(options.settings.get(key)?));
     let clients = clients.unwrap_or(10911);
     let slaves = slaves.filter(|port| *port > 0 && release.is_since("5.1.1"));
     let slaves = slaves.unwrap_or(clients.saturating_add(1));

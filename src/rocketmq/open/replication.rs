@@ -5,31 +5,31 @@ use crate::facts;
 use crate::recovery::result::basis::{Premise, PremiseState};
 use crate::recovery::result::effects::ReplicationRole;
 use crate::rocketmq::format::layout;
-use crate::rocketmq::options::{Options, ROLE, file};
+use crate::rocketmq::options::{ROLE, Settings, file};
 use crate::store::Store;
 
 /// Returns the node's role in replication.
 pub(crate) fn replication_role(
     store: &Store,
-    request: &RecoveryOptions,
-    options: &Options,
+    options: &RecoveryOptions,
+    settings: &Settings,
 ) -> ReplicationRole {
-    role_and_premise(store, request, options).0
+    role_and_premise(store, options, settings).0
 }
 
 /// Returns the node's role in replication, and how it is known.
 pub(crate) fn role_and_premise(
     store: &Store,
-    request: &RecoveryOptions,
-    options: &Options,
+    options: &RecoveryOptions,
+    settings: &Settings,
 ) -> (ReplicationRole, Premise) {
     use PremiseState::{Given, Inferred, Read, Unknown};
-    let settings = file::resolve_effective_settings(request, options);
+    let effective = file::resolve_effective_settings(options, settings);
     // `brokerId` is not consulted, because `BrokerStartup` resets it to 0 unless the role is SLAVE.
-    let [configured, _, peers] = ROLE.map(|key| settings.get(key));
+    let [configured, _, peers] = ROLE.map(|key| effective.get(key));
     let is_dledger = layout::dledger_dir(store).is_some();
     let has_one_peer = peers.is_some_and(|peers| !peers.trim_end_matches(';').contains(';'));
-    let (role, state, id) = match (request.replicas, configured) {
+    let (role, state, id) = match (options.replicas, configured) {
         (Some(1), _) => (ReplicationRole::OnlyCopy, Given, "role.only-copy"),
         _ if is_dledger && has_one_peer => (ReplicationRole::OnlyCopy, Read, "role.only-copy"),
         // DLedger acknowledges a message only when a majority has it. A leader that the other nodes elect therefore has every
@@ -37,27 +37,31 @@ pub(crate) fn role_and_premise(
         (Some(_), _) if is_dledger => (ReplicationRole::Follower, Given, "role.dledger"),
         _ if is_dledger => (ReplicationRole::Follower, Inferred, "role.dledger"),
         // A master under a controller acknowledges messages alone once its slaves have left the SyncStateSet.
-        _ if options.controller_mode => (ReplicationRole::Elected, Unknown, "role.elected"),
+        _ if settings.controller_mode => (ReplicationRole::Elected, Unknown, "role.elected"),
         (_, Some("SLAVE")) => (ReplicationRole::Follower, Read, "role.slave"),
         (_, Some("SYNC_MASTER")) => (ReplicationRole::Source, Read, "role.sync-master"),
         (Some(_), _) => (ReplicationRole::Source, Given, "role.copies"),
         // The default role, ASYNC_MASTER, is used both with and without slaves, so it does not show whether replicas exist.
         (None, _) => (ReplicationRole::Unknown, Unknown, "role.unknown"),
     };
-    let facts = facts! { n = u64::from(request.replicas.unwrap_or(0)) };
+    let facts = facts! { n = u64::from(options.replicas.unwrap_or(0)) };
     (role, Premise::with_facts(state, id, facts))
 }
 
 /// Returns true for a broker configured as a permanent slave, without DLedger or a controller to elect it master. A permanent slave
 /// delivers no delayed, scheduled or transactional messages, and copies `config/` from its master.
-pub(crate) fn is_fixed_slave(store: &Store, request: &RecoveryOptions, options: &Options) -> bool {
-    replication_role(store, request, options) == ReplicationRole::Follower
+pub(crate) fn is_fixed_slave(
+    store: &Store,
+    options: &RecoveryOptions,
+    settings: &Settings,
+) -> bool {
+    replication_role(store, options, settings) == ReplicationRole::Follower
         && layout::dledger_dir(store).is_none()
 }
 
 /// Returns true for a node that DLedger or a controller can elect master in place of another node.
-pub(crate) fn is_elected(store: &Store, request: &RecoveryOptions, options: &Options) -> bool {
-    match replication_role(store, request, options) {
+pub(crate) fn is_elected(store: &Store, options: &RecoveryOptions, settings: &Settings) -> bool {
+    match replication_role(store, options, settings) {
         ReplicationRole::Elected => true,
         ReplicationRole::Follower => layout::dledger_dir(store).is_some(),
         ReplicationRole::OnlyCopy | ReplicationRole::Source | ReplicationRole::Unknown => false,

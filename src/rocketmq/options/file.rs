@@ -6,9 +6,9 @@
 //! Source: `MixAll#properties2Object`, and the setters of `MessageStoreConfig` and `BrokerConfig` (4.4 to 5.3).
 
 use super::{
-    COMPACTION, EXTENSION_SIZE, FLUSH_TYPE, LOG_FOLDERS, NAME_SERVERS, Options, PORTS,
-    PREFERRED_QUEUES, QUEUE_SETTINGS, RETENTION_SETTINGS, ROLE, SETTINGS, STORAGE_MODE_SETTINGS,
-    TIMER, UNSIMULATED_SETTINGS,
+    COMPACTION, EXTENSION_SIZE, FLUSH_TYPE, LOG_FOLDERS, NAME_SERVERS, PORTS, PREFERRED_QUEUES,
+    QUEUE_SETTINGS, RETENTION_SETTINGS, ROLE, SETTINGS, STORAGE_MODE_SETTINGS, Settings, TIMER,
+    UNSIMULATED_SETTINGS,
 };
 use crate::broker::RecoveryOptions;
 use crate::decode::java;
@@ -108,15 +108,15 @@ pub(crate) fn legacy_setting_name(setting: &str, release: &Release) -> Option<&'
 /// Returns `request` with its version set to the detected `release`, so that `broker.conf` is interpreted as that release would do. The
 /// request is unchanged if it already names a version or has no settings file.
 pub(crate) fn with_detected_release<'a>(
-    request: &'a RecoveryOptions,
+    options: &'a RecoveryOptions,
     release: &Release,
 ) -> Cow<'a, RecoveryOptions> {
-    match request.release.is_none() && request.file_settings.is_some() {
+    match options.release.is_none() && options.file_settings.is_some() {
         true => Cow::Owned(RecoveryOptions {
             release: Some(release.asked.clone()),
-            ..request.clone()
+            ..options.clone()
         }),
-        false => Cow::Borrowed(request),
+        false => Cow::Borrowed(options),
     }
 }
 
@@ -139,10 +139,10 @@ impl EffectiveSettings {
 /// Works out which settings take effect. `inferred` holds the sizes inferred from the store's files.
 /// Settings that do not come from a file are passed on unchanged, to be validated by the caller.
 pub(crate) fn resolve_effective_settings(
-    request: &RecoveryOptions,
-    inferred: &Options,
+    options: &RecoveryOptions,
+    inferred: &Settings,
 ) -> EffectiveSettings {
-    let release = request
+    let release = options
         .release
         .as_deref()
         .and_then(|name| Release::parse(name).ok());
@@ -152,15 +152,15 @@ pub(crate) fn resolve_effective_settings(
         resolved: EffectiveSettings::default(),
     };
     let (mut unknown, mut given) = (Vec::new(), BTreeMap::new());
-    for (key, value) in &request.settings {
-        match intended_setting(key).filter(|_| request.is_set_by_config_file(key)) {
+    for (key, value) in &options.settings {
+        match intended_setting(key).filter(|_| options.is_set_by_config_file(key)) {
             Some(setting) if reader.key_in_this_version(setting) == Some(key) => {
                 reader.read_line(setting, value)
             }
             Some(setting) => unknown.push((key, setting, value)),
             // Skip a malformed line or an invalid thread pool size. Such a line sets nothing, and a separate check reports that it stops
             // the broker.
-            None if request.is_set_by_config_file(key)
+            None if options.is_set_by_config_file(key)
                 && (has_malformed_unicode_escape(value)
                     || is_nonpositive_pool_size(key, value)) => {}
             None => {
@@ -186,7 +186,7 @@ pub(crate) fn resolve_effective_settings(
 /// Interprets settings lines for one release and collects the findings.
 struct SettingsReader<'o> {
     release: Release,
-    inferred: &'o Options,
+    inferred: &'o Settings,
     resolved: EffectiveSettings,
 }
 
@@ -203,7 +203,7 @@ impl SettingsReader<'_> {
     }
 
     fn read_line(&mut self, setting: &'static str, value: &str) {
-        if let Some(default) = numeric_setting(&Options::default(), setting) {
+        if let Some(default) = numeric_setting(&Settings::default(), setting) {
             self.read_number_line(setting, value, default);
         } else if STRING_SETTINGS.contains(&setting) {
             self.read_string_line(setting, value);
@@ -263,7 +263,7 @@ impl SettingsReader<'_> {
     /// Handles a `broker.conf` line whose key this broker version does not recognise. If the line gives the size that the store's files
     /// have, an earlier broker honoured it. This version will use the default size instead.
     fn read_unknown_key(&mut self, key: &str, setting: &'static str, value: &str) {
-        let default = numeric_setting(&Options::default(), setting);
+        let default = numeric_setting(&Settings::default(), setting);
         let on_disk = numeric_setting(self.inferred, setting).filter(|size| Some(*size) != default);
         let was_effective = on_disk.is_some() && java::parse_long(value.trim()) == on_disk;
         let key = key.strip_prefix(BYTE_ORDER_MARK).unwrap_or(key);
@@ -322,23 +322,23 @@ fn is_size_setting(setting: &str) -> bool {
 }
 
 /// Returns the value of a numeric setting, or `None` for a setting of another type.
-fn numeric_setting(options: &Options, setting: &str) -> Option<i64> {
+fn numeric_setting(settings: &Settings, setting: &str) -> Option<i64> {
     Some(match setting {
-        "mappedFileSizeCommitLog" => options.mapped_file_size_commit_log.into(),
-        "mappedFileSizeConsumeQueue" => options.mapped_file_size_consume_queue.into(),
-        EXTENSION_SIZE => options.mapped_file_size_consume_queue_ext.into(),
-        "maxHashSlotNum" => options.max_hash_slot_num.into(),
-        "maxIndexNum" => options.max_index_num.into(),
-        "commitLogRecoverMaxNum" => options.commit_log_recover_max_num.into(),
-        "combineCQMaxExtraSearchCommitLogFiles" => options.double_write.extra_files.into(),
-        "compactionMappedFileSize" => options.compaction.mapped_file_size.into(),
-        "compactionCqMappedFileSize" => options.compaction.cq_mapped_file_size.into(),
-        "fileReservedTime" => options.file_reserved_time.into(),
-        "diskMaxUsedSpaceRatio" => options.disk_max_used_space_ratio.into(),
-        "diskSpaceCleanForciblyRatio" => options.disk_space_clean_forcibly_ratio.into(),
-        "timerPrecisionMs" => options.timer.precision_ms,
-        "timerRollWindowSlot" => options.timer.roll_window_slot,
-        "mappedFileSizeTimerLog" => options.timer.mapped_file_size_timer_log.into(),
+        "mappedFileSizeCommitLog" => settings.mapped_file_size_commit_log.into(),
+        "mappedFileSizeConsumeQueue" => settings.mapped_file_size_consume_queue.into(),
+        EXTENSION_SIZE => settings.mapped_file_size_consume_queue_ext.into(),
+        "maxHashSlotNum" => settings.max_hash_slot_num.into(),
+        "maxIndexNum" => settings.max_index_num.into(),
+        "commitLogRecoverMaxNum" => settings.commit_log_recover_max_num.into(),
+        "combineCQMaxExtraSearchCommitLogFiles" => settings.double_write.extra_files.into(),
+        "compactionMappedFileSize" => settings.compaction.mapped_file_size.into(),
+        "compactionCqMappedFileSize" => settings.compaction.cq_mapped_file_size.into(),
+        "fileReservedTime" => settings.file_reserved_time.into(),
+        "diskMaxUsedSpaceRatio" => settings.disk_max_used_space_ratio.into(),
+        "diskSpaceCleanForciblyRatio" => settings.disk_space_clean_forcibly_ratio.into(),
+        "timerPrecisionMs" => settings.timer.precision_ms,
+        "timerRollWindowSlot" => settings.timer.roll_window_slot,
+        "mappedFileSizeTimerLog" => settings.timer.mapped_file_size_timer_log.into(),
         "listenPort" => 10911,
         "haListenPort" => 10912,
         "brokerId" => 0,

@@ -11,7 +11,7 @@ use crate::rocketmq::format::consume_queue::{UNIT, UNIT_U64, Unit};
 use crate::rocketmq::format::layout::{self, QueueKey};
 use crate::rocketmq::ids;
 use crate::rocketmq::offset_resets::find_queues_without_files;
-use crate::rocketmq::options::Options;
+use crate::rocketmq::options::Settings;
 use crate::rocketmq::release::Release;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
@@ -31,12 +31,12 @@ const EXPIRED_ENTRY: Unit = Unit {
 pub(super) fn recreate_idle_queues(
     store: &Store,
     release: &Release,
-    options: &Options,
+    settings: &Settings,
 ) -> Result<Option<Repair>, ReadError> {
     let ends = find_queues_without_files(store, release)?;
     let queues = without_messages(store, ends.keys().cloned())?;
     // The broker rounds the file size up to a multiple of the entry size.
-    let size = pos_of(options.mapped_file_size_consume_queue.into());
+    let size = pos_of(settings.mapped_file_size_consume_queue.into());
     let file_entries = long_of(size.div_ceil(UNIT_U64));
     let bytes_of = |entries: i64| entries.saturating_mul(UNIT.into());
     let (mut edits, mut left) = (Vec::new(), MAX_RECREATED_BYTES);
@@ -67,7 +67,7 @@ pub(super) fn recreate_idle_queues(
 /// because a queue whose messages are in an omitted file would look idle.
 pub(crate) fn keep_idle_queues(
     store: &Store,
-    options: &Options,
+    settings: &Settings,
     repair: &mut Repair,
 ) -> Result<(), ReadError> {
     let root = layout::consume_queue_dir();
@@ -75,7 +75,7 @@ pub(crate) fn keep_idle_queues(
     let Some(at) = repair.edits.iter().position(|edit| *edit == deletes_all) else {
         return Ok(());
     };
-    let kept = folders_to_keep(store, options)?;
+    let kept = folders_to_keep(store, settings)?;
     if kept.is_empty() {
         return Ok(());
     }
@@ -96,8 +96,8 @@ pub(crate) fn keep_idle_queues(
 }
 
 /// Returns the folders of the queues that have no message in the log and that the broker can load.
-fn folders_to_keep(store: &Store, options: &Options) -> Result<BTreeSet<StorePath>, ReadError> {
-    let size = options.mapped_file_size_consume_queue;
+fn folders_to_keep(store: &Store, settings: &Settings) -> Result<BTreeSet<StorePath>, ReadError> {
+    let size = settings.mapped_file_size_consume_queue;
     let is_loadable = |path: &StorePath| {
         let file = store.get(path);
         java::parse_long(path.name()).is_some()

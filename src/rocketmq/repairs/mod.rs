@@ -20,7 +20,7 @@ pub use required::required_repair;
 use super::analysis::losses::records;
 use super::format::layout;
 use super::open::replication;
-use super::options::Options;
+use super::options::Settings;
 use super::release::Release;
 use crate::broker::RecoveryOptions;
 use crate::recovery::edit::{Edit, HexBytes};
@@ -32,7 +32,7 @@ use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeSet;
 
 /// Returns the changes that may shorten startup. Recovery scans much less of the log after a clean shutdown than after a crash.
-pub fn repairs_for_faster_startup(store: &Store, options: &Options) -> Vec<Repair> {
+pub fn repairs_for_faster_startup(store: &Store, settings: &Settings) -> Vec<Repair> {
     let mut shortcuts = Vec::new();
     let abort = layout::abort_file();
     if store.get(&abort).is_some() {
@@ -40,7 +40,7 @@ pub fn repairs_for_faster_startup(store: &Store, options: &Options) -> Vec<Repai
             ids::REPAIR_ABORT_AWAY,
             vec![Edit::delete(abort)],
         ));
-        if options.message_index_enable && options.message_index_safe {
+        if settings.message_index_enable && settings.message_index_safe {
             let edits = vec![setting_edit("messageIndexSafe", false)];
             shortcuts.push(Repair::new(ids::REPAIR_INDEX_TIME_OUT, edits));
         }
@@ -58,9 +58,9 @@ fn setting_edit(name: &str, value: impl ToString) -> Edit {
 /// Returns the repairs that may save messages, the least invasive first. `lost` lists the messages that recovery of this store loses.
 pub fn propose_repairs(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     release: Release,
-    options: &Options,
+    settings: &Settings,
     lost: &[Loss],
 ) -> Result<Vec<Repair>, ReadError> {
     if let Some(folder) = layout::dledger_dir(store) {
@@ -75,10 +75,10 @@ pub fn propose_repairs(
     let mut bridge = bridge::restore_or_fill_damaged_ranges(
         store,
         lost,
-        options.force_verify_prop_crc,
+        settings.force_verify_prop_crc,
         offsets_per_op,
     )?;
-    match replication::replication_role(store, request, options) {
+    match replication::replication_role(store, options, settings) {
         ReplicationRole::Follower => bridge = refetch::truncate_at_first_damage(store, lost),
         // Write no filler records on a master. Its slave still has the destroyed messages, and fillers would hide them
         // permanently. If the slave's store was provided, a plan has already copied what it has.
@@ -89,9 +89,9 @@ pub fn propose_repairs(
     }
     let queues = queues::queue_rebuild_repair(
         store,
-        request,
-        release.clone(),
         options,
+        release.clone(),
+        settings,
         &bridge.edits,
         lost,
     )?;
@@ -118,10 +118,12 @@ pub fn propose_repairs(
     }
     repairs.push(queues);
     // A node that copies from a master needs the exact end of each queue, and a committed offset is only a lower bound.
-    if !replication::is_elected(store, request, options)
-        && !replication::is_fixed_slave(store, request, options)
+    if !replication::is_elected(store, options, settings)
+        && !replication::is_fixed_slave(store, options, settings)
     {
-        repairs.extend(idle_queues::recreate_idle_queues(store, &release, options)?);
+        repairs.extend(idle_queues::recreate_idle_queues(
+            store, &release, settings,
+        )?);
     }
     Ok(repairs)
 }
@@ -140,8 +142,12 @@ fn missing_file_offsets(store: &Store, size: i64) -> Vec<i64> {
 
 /// Returns the log files to copy from a slave, which has the same bytes at the same offsets. These are the files with damaged messages,
 /// plus all missing files if the location of a message is unknown.
-pub fn files_to_restore(store: &Store, options: &Options, damaged: &[Loss]) -> BTreeSet<StorePath> {
-    let size = i64::from(options.mapped_file_size_commit_log);
+pub fn files_to_restore(
+    store: &Store,
+    settings: &Settings,
+    damaged: &[Loss],
+) -> BTreeSet<StorePath> {
+    let size = i64::from(settings.mapped_file_size_commit_log);
     let offsets = damaged.iter().filter_map(|loss| loss.physical_offset);
     let starts = offsets.filter_map(|offset| Some(offset.checked_div(size)?.saturating_mul(size)));
     let is_somewhere = damaged.iter().any(|loss| loss.physical_offset.is_none());

@@ -16,7 +16,7 @@ use crate::rocketmq::analysis::losses::records;
 use crate::rocketmq::format::consume_queue::{self, UNIT_U64, Unit};
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::ids;
-use crate::rocketmq::options::{EXTENSION, Options};
+use crate::rocketmq::options::{EXTENSION, Settings};
 use crate::rocketmq::release::Release;
 use crate::rocketmq::rules;
 use crate::store::{ReadAt, ReadError, Store, find};
@@ -29,9 +29,9 @@ const MAX_EMBEDDED_BYTES: u64 = 1 << 20;
 /// messages whose bytes are damaged.
 pub(super) fn queue_rebuild_repair(
     store: &Store,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     release: Release,
-    options: &Options,
+    settings: &Settings,
     bridges: &[Edit],
     lost: &[Loss],
 ) -> Result<Repair, ReadError> {
@@ -39,7 +39,7 @@ pub(super) fn queue_rebuild_repair(
     let log = records::commit_log_files(store);
     let files = log.len();
     let is_fully_scanned =
-        i32::try_from(files).is_ok_and(|files| files <= options.max_recovery_files());
+        i32::try_from(files).is_ok_and(|files| files <= settings.max_recovery_files());
     let is_limited = !is_fully_scanned && ActiveRules::of(release.known).has(&rules::START_LIMIT);
     let is_first = |loss: &Loss| loss.evidence == LossEvidence::Unit && loss.slot.offset() == 0;
     let lacks_first_message =
@@ -48,20 +48,20 @@ pub(super) fn queue_rebuild_repair(
         return Ok(Repair::new(ids::REPAIR_QUEUES_ANEW, edits));
     }
     let (setting, value) = ("commitLogRecoverMaxNum".to_owned(), files.to_string());
-    let mut request = request.clone();
+    let mut options = options.clone();
     // Disable `ConsumeQueueExt`: the plan includes no extension files, so the entries must hold tags codes rather than extension addresses.
     // The broker can read both forms.
-    request
+    options
         .settings
         .insert(EXTENSION.to_owned(), false.to_string());
     if is_limited {
-        request.settings.insert(setting.clone(), value.clone());
+        options.settings.insert(setting.clone(), value.clone());
     }
     // Simulate a clean shutdown, because recovery after a crash would skip the older log files and leave their messages out of the queues.
     let clean_shutdown = [Edit::delete(layout::abort_file())];
     let without_queues = edit::apply(store, &[bridges, &edits, &clean_shutdown].concat())?;
     let started =
-        analysis::simulate_startup(&without_queues, &request, release, false, None, &mut |_| {});
+        analysis::simulate_startup(&without_queues, &options, release, false, None, &mut |_| {});
     let made = match started
         .ok()
         .as_ref()

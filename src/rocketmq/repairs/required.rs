@@ -12,7 +12,7 @@ use crate::rocketmq::format::consume_queue::UNIT;
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::format::message;
 use crate::rocketmq::ids;
-use crate::rocketmq::options::{self, Options};
+use crate::rocketmq::options::{self, Settings};
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::FILES_IGNORED;
 use crate::store::{ReadError, Store, StorePath};
@@ -22,18 +22,18 @@ use std::collections::BTreeMap;
 pub fn required_repair(
     store: &Store,
     outcome: &Outcome,
-    options: &Options,
+    settings: &Settings,
 ) -> Result<Option<Repair>, ReadError> {
     let repair = |id, edits| Ok(Some(Repair::new(id, edits)));
-    if options.duplication_enable {
+    if settings.duplication_enable {
         // The running broker never advances `confirmOffset`, so new messages would reach no queue.
         return repair(
             ids::REPAIR_DUPLICATION_OFF,
             vec![setting_edit("duplicationEnable", false)],
         );
     }
-    let defaults = Options::default();
-    if options.mapped_file_size_consume_queue <= UNIT {
+    let defaults = Settings::default();
+    if settings.mapped_file_size_consume_queue <= UNIT {
         let size = defaults.mapped_file_size_consume_queue;
         let away = Edit::delete(layout::consume_queue_dir());
         let edits = vec![away, setting_edit("mappedFileSizeConsumeQueue", size)];
@@ -48,7 +48,7 @@ pub fn required_repair(
         let mut findings = outcome.findings.iter();
         let ignored = findings.find(|finding| finding.id == FILES_IGNORED);
         return match ignored.and_then(|finding| finding.place.as_ref()) {
-            Some(place) => repair_for_file(store, place.file.clone(), options),
+            Some(place) => repair_for_file(store, place.file.clone(), settings),
             None => Ok(None),
         };
     };
@@ -89,11 +89,11 @@ pub fn required_repair(
     }
     if rule == rules::CHECK_HUGE_SIZE.id {
         let bridge =
-            bridge::restore_or_fill_damaged_ranges(store, &[], options.force_verify_prop_crc, 1)?;
+            bridge::restore_or_fill_damaged_ranges(store, &[], settings.force_verify_prop_crc, 1)?;
         return Ok(Some(bridge).filter(|bridge| !bridge.edits.is_empty()));
     }
     match path {
-        Some(path) => repair_for_file(store, path, options),
+        Some(path) => repair_for_file(store, path, settings),
         None => Ok(None),
     }
 }
@@ -102,7 +102,7 @@ pub fn required_repair(
 fn repair_for_file(
     store: &Store,
     path: StorePath,
-    options: &Options,
+    settings: &Settings,
 ) -> Result<Option<Repair>, ReadError> {
     let repair = |id, edits| Ok(Some(Repair::new(id, edits)));
     let Some(file) = store.get(&path) else {
@@ -111,7 +111,7 @@ fn repair_for_file(
         }
         // The file that stopped startup is not in the input. Recovery must have created it while dispatching a message with an invalid
         // queue offset.
-        let edits = correct_negative_queue_offsets(store, options.force_verify_prop_crc)?;
+        let edits = correct_negative_queue_offsets(store, settings.force_verify_prop_crc)?;
         return match edits.is_empty() {
             true => Ok(None),
             false => repair(ids::REPAIR_QUEUE_OFFSET_RIGHT, edits),
@@ -120,7 +120,7 @@ fn repair_for_file(
     let layout = Layout::of(store);
     let role = layout.role(&path);
     if role == FileRole::Beside(AuxiliaryStore::QueueExtension) {
-        return Ok(Some(extension_file_repair(store, &layout, options)));
+        return Ok(Some(extension_file_repair(store, &layout, settings)));
     }
     let is_alike =
         |other: &FileRole| std::mem::discriminant(other) == std::mem::discriminant(&role);
@@ -128,11 +128,11 @@ fn repair_for_file(
     let (name, wanted) = match role {
         FileRole::CommitLog { .. } => (
             "mappedFileSizeCommitLog",
-            options.mapped_file_size_commit_log,
+            settings.mapped_file_size_commit_log,
         ),
         _ => (
             "mappedFileSizeConsumeQueue",
-            options.mapped_file_size_consume_queue,
+            settings.mapped_file_size_consume_queue,
         ),
     };
     // Log files never overlap, so a file that begins inside another one does not belong to the log.
@@ -170,10 +170,10 @@ fn repair_for_file(
 
 /// Returns the repair for a bad `ConsumeQueueExt` file. Extension files are deleted only together with the queues, because the old entries
 /// would otherwise point to the extension data of new messages.
-fn extension_file_repair(store: &Store, layout: &Layout, options: &Options) -> Repair {
+fn extension_file_repair(store: &Store, layout: &Layout, settings: &Settings) -> Repair {
     let is_one = |role: &FileRole| *role == FileRole::Beside(AuxiliaryStore::QueueExtension);
     match options::most_common_file_size(store, layout, is_one) {
-        Some(usual) if usual != options.mapped_file_size_consume_queue_ext => Repair::new(
+        Some(usual) if usual != settings.mapped_file_size_consume_queue_ext => Repair::new(
             ids::REPAIR_AS_FILES_ARE,
             vec![setting_edit(options::EXTENSION_SIZE, usual)],
         ),

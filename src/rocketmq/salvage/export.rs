@@ -17,12 +17,12 @@ use crate::rocketmq::advisor::{LowestCommittedOffsets, visit_annotated_losses};
 use crate::rocketmq::analysis::losses::identity::MessageForm;
 use crate::rocketmq::analysis::losses::records::{self, Record, RecordDetail, ScanItem};
 use crate::rocketmq::consumer_offsets::tables::ConfigTables;
-use crate::rocketmq::contents::inspect::options_of;
+use crate::rocketmq::contents::inspect::settings_of;
 use crate::rocketmq::contents::look_up::look_up;
 use crate::rocketmq::format::message::{self, Transaction, property_value};
 use crate::rocketmq::format::{body, topics};
 use crate::rocketmq::open::broker_conf::BROKER_NAME;
-use crate::rocketmq::options::Options;
+use crate::rocketmq::options::Settings;
 use crate::rocketmq::release::Release;
 use crate::rocketmq::startup::metadata::config;
 use crate::rocketmq::startup::record::delay_levels::DelayLevels;
@@ -105,7 +105,7 @@ struct Exporter<'e> {
     store: &'e Store,
     selection: &'e ExportSelection,
     broker_name: Option<String>,
-    options: Options,
+    settings: Settings,
     delays: DelayLevels,
     /// For each queue of the schedule topic, the offset up to which it was delivered.
     delay_offsets: BTreeMap<i32, i64>,
@@ -128,7 +128,7 @@ struct Exporter<'e> {
 pub(super) fn export(
     store: &Store,
     started: &RecoveryResult,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     selection: &ExportSelection,
     line: &mut dyn FnMut(&str),
     progress: &mut dyn FnMut(Progress),
@@ -138,7 +138,7 @@ pub(super) fn export(
         visit_annotated_losses(
             store,
             started,
-            request,
+            options,
             &mut |loss| lost.add(&loss),
             progress,
         )?;
@@ -147,18 +147,18 @@ pub(super) fn export(
         Release::parse(&started.outcome.broker.release).unwrap_or_else(|_| Release::assumed());
     let tables = ConfigTables::of(&config::load(store, release.known)?, &release);
     let truncation = EarlierLogTruncation::find(store)?;
-    let options = options_of(store, request);
+    let settings = settings_of(store, options);
     let mut exporter = Exporter {
         store,
         selection,
-        broker_name: match request.host_settings.get(BROKER_NAME) {
+        broker_name: match options.host_settings.get(BROKER_NAME) {
             Some(name) => Some(name.trim().to_owned()),
             None => group_identity(store)?.remove(BROKER_NAME),
         },
-        delays: DelayLevels::parse(&options.message_delay_level).unwrap_or_default(),
+        delays: DelayLevels::parse(&settings.message_delay_level).unwrap_or_default(),
         delay_offsets: config::read_delay_queue_offsets(store, release.known)?,
         timer_read_ms: timer::read_checkpoint(&Overlay::over(store))?.last_read_time_ms,
-        options,
+        settings,
         tables: &tables,
         committed: LowestCommittedOffsets::new(&tables),
         recovered: RecoveredLogState::of(&started.outcome),
@@ -361,7 +361,7 @@ impl Exporter<'_> {
         let result = look_up(
             self.store,
             &self.recovered,
-            &self.options,
+            &self.settings,
             &query,
             StoreSnapshotPoint::Before,
         )?;

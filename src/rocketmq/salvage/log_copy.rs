@@ -12,7 +12,7 @@ use crate::decode::num::{long_of, pos_of, u64_of, usize_of};
 use crate::recovery::edit::{Edit, HexBytes};
 use crate::recovery::result::effects::ReplicationRole;
 use crate::rocketmq::analysis::losses::records::{self, Record};
-use crate::rocketmq::contents::inspect::options_of;
+use crate::rocketmq::contents::inspect::settings_of;
 use crate::rocketmq::format::{dledger, epoch_file, layout, message};
 use crate::rocketmq::open::replication;
 use crate::rocketmq::options::{ROLE, file};
@@ -31,15 +31,18 @@ pub(super) struct ReplicaCommitLog {
 }
 
 impl ReplicaCommitLog {
-    pub fn new(store: &Store, request: &RecoveryOptions) -> Result<Self, ReadError> {
-        let (files, options) = (records::commit_log_files(store), options_of(store, request));
-        let is_elected = options.controller_mode || layout::dledger_dir(store).is_some();
+    pub fn new(store: &Store, options: &RecoveryOptions) -> Result<Self, ReadError> {
+        let (files, settings) = (
+            records::commit_log_files(store),
+            settings_of(store, options),
+        );
+        let is_elected = settings.controller_mode || layout::dledger_dir(store).is_some();
         let is_follower = matches!(
-            replication::replication_role(store, request, &options),
+            replication::replication_role(store, options, &settings),
             ReplicationRole::Follower | ReplicationRole::Elected
         );
         let has_role = ROLE.iter().any(|key| {
-            file::resolve_effective_settings(request, &options)
+            file::resolve_effective_settings(options, &settings)
                 .get(key)
                 .is_some()
         });

@@ -31,18 +31,18 @@ impl Salvager for RocketMqSalvager {
         &self,
         store: &Store,
         started: &RecoveryResult,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         selection: &ExportSelection,
         line: &mut dyn FnMut(&str),
         progress: &mut dyn FnMut(Progress),
     ) -> Result<ExportSummary, ReadError> {
-        export::export(store, started, request, selection, line, progress)
+        export::export(store, started, options, selection, line, progress)
     }
 
     fn earlier_truncations(
         &self,
         store: &Store,
-        _request: &RecoveryOptions,
+        _options: &RecoveryOptions,
     ) -> Result<Vec<Finding>, ReadError> {
         let Some(truncation) = EarlierLogTruncation::find(store)? else {
             return stale_entries::infer_truncation(store);
@@ -72,11 +72,11 @@ impl Salvager for RocketMqSalvager {
         lines.filter_map(finding).take(MAX_LISTED).collect()
     }
 
-    fn log_copies(&self, store: &Store, request: &RecoveryOptions) -> Result<LogCopies, ReadError> {
+    fn log_copies(&self, store: &Store, options: &RecoveryOptions) -> Result<LogCopies, ReadError> {
         let mut copies = LogCopies::new();
         copies.insert(
             LOG_NAME.to_owned(),
-            Box::new(log_copy::ReplicaCommitLog::new(store, request)?),
+            Box::new(log_copy::ReplicaCommitLog::new(store, options)?),
         );
         Ok(copies)
     }

@@ -28,7 +28,7 @@ pub(crate) struct CompactedQueue {
 impl StartupContext<'_> {
     /// Loads and recovers every queue of every compacted topic.
     pub(super) fn load_compacted_topics(&mut self) -> StartupResult {
-        if !self.rule_applies(&rules::COMPACTION_LOADED, self.options.compaction.enable) {
+        if !self.rule_applies(&rules::COMPACTION_LOADED, self.settings.compaction.enable) {
             return Ok(());
         }
         for topic in self.folders_in(&StorePath::new(COMPACTION_LOG)) {
@@ -66,7 +66,7 @@ impl StartupContext<'_> {
             self.skip_compacted_queue(&key, Location::missing(&units_dir));
             return Ok(());
         }
-        let (log_size, units_size) = self.options.compaction.file_sizes();
+        let (log_size, units_size) = self.settings.compaction.file_sizes();
         let Some(mut log) = self.load_compacted_files(&key, &log_dir, log_size)? else {
             return Ok(());
         };

@@ -252,7 +252,7 @@ impl StartupContext<'_> {
         if can_write && self.put_message_position_info(queue, record)? {
             // Only releases before 5.5 (fewer than six checkpoint fields) update `logicsMsgTimestamp` here. Later ones update it at the
             // next queue flush, a second after startup.
-            if self.options.release.policy().checkpoint_longs < 6 {
+            if self.settings.release.policy().checkpoint_longs < 6 {
                 self.checkpoint.logics_msg_timestamp = request.store_timestamp;
             }
             return Ok(());
@@ -307,7 +307,7 @@ impl StartupContext<'_> {
         record: &DispatchRecord<'_>,
     ) -> StartupResult<bool> {
         let request = record.request;
-        let address = match self.options.consume_queue_ext {
+        let address = match self.settings.consume_queue_ext {
             true => self.append_extension_entry(no, record)?,
             false => None,
         };

@@ -35,7 +35,7 @@ enum QueueFileKind {
 impl StartupContext<'_> {
     /// Loads and recovers the store (`DefaultMessageStore#load`).
     pub(crate) fn load(&mut self) -> StartupResult {
-        let delay_levels = self.options.release.policy().delay_levels;
+        let delay_levels = self.settings.release.policy().delay_levels;
         if delay_levels == DelayLevelsLoadPhase::BeforeLoad {
             self.read_delay_levels();
         }
@@ -76,7 +76,7 @@ impl StartupContext<'_> {
         self.load_delay_config_before_log()?;
         self.load_log_and_queue_files()?;
         self.load_checkpoint()?;
-        let normal_start = self.options.release.policy().normal_start;
+        let normal_start = self.settings.release.policy().normal_start;
         let depends_on_queues = mode == RecoveryMode::Normal
             && normal_start != CleanShutdownScanStart::ThirdLastFile
             || self.rocksdb.is_some();
@@ -165,7 +165,7 @@ impl StartupContext<'_> {
 
     /// Parses the delay levels as 5.x does (`parseDelayLevel`). An invalid level ends the list, and fails startup only after recovery.
     fn read_delay_levels(&mut self) {
-        self.delays = DelayLevels::parse_until_error(&self.options.message_delay_level);
+        self.delays = DelayLevels::parse_until_error(&self.settings.message_delay_level);
     }
 
     /// Returns true if `abort` is absent, which means a clean shutdown (`isTempFileExist`). A copy of a running broker's store includes
@@ -202,11 +202,11 @@ impl StartupContext<'_> {
     /// Loads `commitlog/` (`MappedFileQueue#load`). Every file must have the configured size and a numeric name.
     fn load_commit_log(&mut self) -> StartupResult {
         // DLedger loads its files when it recovers.
-        if self.options.dledger_commit_log {
+        if self.settings.dledger_commit_log {
             return Ok(());
         }
         let dir = layout::commit_log_dir();
-        let expected = self.options.mapped_file_size_commit_log;
+        let expected = self.settings.mapped_file_size_commit_log;
         let entries = match self.store.list(&dir) {
             Some(entries) if self.is_rule_enabled(&rules::LOG_FILES) => entries,
             _ => Vec::new(),
@@ -297,7 +297,7 @@ impl StartupContext<'_> {
 
     /// Reports gaps between commit log files. The broker starts despite a gap, but consumers cannot read the messages in it.
     fn report_missing_log_files(&mut self) {
-        let size = i64::from(self.options.mapped_file_size_commit_log);
+        let size = i64::from(self.settings.mapped_file_size_commit_log);
         let dir = layout::commit_log_dir();
         for pair in self.log.files.windows(2) {
             let [before, after] = pair else { continue };
@@ -341,7 +341,7 @@ impl StartupContext<'_> {
         // tries to open the directory as a file and fails.
         const DIRECTORY_SIZE: u64 = 4096;
         let found = size.unwrap_or(DIRECTORY_SIZE);
-        let passes = self.options.release.policy().passes_wrong_length;
+        let passes = self.settings.release.policy().passes_wrong_length;
         if !passes || !self.has_wrong_size(rule, Some(found), expected) {
             return false;
         }
@@ -455,7 +455,7 @@ impl StartupContext<'_> {
                     || facts! { topic = Fact::topic(topic.name.as_str()), queue = id },
                 );
                 files = files.saturating_add(loaded?);
-                if self.options.consume_queue_ext {
+                if self.settings.consume_queue_ext {
                     self.load_queue_files(no, QueueFileKind::Extension, &on_map)?;
                 }
             }
@@ -481,12 +481,12 @@ impl StartupContext<'_> {
         let (folder, expected, length) = match kind {
             QueueFileKind::Units => (
                 key.folder(),
-                self.options.mapped_file_size_consume_queue,
+                self.settings.mapped_file_size_consume_queue,
                 &rules::QUEUE_LENGTH,
             ),
             QueueFileKind::Extension => (
                 key.extension_folder(),
-                self.options.mapped_file_size_consume_queue_ext,
+                self.settings.mapped_file_size_consume_queue_ext,
                 &rules::EXTENSION_LENGTH,
             ),
         };
@@ -558,7 +558,7 @@ impl StartupContext<'_> {
             .filter(|_| self.is_rule_enabled(&rules::CHECKPOINT_READ));
         let Some(file) = found else {
             self.disk.create(path.clone(), checkpoint::FILE_SIZE);
-            if self.options.release.policy().checkpoint_longs > 4 {
+            if self.settings.release.policy().checkpoint_longs > 4 {
                 self.set_confirm_offset(0);
             }
             if !self.is_rule_enabled(&rules::CHECKPOINT_MISSING) {
@@ -589,7 +589,7 @@ impl StartupContext<'_> {
             index_msg_timestamp: read.index_msg_timestamp,
             ..Checkpoint::default()
         };
-        let longs = self.options.release.policy().checkpoint_longs;
+        let longs = self.settings.release.policy().checkpoint_longs;
         if longs > 3 {
             self.checkpoint.master_flushed_offset = read.master_flushed_offset;
         }
@@ -669,7 +669,7 @@ impl StartupContext<'_> {
 
     /// Loads the delay offsets and delay levels before anything else, as releases up to 4.9.1 do.
     fn load_delay_config_before_log(&mut self) -> StartupResult {
-        if self.options.release.policy().delay_levels == DelayLevelsLoadPhase::BeforeLog
+        if self.settings.release.policy().delay_levels == DelayLevelsLoadPhase::BeforeLog
             && let Some(levels) = self.load_delay_service()?
         {
             self.delays = levels;
@@ -680,7 +680,7 @@ impl StartupContext<'_> {
     /// Picks between two variants of a recovery rule: `first` for releases that load the delay offsets and levels before the commit log (up
     /// to 4.9.1), and `last` for all others.
     fn delay_rule_for_release(&self, first: &'static Rule, last: &'static Rule) -> &'static Rule {
-        match self.options.release.policy().delay_levels {
+        match self.settings.release.policy().delay_levels {
             DelayLevelsLoadPhase::BeforeLog => first,
             _ => last,
         }
@@ -712,7 +712,7 @@ impl StartupContext<'_> {
     fn load_delay_service(&mut self) -> StartupResult<Option<DelayLevels>> {
         self.load_delay_offsets()?;
         let rule = self.delay_rule_for_release(&rules::FIRST_DELAY_LEVELS, &rules::DELAY_LEVELS);
-        let text = &self.options.message_delay_level;
+        let text = &self.settings.message_delay_level;
         match DelayLevels::parse(text) {
             None if self.is_rule_enabled(rule) => {
                 let facts = facts! { text = text };

@@ -51,7 +51,7 @@ pub(crate) mod start_file;
 
 use super::format::checkpoint::Checkpoint;
 use super::format::layout::{self, FileRole, Layout, QueueKey};
-use super::options::Options;
+use super::options::Settings;
 use super::release::ConfirmOffset;
 use crate::decode::num::pos_of;
 use crate::recovery::replay::map::{Lane, LaneKind, MapFile, StoreMap};
@@ -122,7 +122,7 @@ pub(crate) type StartupResult<T = ()> = Result<T, StartupError>;
 /// The state of one simulated startup: the broker's memory, the files that it has written, and the steps so far.
 pub(crate) struct StartupContext<'s> {
     pub(crate) store: &'s Store,
-    pub(crate) options: &'s Options,
+    pub(crate) settings: &'s Settings,
     /// The recovery behaviours that the simulated release has. The set is cached because it is consulted many times per message.
     pub(crate) rules: ActiveRules<'s>,
     pub(crate) disk: Overlay,
@@ -192,7 +192,7 @@ impl<'s> StartupContext<'s> {
     /// Creates the state for simulating a startup on `store`, including the diagram of the store's files before recovery.
     pub(crate) fn new(
         store: &'s Store,
-        options: &'s Options,
+        settings: &'s Settings,
         layout: &Layout,
         progress: &'s mut dyn FnMut(Progress),
     ) -> Self {
@@ -240,8 +240,8 @@ impl<'s> StartupContext<'s> {
         }
         Self {
             store,
-            options,
-            rules: options.rules(),
+            settings,
+            rules: settings.rules(),
             disk: Overlay::over(store),
             recorder: TraceRecorder::default(),
             map: StoreDiagramBuilder {
@@ -254,18 +254,18 @@ impl<'s> StartupContext<'s> {
                 bytes: 0,
                 of: log_bytes,
             },
-            log: MappedFileQueue::new(options.mapped_file_size_commit_log),
+            log: MappedFileQueue::new(settings.mapped_file_size_commit_log),
             dledger: None,
             compacted: Vec::new(),
             queues: ConsumeQueues::default(),
-            index: IndexService::new(options),
+            index: IndexService::new(settings),
             checkpoint: Checkpoint::default(),
             confirm_offset: -1,
             is_master: false,
             topic_queue_table: BTreeMap::new(),
             delays: DelayLevels::default(),
             queues_writable: true,
-            buffer: if options.release.policy().keeps_buffer {
+            buffer: if settings.release.policy().keeps_buffer {
                 BrokerCopyBufferSize::REUSED
             } else {
                 BrokerCopyBufferSize::PER_RECORD
@@ -274,9 +274,9 @@ impl<'s> StartupContext<'s> {
             scan: recover::LogScanState::default(),
             rocksdb: None,
             copy: None,
-            special_queues: RocksDbAndBatchQueues::detect(layout, options),
+            special_queues: RocksDbAndBatchQueues::detect(layout, settings),
             observations: StartupObservations::default(),
-            store_log: SimulatedBrokerLog::new(options.release, false),
+            store_log: SimulatedBrokerLog::new(settings.release, false),
             moments: None,
         }
     }
@@ -301,10 +301,10 @@ impl<'s> StartupContext<'s> {
             crc,
             body,
             dup_info: false,
-            property_crc: self.options.force_verify_prop_crc,
+            property_crc: self.settings.force_verify_prop_crc,
             buffer: self.buffer,
             delays: &self.delays,
-            splits_values: self.options.release.policy().splits_values,
+            splits_values: self.settings.release.policy().splits_values,
             rules: self.rules,
         }
     }
@@ -314,11 +314,11 @@ impl<'s> StartupContext<'s> {
         RecordValidator {
             crc,
             dup_info: false,
-            property_crc: self.options.force_verify_prop_crc,
+            property_crc: self.settings.force_verify_prop_crc,
             buffer: self.buffer,
             delays: self.delays.clone(),
-            release: self.options.release,
-            without: self.options.without_rule.clone(),
+            release: self.settings.release,
+            without: self.settings.without_rule.clone(),
         }
     }
 
@@ -375,10 +375,10 @@ impl<'s> StartupContext<'s> {
     /// Reproduces `getConfirmOffset`. The result is normally the end of the log. The stored offset is returned instead with
     /// `duplicationEnable`, for a controller-mode node without a role, and in releases that do not maintain the offset.
     pub(crate) fn confirm_offset(&self) -> i64 {
-        match self.options.release.policy().confirm_offset {
+        match self.settings.release.policy().confirm_offset {
             ConfirmOffset::NotKept => self.confirm_offset,
-            _ if self.options.duplication_enable => self.confirm_offset,
-            _ if self.options.waits_for_role() && !self.is_master => self.confirm_offset,
+            _ if self.settings.duplication_enable => self.confirm_offset,
+            _ if self.settings.waits_for_role() && !self.is_master => self.confirm_offset,
             _ => self.log.max_offset(),
         }
     }
@@ -425,7 +425,7 @@ impl StartupContext<'_> {
     /// Fails if the file listing is incomplete or the log is an unsupported DLedger setup, because any verdict would then be wrong.
     pub(crate) fn ensure_log_is_supported(&self) -> StartupResult {
         self.store.is_listed()?;
-        if self.options.dledger_commit_log && self.supported_dledger_dir().is_none() {
+        if self.settings.dledger_commit_log && self.supported_dledger_dir().is_none() {
             return Err(StartupError::Unsupported {
                 id: "beside.dledger",
             });

@@ -230,8 +230,8 @@ impl StartupContext<'_> {
         };
         let size = bytes_of_file.size();
         let checking = RecordValidator {
-            dup_info: self.options.duplication_enable,
-            ..self.new_record_validator(self.options.check_crc_on_recover)
+            dup_info: self.settings.duplication_enable,
+            ..self.new_record_validator(self.settings.check_crc_on_recover)
         };
         let mut scan = FileScan {
             file,
@@ -355,7 +355,7 @@ impl StartupContext<'_> {
     /// dispatches it. The first undispatched message starts exactly at that offset. The broker compares with `>`, so it skips that message
     /// permanently.
     fn is_past_queue_end(&self, request: &DispatchRequest) -> bool {
-        let dispatches_past_queues = self.options.release.policy().normal_dispatch
+        let dispatches_past_queues = self.settings.release.policy().normal_dispatch
             == NormalDispatch::BehindQueues
             && self.is_rule_enabled(&rules::SCAN_BEHIND_QUEUES);
         dispatches_past_queues && request.commit_log_offset > self.observations.dispatch_from
@@ -367,7 +367,7 @@ impl StartupContext<'_> {
         &self,
         request: &DispatchRequest,
     ) -> Option<&'static crate::recovery::Rule> {
-        if !self.options.duplication_enable && !self.options.waits_for_role() {
+        if !self.settings.duplication_enable && !self.settings.waits_for_role() {
             return None;
         }
         let end = request
@@ -393,7 +393,7 @@ impl StartupContext<'_> {
         let offset = request.commit_log_offset;
         let end = file.from.wrapping_add(i64::from(self.log.file_size));
         mode == RecoveryMode::Abnormal
-            && self.options.check_commit_log_offset_on_recover
+            && self.settings.check_commit_log_offset_on_recover
             && self.rule_applies(
                 &rules::CHECK_OFFSET_FIELD,
                 offset < file.from || offset > end,
@@ -419,7 +419,7 @@ impl StartupContext<'_> {
             facts! { offset = process_offset },
             vec![change],
         );
-        if self.options.waits_for_role() {
+        if self.settings.waits_for_role() {
             self.clamp_confirm_offset(process_offset, mode);
         } else {
             self.set_confirm_offset_after_scan(mode);
@@ -427,7 +427,7 @@ impl StartupContext<'_> {
         if mode == RecoveryMode::Abnormal {
             self.print_queue_flush_warnings();
         }
-        match self.options.release.policy().truncation {
+        match self.settings.release.policy().truncation {
             TruncationOrder::LogThenQueues => {
                 self.truncate_log(process_offset);
                 self.truncate_queues(self.observations.queues_max, process_offset)
@@ -457,7 +457,7 @@ impl StartupContext<'_> {
         if !self.is_rule_enabled(&rules::CONFIRM_LAST) {
             return;
         }
-        let none_found = match (mode, self.options.release.policy().confirm_offset) {
+        let none_found = match (mode, self.settings.release.policy().confirm_offset) {
             (RecoveryMode::Abnormal, ConfirmOffset::LastMessageOrStart) => self
                 .log
                 .files

@@ -37,7 +37,7 @@ impl StartupContext<'_> {
     pub(crate) fn start(&mut self) -> StartupResult {
         self.observations.count_dispatches_under_start();
         self.store_log.set_phase_and_thread("start", "main");
-        match self.options.release.policy().reput_start {
+        match self.settings.release.policy().reput_start {
             _ if self.dledger.is_some() => self.start_dispatch_before_election()?,
             ReputStart::LogEnd => self.resume_from_log_end(),
             ReputStart::FurthestQueue => self.resume_from_furthest_queue()?,
@@ -59,7 +59,7 @@ impl StartupContext<'_> {
     /// instead, which 4.4 never sets.
     fn resume_from_log_end(&mut self) {
         let max = self.log.max_offset();
-        let from = match self.options.duplication_enable {
+        let from = match self.settings.duplication_enable {
             true => self.confirm_offset,
             false if self.is_rule_enabled(&rules::REPUT_FROM_END) => max,
             false => 0,
@@ -115,7 +115,7 @@ impl StartupContext<'_> {
 
     /// Reproduces `AutoSwitchHAService#changeToMaster`: `confirmOffset` moves to the end of the log, and dispatch catches up with it.
     fn become_master(&mut self) -> StartupResult {
-        if !self.options.waits_for_role() || !self.is_rule_enabled(&rules::MADE_MASTER) {
+        if !self.settings.waits_for_role() || !self.is_rule_enabled(&rules::MADE_MASTER) {
             return Ok(());
         }
         self.is_master = true;
@@ -227,7 +227,7 @@ impl StartupContext<'_> {
                     facts! { offset = from },
                 ));
             }
-            let held_back = self.options.duplication_enable && from >= self.confirm_offset;
+            let held_back = self.settings.duplication_enable && from >= self.confirm_offset;
             if self.rule_applies(&rules::REPUT_DUPLICATION, held_back) {
                 return Err(self.record_startup_hang(
                     &rules::REPUT_DUPLICATION,
@@ -320,7 +320,7 @@ impl StartupContext<'_> {
                             texts: bytes,
                             log: file.file,
                             at: buffer,
-                            splits_values: self.options.release.policy().splits_values,
+                            splits_values: self.settings.release.policy().splits_values,
                             parsed_properties: OnceCell::new(),
                         })?;
                         run.messages = run.messages.saturating_add(1);

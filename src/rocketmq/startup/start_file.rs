@@ -31,7 +31,7 @@ struct FirstMessage<'p> {
 impl StartupContext<'_> {
     /// Returns the index of the first commit log file to scan.
     pub(crate) fn choose_start_file(&mut self, mode: RecoveryMode) -> StartupResult<usize> {
-        let policy = self.options.release.policy();
+        let policy = self.settings.release.policy();
         let start = match (mode, policy.normal_start, policy.match_test) {
             (RecoveryMode::Normal, CleanShutdownScanStart::ThirdLastFile, _) => {
                 return Ok(self.third_last_file());
@@ -137,7 +137,7 @@ impl StartupContext<'_> {
         mode: RecoveryMode,
     ) -> StartupResult<Option<usize>> {
         let files = self.log.files.len();
-        let mut left = self.options.max_recovery_files();
+        let mut left = self.settings.max_recovery_files();
         for at in (0..files).rev() {
             if mode == RecoveryMode::Normal && at == 0 {
                 break;
@@ -228,8 +228,8 @@ impl StartupContext<'_> {
     fn validate_first_record(&mut self, file: FileNo) -> StartupResult<RecordCheckResult> {
         let size = self.disk.size(file);
         let check = RecordCheckOptions {
-            dup_info: self.options.duplication_enable,
-            ..self.record_validation_options(self.options.check_crc_on_recover, true)
+            dup_info: self.settings.duplication_enable,
+            ..self.record_validation_options(self.settings.check_crc_on_recover, true)
         };
         let mut window = ReadWindow::for_point_reads(self.disk.reader(file));
         let (checked, _) = read_and_check(&mut window, 0, size, &check)?;
@@ -268,7 +268,7 @@ impl StartupContext<'_> {
     }
 
     fn matches_start_file_by_time(&self) -> bool {
-        self.options.release.policy().match_test == CrashRecoveryScanStart::StoreTimeOfGoodMessage
+        self.settings.release.policy().match_test == CrashRecoveryScanStart::StoreTimeOfGoodMessage
     }
 
     /// Returns true if `first` is after the point that the consume queues are known to reach. How
@@ -300,7 +300,7 @@ impl StartupContext<'_> {
     }
 
     fn index_needs_earlier_file(&mut self, first: &FirstMessage<'_>, mode: RecoveryMode) -> bool {
-        if !(self.options.message_index_enable && self.options.message_index_safe) {
+        if !(self.settings.message_index_enable && self.settings.message_index_safe) {
             return false;
         }
         let limit = self.checkpoint.index_msg_timestamp;
@@ -451,7 +451,7 @@ impl StartupContext<'_> {
 
     /// Returns the latest store time that a log file's first message may have for the scan to start at that file.
     fn start_file_timestamp_limit(&mut self) -> i64 {
-        let index_counts = self.options.message_index_enable && self.options.message_index_safe;
+        let index_counts = self.settings.message_index_enable && self.settings.message_index_safe;
         if !self.rule_applies(&rules::START_INDEX_SAFE, index_counts) {
             return self.checkpoint.min_timestamp();
         }

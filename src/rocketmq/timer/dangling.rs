@@ -12,7 +12,7 @@ use crate::recovery::edit::{Edit, HexBytes};
 use crate::recovery::result::plan::Repair;
 use crate::rocketmq::format::timer::WheelSlot;
 use crate::rocketmq::ids;
-use crate::rocketmq::options::Options;
+use crate::rocketmq::options::Settings;
 use crate::store::overlay::Overlay;
 use crate::store::{ReadError, Store};
 
@@ -31,7 +31,7 @@ pub(super) fn dangling_slots(wheel: &TimerWheel, from_ms: i64, end: i64) -> Vec<
 pub(crate) fn dangling_slot_repair(
     store: &Store,
     outcome: &Outcome,
-    options: &Options,
+    settings: &Settings,
 ) -> Result<Option<Repair>, ReadError> {
     let mut findings = outcome.findings.iter();
     if !findings.any(|finding| finding.id == DANGLING_SLOTS) {
@@ -44,7 +44,7 @@ pub(crate) fn dangling_slot_repair(
         curr_read_time_ms,
         process_offset,
         ..
-    } = recover::recover_files(&Overlay::over(store), options, 0)?;
+    } = recover::recover_files(&Overlay::over(store), settings, 0)?;
     // Without any record, the timer resumes at its checkpoint instead, and emptying the slots would discard their messages.
     if log.files.files.is_empty() {
         return Ok(None);

@@ -18,13 +18,13 @@ mod wheel;
 pub(crate) use dangling::{DANGLING_SLOTS, dangling_slot_repair};
 pub(crate) use recover::read_checkpoint;
 
-use super::contents::inspect::options_of;
+use super::contents::inspect::settings_of;
 use super::contents::running::{BrokerStateAfterStartup, RunningBroker};
 use super::format::auxiliary::AuxiliaryStore;
 use super::format::layout;
 use super::format::timer::WHEEL_LENGTH;
 use super::open::auxiliary;
-use super::options::Options;
+use super::options::Settings;
 use super::release::Release;
 use super::startup::TIMER_TOPIC;
 use crate::broker::{RecoveryOptions, RecoveryResult};
@@ -51,14 +51,14 @@ struct TimerOutcome {
 pub fn simulate_recovery(
     original: &Store,
     started: &mut RecoveryResult,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     release: &Release,
 ) -> Result<(), ReadError> {
-    let options = Options {
+    let settings = Settings {
         release: release.known,
-        ..options_of(original, request)
+        ..settings_of(original, options)
     };
-    let is_on = options.timer.wheel_enable && release.known.policy().has_timer_wheel;
+    let is_on = settings.timer.wheel_enable && release.known.policy().has_timer_wheel;
     if !is_on || auxiliary::timer_unsupported_reason(original).is_some() {
         return Ok(());
     }
@@ -78,7 +78,7 @@ pub fn simulate_recovery(
     let newest = started.outcome.map.clock.last();
     let written = newest.map_or(0, |(_, time)| *time);
     let simulated =
-        recover_and_predict_deliveries(original, &running, &options, written, request.at)?;
+        recover_and_predict_deliveries(original, &running, &settings, written, options.at)?;
     let memory = Rc::get_mut(&mut started.memory).and_then(|memory| memory.downcast_mut());
     if let Some(BrokerStateAfterStartup { undelivered, .. }) = memory {
         *undelivered = simulated.undelivered;
@@ -97,16 +97,16 @@ pub fn simulate_recovery(
 fn recover_and_predict_deliveries(
     original: &Store,
     running: &RunningBroker<'_>,
-    options: &Options,
+    settings: &Settings,
     written: i64,
     at: Option<i64>,
 ) -> Result<TimerOutcome, ReadError> {
     // Without a given startup time, assume that the broker restarts at the time of its last write.
     let now = at.unwrap_or(written);
     let queue = running.memory.timer_queue;
-    let mut timer = recover::recover_timer(running.disk, running, queue, options, now)?;
+    let mut timer = recover::recover_timer(running.disk, running, queue, settings, now)?;
     if let Some(path) = &timer.log.stopped_at {
-        let size = options.timer.mapped_file_size_timer_log;
+        let size = settings.timer.mapped_file_size_timer_log;
         return Ok(TimerOutcome {
             findings: vec![findings::wrong_log_size_finding(running.disk, path, size)],
             ..TimerOutcome::default()
@@ -139,7 +139,7 @@ fn recover_and_predict_deliveries(
     let dangling = findings::dangling_slots_finding(&timer);
     let timer_log = fates::scan_timer_log(&timer, since)?;
     let reenqueued =
-        deliver::enqueue_unread_timer_messages(&mut timer, running, &options.timer, now)?;
+        deliver::enqueue_unread_timer_messages(&mut timer, running, &settings.timer, now)?;
     let dequeued = deliver::dequeue_all(&timer)?;
     let both = (&reenqueued, &dequeued);
     let fates = fates::predict_message_deliveries(

@@ -13,7 +13,7 @@ use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::consume_queue::Unit;
 use crate::rocketmq::format::layout;
 use crate::rocketmq::format::timer::{self, TimerCheckpoint};
-use crate::rocketmq::options::Options;
+use crate::rocketmq::options::Settings;
 use crate::rocketmq::startup::TIMER_TOPIC;
 use crate::store::overlay::Overlay;
 use crate::store::{ReadError, StorePath};
@@ -54,7 +54,7 @@ pub fn recover_timer(
     disk: &Overlay,
     running: &RunningBroker<'_>,
     queue: Option<LogEnds>,
-    options: &Options,
+    settings: &Settings,
     at: i64,
 ) -> Result<TimerStore, ReadError> {
     let TimerFiles {
@@ -63,14 +63,14 @@ pub fn recover_timer(
         checkpoint,
         curr_read_time_ms,
         process_offset,
-    } = recover_files(disk, options, at)?;
+    } = recover_files(disk, settings, at)?;
     let read = revise_queue_offset(&log, running, queue, process_offset)?;
     let read = read.map_or(checkpoint.last_timer_queue_offset, |last| {
         last.saturating_add(1)
     });
     let mut curr_queue_offset = read.min(checkpoint.master_timer_queue_offset);
     if let Some(queue) = queue
-        && options.release.policy().timer_keeps_to_queue
+        && settings.release.policy().timer_keeps_to_queue
     {
         curr_queue_offset = match curr_queue_offset {
             read if read < queue.min_offset => queue.min_offset,
@@ -87,14 +87,18 @@ pub fn recover_timer(
 }
 
 /// Truncates the timer log at its first invalid record and revises the wheel. `at` is the startup time.
-pub fn recover_files(disk: &Overlay, options: &Options, at: i64) -> Result<TimerFiles, ReadError> {
-    let settings = &options.timer;
-    let mut wheel = TimerWheel::new(settings.precision_ms);
+pub fn recover_files(
+    disk: &Overlay,
+    settings: &Settings,
+    at: i64,
+) -> Result<TimerFiles, ReadError> {
+    let timer = &settings.timer;
+    let mut wheel = TimerWheel::new(timer.precision_ms);
     if let Some(file) = disk.find(&wheel_file()) {
         wheel.read(disk.reader(file))?;
     }
     let checkpoint = read_checkpoint(disk)?;
-    let mut log = TimerLog::load(disk.clone(), settings.mapped_file_size_timer_log);
+    let mut log = TimerLog::load(disk.clone(), timer.mapped_file_size_timer_log);
 
     let file_size = match log.files.files.is_empty() {
         true => 0,

@@ -19,7 +19,7 @@ use crate::rocketmq::contents::inspect;
 use crate::rocketmq::format::checkpoint::{Checkpoint, parse_checkpoint};
 use crate::rocketmq::format::consume_queue::{UNIT_U64, parse_queue_entry};
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
-use crate::rocketmq::options::Options;
+use crate::rocketmq::options::Settings;
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, Store};
 
@@ -27,7 +27,7 @@ use crate::store::{ReadAt, ReadError, Store};
 pub fn unflushed_ranges(
     store: &Store,
     place: &Location,
-    options: &Options,
+    settings: &Settings,
 ) -> Result<Vec<UnflushedRange>, ReadError> {
     let layout = Layout::of(store);
     let FileRole::CommitLog { start: Some(start) } = layout.role(&place.file) else {
@@ -36,7 +36,7 @@ pub fn unflushed_ranges(
     if store.get(&layout::abort_file()).is_none() {
         return Ok(Vec::new());
     }
-    let record = inspect::fields(store, place, options)?;
+    let record = inspect::fields(store, place, settings)?;
     let mut rows = record.rows.iter();
     let Some(Value::Time(stored)) = rows
         .find(|row| row.name == "storeTimestamp")

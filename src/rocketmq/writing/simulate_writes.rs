@@ -61,7 +61,7 @@ pub fn empty_store_edits(store: &Store) -> Vec<Edit> {
 /// Returns the store after the broker appends messages and stops at the write stage `until`. `started` must be a successful startup.
 pub fn simulate_writes(
     started: &RecoveryResult,
-    request: &RecoveryOptions,
+    options: &RecoveryOptions,
     message: &SimulatedMessageSpec,
     until: WriteStage,
 ) -> Result<Option<Store>, BadRequest> {
@@ -83,7 +83,7 @@ pub fn simulate_writes(
         return Ok(None);
     };
     let (release, _) = Release::choose(Some("rocketmq-4.9.3"), &without_abort, detect_version)?;
-    let dispatched = simulate_startup(&without_abort, request, release, false, None, &mut |_| {})?;
+    let dispatched = simulate_startup(&without_abort, options, release, false, None, &mut |_| {})?;
     let Some(dispatched) = dispatched.stages.last().map(|stage| stage.after.to_store()) else {
         return Ok(None);
     };

@@ -193,11 +193,11 @@ impl Route {
     }
 
     /// Returns the route with other recovery options. The step and the selection are reset, and so are the filters if the store changes.
-    pub fn with_options(&self, request: RecoveryOptions) -> Self {
-        let is_same_store = request.store == self.asked.store;
+    pub fn with_options(&self, options: RecoveryOptions) -> Self {
+        let is_same_store = options.store == self.asked.store;
         Self {
             source: self.source.clone(),
-            asked: request,
+            asked: options,
             view: self.view,
             filters: if is_same_store {
                 self.filters.clone()
@@ -529,8 +529,8 @@ impl Route {
     pub fn asked_of(&self, source: &StoreSource) -> Option<&RecoveryOptions> {
         self.recovery_options_for_store(source)
     }
-    pub fn under(&self, request: RecoveryOptions) -> Self {
-        self.with_options(request)
+    pub fn under(&self, options: RecoveryOptions) -> Self {
+        self.with_options(options)
     }
     pub fn went(&self, go: Navigation) -> Self {
         self.navigate(go)

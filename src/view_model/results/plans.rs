@@ -63,16 +63,16 @@ pub fn options_with_edits<'e>(
     steps: impl Iterator<Item = &'e Edit>,
     as_it_is: &RecoveryOptions,
 ) -> RecoveryOptions {
-    let mut request = as_it_is.clone();
+    let mut options = as_it_is.clone();
     for step in steps {
         match step {
             Edit::Set { setting, value } => {
-                request.settings.insert(setting.clone(), value.clone());
+                options.settings.insert(setting.clone(), value.clone());
             }
-            other => request.edits.push(other.clone()),
+            other => options.edits.push(other.clone()),
         }
     }
-    request
+    options
 }
 
 /// Describes each setting with which the plan starts the broker.

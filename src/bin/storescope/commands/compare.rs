@@ -27,7 +27,7 @@ use storescope::what_if::logs;
 pub fn run(args: &Args, analysis: Analysis) -> ExitCode {
     let opened = analysis.opened();
     report_unreadable(opened);
-    if args.right.path.is_none() && args.right.request.is_none() {
+    if args.right.path.is_none() && args.right.options.is_none() {
         return usage_error("compare needs another PATH, or --with and other options");
     }
     match recover_both_sides(args, opened) {
@@ -68,12 +68,12 @@ pub fn run(args: &Args, analysis: Analysis) -> ExitCode {
 type ComparedSides = (Outcome, Outcome, Option<Vec<LogComparison>>);
 
 fn recover_both_sides(args: &Args, left: &OpenedStore) -> Result<ComparedSides, String> {
-    let mut request = args.right.request.clone().unwrap_or(args.request.clone());
+    let mut options = args.right.options.clone().unwrap_or(args.options.clone());
     let Some(path) = &args.right.path else {
-        let ours = recover_side(left, &args.request)?;
-        return Ok((ours, recover_side(left, &request)?, None));
+        let ours = recover_side(left, &args.options)?;
+        return Ok((ours, recover_side(left, &options)?, None));
     };
-    let right = open_store(path, &mut request)?;
+    let right = open_store(path, &mut options)?;
     report_unreadable(&right);
     // A saved analysis (a capsule) usually omits the log files, so the logs are compared only if both inputs include them.
     let has_log = |opened: &OpenedStore| {
@@ -84,19 +84,19 @@ fn recover_both_sides(args: &Args, left: &OpenedStore) -> Result<ComparedSides, 
     };
     let logs = match has_log(left) && has_log(&right) {
         true => {
-            let logs = logs::compare((&left.store, &args.request), (&right.store, &request));
+            let logs = logs::compare((&left.store, &args.options), (&right.store, &options));
             Some(logs.map_err(|error| error.to_string())?)
         }
         false => None,
     };
-    let ours = recover_side(left, &args.request)?;
-    Ok((ours, recover_side(&right, &request)?, logs))
+    let ours = recover_side(left, &args.options)?;
+    Ok((ours, recover_side(&right, &options)?, logs))
 }
 
-fn recover_side(opened: &OpenedStore, request: &RecoveryOptions) -> Result<Outcome, String> {
+fn recover_side(opened: &OpenedStore, options: &RecoveryOptions) -> Result<Outcome, String> {
     let store = &opened.store;
     let is_missing = |path: &StorePath| store.get(path).is_none() && !store.is_dir(path);
-    for edit in &request.edits {
+    for edit in &options.edits {
         if let Edit::Delete { path } = edit
             && is_missing(path)
         {
@@ -104,13 +104,13 @@ fn recover_side(opened: &OpenedStore, request: &RecoveryOptions) -> Result<Outco
         }
     }
     let what_if = WhatIf {
-        asked: request.clone(),
-        edits: request.edits.clone(),
+        asked: options.clone(),
+        edits: options.edits.clone(),
     };
     let recovered = what_if.recover(&opened.store, &mut |_| {});
     let mut recovered = recovered.map_err(|bad| bad.to_string())?;
     // If counting the lost messages fails, print the error and continue, because the rest of the comparison is still useful.
-    if let Err(error) = record_losses(&opened.store, &mut recovered, request) {
+    if let Err(error) = record_losses(&opened.store, &mut recovered, options) {
         terminal::print_error(&error.to_string());
     }
     let mut outcome = recovered.outcome;

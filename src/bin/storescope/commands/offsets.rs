@@ -42,13 +42,13 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
 
 /// Compares two nodes. Each path is a store, or the saved output of `offsets --json`.
 pub fn compare_nodes(args: &Args, other: &Path) -> ExitCode {
-    let mut request = args.request.clone();
-    request.at = request.at.or_else(now_ms);
+    let mut options = args.options.clone();
+    options.at = options.at.or_else(now_ms);
     let describe = |why: Explanation| nodes::explain_why_not_comparable(&why, args.language);
     let positions = |path: &Path| {
         let input = with_listing_progress(|listed| disk::open(path, listed));
         let input = input.map_err(|error| format!("{}: {error}", path.display()))?;
-        with_read_progress(|progress| what_if::nodes::read_node_offsets(input, &request, progress))
+        with_read_progress(|progress| what_if::nodes::read_node_offsets(input, &options, progress))
             .map_err(describe)
     };
     let pair = positions(&args.path).and_then(|left| {

@@ -274,7 +274,7 @@ fn script_layout<'s>(
     let location = store_location(args, opened);
     let path = location.as_deref().and_then(Path::to_str);
     let layout =
-        salvage::copy_layout(&opened.store, &args.request, plan, path).map_err(NoScript::Unread)?;
+        salvage::copy_layout(&opened.store, &args.options, plan, path).map_err(NoScript::Unread)?;
     let missing = location.and_then(|location| {
         layout.copied().find_map(|(_, directory)| {
             let folder = location.join(directory.folder.as_str());
@@ -298,7 +298,7 @@ fn script_layout<'s>(
 fn store_location(args: &Args, opened: &OpenedStore) -> Option<PathBuf> {
     let mut folder = args.input_root();
     if !opened.store.has_several_directories() {
-        folder.extend(args.request.store.as_ref().or(opened.stores.first()));
+        folder.extend(args.options.store.as_ref().or(opened.stores.first()));
     }
     folder.is_dir().then(|| folder.canonicalize().ok())?
 }

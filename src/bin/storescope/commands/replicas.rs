@@ -43,7 +43,7 @@ pub fn open_nodes(args: &Args) -> Result<Vec<Node>, String> {
     if args.open.others.is_empty() {
         let files = input::read(&args.path)?;
         let nodes = with_read_progress(|progress| {
-            storescope::brokers::ALL.open_nodes(files, &args.request, progress)
+            storescope::brokers::ALL.open_nodes(files, &args.options, progress)
         })
         .into_iter()
         .inspect(|(_, opened)| crate::failed_reads::watch(&opened.store));
@@ -57,18 +57,18 @@ pub fn open_nodes(args: &Args) -> Result<Vec<Node>, String> {
         return Ok(nodes
             .map(|(folder, opened)| Node {
                 name: name(folder),
-                request: args.request.with_config(opened.conf.as_ref()),
+                request: args.options.with_config(opened.conf.as_ref()),
                 store: opened.store,
             })
             .collect());
     }
     let open = |path: &Path| {
-        let mut request = args.request.clone();
-        let store = input::open_store(path, &mut request)?.store;
+        let mut options = args.options.clone();
+        let store = input::open_store(path, &mut options)?.store;
         Ok(Node {
             name: path.display().to_string(),
             store,
-            request,
+            request: options,
         })
     };
     [&args.path]

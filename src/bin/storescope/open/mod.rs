@@ -29,7 +29,7 @@ pub use worker_process::serve_requests;
 
 /// Prints the URL of the page and serves it until the process is stopped.
 pub fn run(args: &Args) -> ExitCode {
-    if args.open.is_without_store && args.request != RecoveryOptions::default() {
+    if args.open.is_without_store && args.options != RecoveryOptions::default() {
         return usage_error("store options need a PATH");
     }
     let page = match capsule::standalone_page() {
@@ -40,7 +40,7 @@ pub fn run(args: &Args) -> ExitCode {
     let nodes: Vec<Vec<PathBuf>> = stores.filter(|paths| !paths.is_empty()).cloned().collect();
     // Open each store once now, so that an error appears in the terminal before a browser connects.
     for node in &nodes {
-        if let Err(error) = input::open_paths(node, &mut args.request.clone()) {
+        if let Err(error) = input::open_paths(node, &mut args.options.clone()) {
             return usage_error(&error);
         }
     }
@@ -50,7 +50,7 @@ pub fn run(args: &Args) -> ExitCode {
     let served = server::bind_loopback(args.open.port).and_then(|listener| {
         let port = listener.local_addr()?.port();
         let token = random_token()?;
-        let fragment = initial_url_fragment(&names, &args.request);
+        let fragment = initial_url_fragment(&names, &args.options);
         terminal::print_lines(
             [
                 format!("http://127.0.0.1:{port}/{token}/{fragment}"),
@@ -96,19 +96,19 @@ fn join_last_path_components(node: &Path, parts: usize) -> String {
 }
 
 /// Returns the URL fragment to open: the result for one store, and the comparison of consumer offsets for several nodes.
-fn initial_url_fragment(names: &[String], request: &RecoveryOptions) -> String {
+fn initial_url_fragment(names: &[String], options: &RecoveryOptions) -> String {
     let [first, others @ ..] = names else {
         return String::new();
     };
     let route = Route {
-        asked: request.clone(),
+        asked: options.clone(),
         view: match others {
             [] => View::Result,
             _ => View::Positions,
         },
         ..Route::new(StoreSource::Own(first.clone()))
     };
-    match others.is_empty() && *request == RecoveryOptions::default() {
+    match others.is_empty() && *options == RecoveryOptions::default() {
         true => String::new(),
         false => format!("#{}", route.fragment()),
     }

@@ -95,14 +95,14 @@ impl App {
         }
         let source = StoreSource::Own(files.names.name.clone());
         let is_same_folder = files.names.is_folder;
-        let asked = self.route.asked.clone();
+        let options = self.route.asked.clone();
         self.route = Route {
             view: self.route.view,
             asked: RecoveryOptions {
-                store: asked.store.filter(|_| is_same_folder),
+                store: options.store.filter(|_| is_same_folder),
                 edits: Vec::new(),
                 actions: Vec::new(),
-                ..asked
+                ..options
             },
             ..Route::new(source)
         };

@@ -25,7 +25,7 @@ impl App {
         &mut self,
         ctx: &Context<Self>,
         source: StoreSource,
-        request: RecoveryOptions,
+        options: RecoveryOptions,
     ) -> u32 {
         self.cancel_slow_queries();
         self.cancel_recovery();
@@ -50,7 +50,7 @@ impl App {
             visible: false,
             hidden: false,
             source,
-            request,
+            request: options,
             preview: None,
         });
         let link = ctx.link().clone();
@@ -110,7 +110,7 @@ impl App {
             }
         });
         let source = StoreSource::Own(listed.names.name.clone());
-        let request = self
+        let options = self
             .route
             .recovery_options_for_store(&source)
             .cloned()
@@ -119,7 +119,7 @@ impl App {
             .ok()
             .inspect(|worker| {
                 worker.open_store(listed);
-                worker.send(Request::Glance { asked: request });
+                worker.send(Request::Glance { asked: options });
             });
     }
 
@@ -258,22 +258,22 @@ impl App {
         &mut self,
         ctx: &Context<Self>,
         source: StoreSource,
-        request: RecoveryOptions,
+        options: RecoveryOptions,
     ) {
         if let Some(current) = self
             .current
             .clone()
             .filter(|current| current.source == source)
         {
-            if current.request != request {
-                return self.recover_again(ctx, current, request);
+            if current.request != options {
+                return self.recover_again(ctx, current, options);
             }
             let view = current.initial_view();
             self.screen = Screen::Recovery(current);
-            if !self.route_has_source_and_options(&source, &request) {
+            if !self.route_has_source_and_options(&source, &options) {
                 let route = Route {
                     view,
-                    asked: request,
+                    asked: options,
                     ..Route::new(source)
                 };
                 self.navigate(ctx, Navigation::To(Box::new(route)));
@@ -283,14 +283,14 @@ impl App {
         match &source {
             StoreSource::Sample(id) => {
                 let id = id.clone();
-                let token = self.begin_load(ctx, source, request);
+                let token = self.begin_load(ctx, source, options);
                 self.await_input_files(ctx, token, async move {
                     input::load_sample(&id).await.map_err(FailureCause::Fetch)
                 });
             }
             StoreSource::Capsule(address) => {
                 let address = address.clone();
-                let token = self.begin_load(ctx, source, request);
+                let token = self.begin_load(ctx, source, options);
                 self.await_input_files(ctx, token, async move {
                     input::load_exported_analysis(&address)
                         .await
@@ -299,7 +299,7 @@ impl App {
             }
             StoreSource::Own(name) => match self.inputs.get(name).cloned() {
                 Some(files) => {
-                    let token = self.begin_load(ctx, source, request);
+                    let token = self.begin_load(ctx, source, options);
                     self.await_input_files(ctx, token, async { Ok(files) });
                 }
                 // The page does not have the files of this local store, so the landing page asks the user to drop them again.
@@ -313,10 +313,10 @@ impl App {
         &mut self,
         ctx: &Context<Self>,
         current: PtrEqRc<LoadedStore>,
-        request: RecoveryOptions,
+        options: RecoveryOptions,
     ) {
         let files = self.files.clone();
-        let token = self.begin_load(ctx, current.source.clone(), request.clone());
+        let token = self.begin_load(ctx, current.source.clone(), options.clone());
         if !self.workers.is_running(WorkerRole::Recover)
             || !self.workers.is_running(WorkerRole::Inspect)
         {
@@ -328,7 +328,7 @@ impl App {
         }
         // Start with the summary of the current store. The worker sends a new summary only if it opens a different store.
         self.opened = Some(current.opened.clone());
-        if let Err(why) = self.workers.recover(&request) {
+        if let Err(why) = self.workers.recover(&options) {
             self.fail_load(FailureCause::WorkerCrash(CrashReason::Error(why)));
         }
     }
@@ -337,8 +337,8 @@ impl App {
     pub(super) fn route_has_source_and_options(
         &self,
         source: &StoreSource,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
     ) -> bool {
-        self.route.recovery_options_for_store(source) == Some(request)
+        self.route.recovery_options_for_store(source) == Some(options)
     }
 }

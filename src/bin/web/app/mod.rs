@@ -248,7 +248,7 @@ impl Component for App {
                 self.load_dropped_files(ctx, entries, Some(DropAction::Add))
             }
             AppMsg::ReverseDrop => self.reverse_latest_drop(ctx),
-            AppMsg::Open(source, request) => self.open_store_source(ctx, source, request),
+            AppMsg::Open(source, options) => self.open_store_source(ctx, source, options),
             AppMsg::OpenSample(id) => {
                 let sample = self.samples.iter().flatten().find(|sample| sample.id == id);
                 let Some(route) = sample.map(|sample| Route::parse(&sample.url_fragment())) else {
@@ -262,24 +262,24 @@ impl Component for App {
                 }
             }
             AppMsg::OpenStore(folder) => {
-                let request = RecoveryOptions {
+                let options = RecoveryOptions {
                     store: Some(folder),
                     edits: Vec::new(),
                     ..self.route.asked.clone()
                 };
                 return self.navigate(
                     ctx,
-                    Navigation::To(Box::new(self.route.with_options(request))),
+                    Navigation::To(Box::new(self.route.with_options(options))),
                 );
             }
             AppMsg::OpenRelease(release) => {
-                let request = RecoveryOptions {
+                let options = RecoveryOptions {
                     release,
                     ..self.route.asked.clone()
                 };
                 return self.navigate(
                     ctx,
-                    Navigation::To(Box::new(self.route.with_options(request))),
+                    Navigation::To(Box::new(self.route.with_options(options))),
                 );
             }
             AppMsg::Go(go) => return self.navigate(ctx, go),

@@ -151,7 +151,7 @@ impl PartialOutcome {
         self,
         token: u32,
         source: &StoreSource,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         opened: StoreSummary,
         overview: Overview,
     ) -> Option<LoadedStore> {
@@ -167,7 +167,7 @@ impl PartialOutcome {
             token,
             opened,
             source: source.clone(),
-            request: request.clone(),
+            request: options.clone(),
             chunks: self.chunks.into(),
             outcome,
             replay: self.replay.into(),

@@ -102,7 +102,7 @@ impl WorkerConnection {
     pub fn send_outcome(
         &mut self,
         loaded: &LoadedStore,
-        request: &RecoveryOptions,
+        options: &RecoveryOptions,
         needed: OutcomeDetail,
     ) {
         if self.outcome_detail >= needed {
@@ -123,9 +123,9 @@ impl WorkerConnection {
             });
         }
         self.outcome_detail = needed;
-        let (request, losses) = (request.clone(), loaded.outcome.losses);
+        let (options, losses) = (options.clone(), loaded.outcome.losses);
         self.send(Request::Learn {
-            asked: request,
+            asked: options,
             losses,
         });
     }

@@ -98,11 +98,11 @@ impl Workers {
     }
 
     /// Starts the recovery of the open store.
-    pub fn recover(&mut self, request: &RecoveryOptions) -> Result<(), String> {
+    pub fn recover(&mut self, options: &RecoveryOptions) -> Result<(), String> {
         self.busy = true;
-        let request = request.clone();
+        let options = options.clone();
         self.get_or_start(WorkerRole::Recover)?
-            .send(Request::Recover { asked: request });
+            .send(Request::Recover { asked: options });
         Ok(())
     }
 

@@ -176,7 +176,7 @@ impl HazardCollector<'_, '_> {
 
     /// Reports that with `duplicationEnable` the running broker never advances `confirmOffset`, so new messages are not dispatched.
     fn report_new_messages_held_back(&mut self, end: &StartupEnd) {
-        if self.broker.options.duplication_enable && end.kind == EndKind::Started {
+        if self.broker.settings.duplication_enable && end.kind == EndKind::Started {
             let causes = [&rules::SCAN_DUPLICATION, &rules::SCAN_UNCONFIRMED];
             self.add_hazard(
                 ids::HAZARD_NEW_HELD_BACK,

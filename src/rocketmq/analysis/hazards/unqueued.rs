@@ -220,11 +220,11 @@ fn unqueued_reason(broker: &StartupContext<'_>, end: &StartupEnd, offset: i64) -
     if end.kind == EndKind::Hangs && reput_from.is_some_and(|from| offset >= from) {
         return UnqueuedReason::NotReached;
     }
-    let policy = broker.options.release.policy();
+    let policy = broker.settings.release.policy();
     let queues_max = broker.observations.dispatch_from;
     let is_after_queues = offset >= queues_max;
     match (broker.scan.mode, policy.normal_dispatch) {
-        (Some(RecoveryMode::Abnormal) | None, _) if broker.options.duplication_enable => {
+        (Some(RecoveryMode::Abnormal) | None, _) if broker.settings.duplication_enable => {
             UnqueuedReason::HeldBack
         }
         (Some(RecoveryMode::Abnormal) | None, _) => UnqueuedReason::Refused,
@@ -257,7 +257,7 @@ fn for_each_scanned_message(
         // The end of the current DLedger entry, which need not hold a message.
         let mut entry_end = None;
         while at < good {
-            if broker.options.dledger_commit_log
+            if broker.settings.dledger_commit_log
                 && let Some(entry) =
                     dledger::parse_valid_entry_header(scanner.window.bytes_at(at, dledger::HEADER)?)
             {

@@ -35,7 +35,7 @@ use crate::rocketmq::contents::running::BrokerStateAfterStartup;
 use crate::rocketmq::format::consume_queue::Unit;
 use crate::rocketmq::format::layout::{FileRole, Layout, QueueKey};
 use crate::rocketmq::format::{message, topics};
-use crate::rocketmq::options::Options;
+use crate::rocketmq::options::Settings;
 use crate::rocketmq::startup::metadata::config;
 use crate::rocketmq::startup::queues::special_queues::RocksDbAndBatchQueues;
 use crate::rocketmq::startup::record::dispatch_request::DispatchProperties;
@@ -61,11 +61,11 @@ const PROGRESS_INTERVAL_BYTES: u64 = 8 << 20;
 pub fn losses(
     original: &Store,
     started: &RecoveryResult,
-    options: &Options,
+    settings: &Settings,
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<u64, ReadError> {
-    Ok(scan_losses(original, started, options, visit, progress)?.blocking)
+    Ok(scan_losses(original, started, settings, visit, progress)?.blocking)
 }
 
 /// What is wrong with the queues once the broker is ready, apart from lost messages.
@@ -86,7 +86,7 @@ pub(crate) struct QueueDefects {
 pub(crate) fn scan_losses(
     input: &Store,
     started: &RecoveryResult,
-    options: &Options,
+    settings: &Settings,
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<QueueDefects, ReadError> {
@@ -95,7 +95,7 @@ pub(crate) fn scan_losses(
     };
     let memory = started.memory.downcast_ref::<BrokerStateAfterStartup>();
     let renames = file_names::misnamed_file_rename_edits(input)?;
-    let original = &normalized_input(input, &renames, memory, options)?;
+    let original = &normalized_input(input, &renames, memory, settings)?;
 
     let rocksdb_files = memory.map_or_else(Vec::new, |memory| {
         memory.rocksdb_queues_as_files(&last.after)
@@ -120,14 +120,14 @@ pub(crate) fn scan_losses(
         log_end: log.end,
         corrupt: CorruptRanges::default(),
         served: RecoveredLog::new(original, &ready),
-        special_queues: RocksDbAndBatchQueues::detect(&Layout::of(original), options),
-        max_overshoot: i64::from(options.mapped_file_size_commit_log),
+        special_queues: RocksDbAndBatchQueues::detect(&Layout::of(original), settings),
+        max_overshoot: i64::from(settings.mapped_file_size_commit_log),
         undelivered: memory.map(|memory| &memory.undelivered),
-        deleted_topics: DeletedTopics::new(original, options.release)?,
+        deleted_topics: DeletedTopics::new(original, settings.release)?,
         unidentified_tail: Vec::new(),
         defects: QueueDefects::default(),
         kinds: LossClassifier::new(
-            config::read_delay_queue_offsets(original, options.release)?,
+            config::read_delay_queue_offsets(original, settings.release)?,
             visit,
         ),
     };
@@ -142,11 +142,11 @@ fn normalized_input(
     input: &Store,
     renames: &[Edit],
     memory: Option<&BrokerStateAfterStartup>,
-    options: &Options,
+    settings: &Settings,
 ) -> Result<Store, ReadError> {
     let mut store = edit::apply(input, renames)?;
     if memory.is_some_and(|memory| memory.in_rocksdb) {
-        for (path, entries) in rocksdb_queues::virtual_queue_files(input, options)? {
+        for (path, entries) in rocksdb_queues::virtual_queue_files(input, settings)? {
             store.insert(path, entries);
         }
     }

@@ -250,8 +250,8 @@ fn message_at(
         property_crc: false,
         buffer: BrokerCopyBufferSize::PER_RECORD,
         delays: &context.delays,
-        splits_values: context.options.release.policy().splits_values,
-        rules: context.options.rules(),
+        splits_values: context.settings.release.policy().splits_values,
+        rules: context.settings.rules(),
     };
     let left = file.size().saturating_sub(at);
     let mut window = ReadWindow::with_block(&**file, 4 << 10);

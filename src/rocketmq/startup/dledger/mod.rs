@@ -73,12 +73,12 @@ impl DLedgerState<'_> {
 impl<'s> StartupContext<'s> {
     /// Returns the DLedger node directory if it holds the store's log and its recovery is simulated for these settings.
     pub(crate) fn supported_dledger_dir(&self) -> Option<StorePath> {
-        let options = self.options;
-        let is_mixed = options.has_rocksdb_queues()
-            || options.writes_twice()
-            || options.duplication_enable
-            || options.controller_mode;
-        let is_supported = options.dledger_commit_log && !is_mixed;
+        let settings = self.settings;
+        let is_mixed = settings.has_rocksdb_queues()
+            || settings.writes_twice()
+            || settings.duplication_enable
+            || settings.controller_mode;
+        let is_supported = settings.dledger_commit_log && !is_mixed;
         layout::dledger_dir(self.store)
             .filter(|_| self.rule_applies(&rules::DLEDGER_FILES, is_supported))
     }
@@ -105,7 +105,7 @@ impl<'s> StartupContext<'s> {
         self.scan.mode = Some(mode);
         self.log = self.load_dledger_files(&folder.join(dledger::DATA), self.log.file_size)?;
         let index_dir = folder.join(dledger::INDEX);
-        let index = self.load_dledger_files(&index_dir, self.options.dledger_index_file_size)?;
+        let index = self.load_dledger_files(&index_dir, self.settings.dledger_index_file_size)?;
         let facts =
             facts! { path = &folder, files = self.log.files.len(), indexes = index.files.len() };
         self.record_step(&rules::DLEDGER_FILES, None, facts, Vec::new());

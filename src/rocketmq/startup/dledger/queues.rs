@@ -46,7 +46,7 @@ impl StartupContext<'_> {
             self.record_step(&rules::DLEDGER_QUEUES_LEFT, None, facts, Vec::new());
             return Ok(());
         }
-        let truncation = self.options.release.policy().truncation;
+        let truncation = self.settings.release.policy().truncation;
         let is_spared = truncation == TruncationOrder::QueuesMeasuredAgainThenLog && now < end;
         if self.rule_applies(&rules::DLEDGER_QUEUES_SHORT, ahead >= end && !is_spared) {
             self.record_step(&rules::DLEDGER_QUEUES_SHORT, None, facts, Vec::new());
@@ -108,14 +108,14 @@ impl StartupContext<'_> {
             .unwrap_or(0);
         let offset = field(message::PHYSICAL_OFFSET_AT).i64().unwrap_or(0);
         let checkpointed = &self.checkpoint;
-        let is_queued = match self.options.release.policy().match_test {
+        let is_queued = match self.settings.release.policy().match_test {
             CrashRecoveryScanStart::PhysicalOffset if checkpointed.logics_physical_offset > 0 => {
                 offset <= checkpointed.logics_physical_offset
             }
             CrashRecoveryScanStart::PhysicalOffset => stored <= checkpointed.logics_msg_timestamp,
             _ => stored <= checkpointed.min_timestamp(),
         };
-        let index_counts = self.options.message_index_enable && self.options.message_index_safe;
+        let index_counts = self.settings.message_index_enable && self.settings.message_index_safe;
         let is_indexed = !index_counts || stored <= checkpointed.index_msg_timestamp;
         Ok(version == Some(MessageVersion::V1) && stored != 0 && is_queued && is_indexed)
     }
@@ -143,7 +143,7 @@ impl StartupContext<'_> {
             _ => at.saturating_add(BODY_AT).min(within.end),
         };
         let check = self
-            .record_validation_options(with_body && self.options.check_crc_on_recover, with_body);
+            .record_validation_options(with_body && self.settings.check_crc_on_recover, with_body);
         let mut want = 4096;
         let checked = loop {
             match check_message(
@@ -172,7 +172,7 @@ impl StartupContext<'_> {
             texts: window.bytes_at(at, request.read)?,
             log: file.file,
             at,
-            splits_values: self.options.release.policy().splits_values,
+            splits_values: self.settings.release.policy().splits_values,
             parsed_properties: OnceCell::new(),
         })
     }
@@ -282,7 +282,7 @@ impl StartupContext<'_> {
         let committed = self.max_phy_offset();
         let limit = pos_of(committed.saturating_sub(file.from).min(file.wrote.into()));
         // In 5.x, dispatch stops at the end of the committed entries. Older releases have no such limit.
-        let max_offset = match self.options.release.policy().reput_start {
+        let max_offset = match self.settings.release.policy().reput_start {
             ReputStart::ConfirmOffset => committed,
             _ => i64::MAX,
         };

@@ -17,7 +17,7 @@ use crate::rocketmq::format::index_file::{HEADER, IndexHeader, SLOT, read_header
 use crate::rocketmq::format::layout;
 use crate::rocketmq::format::message::{self, Transaction};
 use crate::rocketmq::ids;
-use crate::rocketmq::options::Options;
+use crate::rocketmq::options::Settings;
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::common::store_log::lines;
 use crate::rocketmq::startup::{INDEX_MSG_TIMESTAMP, StartupContext, StartupResult};
@@ -82,11 +82,11 @@ pub(crate) struct DeletedIndexFile {
 
 impl IndexService {
     /// Creates an empty index with the configured slot and entry counts.
-    pub fn new(options: &Options) -> Self {
+    pub fn new(settings: &Settings) -> Self {
         Self {
             files: Vec::new(),
-            slots: options.max_hash_slot_num,
-            entries: options.max_index_num,
+            slots: settings.max_hash_slot_num,
+            entries: settings.max_index_num,
             new_files: 0,
             counts_only: false,
             destroyed: Vec::new(),
@@ -268,7 +268,7 @@ impl StartupContext<'_> {
     /// Resizes an index file as the broker's memory mapping does: a file below the configured size is extended, and only the front of a
     /// longer file is used.
     fn check_and_extend_index_file(&mut self, path: &StorePath, file: FileNo) {
-        let expected = self.options.index_file_size();
+        let expected = self.settings.index_file_size();
         let found = self.disk.size(file);
         if pos_of(expected) == found {
             return;
@@ -296,7 +296,7 @@ impl StartupContext<'_> {
     /// Adds a message's keys to the index (`CommitLogDispatcherBuildIndex`, `IndexService#buildIndex`).
     pub(crate) fn build_index(&mut self, record: &DispatchRecord<'_>) -> StartupResult {
         let request = record.request;
-        if self.rule_applies(&rules::INDEX_OFF, !self.options.message_index_enable) {
+        if self.rule_applies(&rules::INDEX_OFF, !self.settings.message_index_enable) {
             self.dispatched.count_rule_application(&rules::INDEX_OFF);
             return Ok(());
         }
@@ -359,7 +359,7 @@ impl StartupContext<'_> {
                 .print(&lines::FOLDER_MADE, || facts! { path = &dir });
         }
         let path = dir.join(&name);
-        let size = pos_of(self.options.index_file_size());
+        let size = pos_of(self.settings.index_file_size());
         let file = self.disk.create(path.clone(), size);
         let mut header = IndexHeader {
             index_count: 1,
@@ -506,7 +506,7 @@ impl StartupContext<'_> {
                     ..index.end()
                 });
             }
-            let counts_slots = self.options.release.policy().counts_slots;
+            let counts_slots = self.settings.release.policy().counts_slots;
             let opens_slot = is_out_of_range || previous == SlotState::Free || !counts_slots;
             index.header.count(offset, time, opens_slot);
         }
@@ -516,7 +516,7 @@ impl StartupContext<'_> {
     /// Writes the in-memory checkpoint to its file (`StoreCheckpoint#flush`).
     pub(crate) fn write_checkpoint(&mut self) -> StartupResult {
         if let Some(file) = self.disk.find(&layout::checkpoint_file()) {
-            let longs = self.options.release.policy().checkpoint_longs;
+            let longs = self.settings.release.policy().checkpoint_longs;
             self.disk.write(file, 0, &self.checkpoint.to_bytes(longs))?;
         }
         Ok(())

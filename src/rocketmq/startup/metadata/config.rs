@@ -23,7 +23,7 @@ use std::collections::BTreeMap;
 impl StartupContext<'_> {
     /// Loads the JSON metadata files in `config/`. An unreadable file ends startup before the store is opened.
     pub(crate) fn read_config(&mut self) -> StartupResult {
-        let loaded = load(self.store, self.options.release)?;
+        let loaded = load(self.store, self.settings.release)?;
         let findings = unparsable_config_findings(&loaded).map(|finding| Finding {
             hazard: Some(Hazard {
                 releases: SupportedRelease::PROVED
@@ -42,10 +42,10 @@ impl StartupContext<'_> {
     /// Loads `config/timermetrics`, which `TimerMessageStore#load` (5.x) reads after the store has recovered. The file holds only
     /// statistics, but startup fails if the broker cannot load it.
     pub(crate) fn read_timer_metrics(&mut self) -> StartupResult {
-        if !self.options.timer.wheel_enable {
+        if !self.settings.timer.wheel_enable {
             return Ok(());
         }
-        let metrics = load_one(self.store, self.options.release, layout::TIMER_METRICS)?;
+        let metrics = load_one(self.store, self.settings.release, layout::TIMER_METRICS)?;
         self.fail_if_config_unreadable(Some(&metrics))
     }
 

@@ -347,13 +347,13 @@ impl StartupContext<'_> {
         let label = key.label();
         let extension = || {
             Box::new(QueueExtension::new(
-                self.options.mapped_file_size_consume_queue_ext,
+                self.settings.mapped_file_size_consume_queue_ext,
             ))
         };
         let no = self.queues.put(ConsumeQueue {
             key,
-            files: MappedFileQueue::new(self.options.mapped_file_size_consume_queue),
-            extension: self.options.consume_queue_ext.then(extension),
+            files: MappedFileQueue::new(self.settings.mapped_file_size_consume_queue),
+            extension: self.settings.consume_queue_ext.then(extension),
             max_physic_offset: -1,
             min_logic_offset: 0,
             next_in_rocksdb: None,
@@ -378,7 +378,7 @@ impl StartupContext<'_> {
 
     /// Returns the `maxPhysicOffset` of a queue whose last entry is `unit`.
     pub(crate) fn max_physic_offset_for(&self, unit: Unit) -> i64 {
-        match self.options.release.policy().queue_end {
+        match self.settings.release.policy().queue_end {
             QueueEnd::MessageBegins => unit.offset,
             QueueEnd::MessageEnds => unit.end(),
         }

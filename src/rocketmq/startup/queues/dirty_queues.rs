@@ -74,7 +74,7 @@ impl StartupContext<'_> {
         no: usize,
         phy_offset: i64,
     ) -> StartupResult<Option<TruncationStop>> {
-        let max_offset = match self.options.release.policy().queue_end {
+        let max_offset = match self.settings.release.policy().queue_end {
             QueueEnd::MessageBegins => phy_offset.wrapping_sub(1),
             QueueEnd::MessageEnds => phy_offset,
         };

@@ -187,7 +187,7 @@ impl StartupContext<'_> {
             return Ok(None);
         }
         let unit = ExtUnit::plain(record.tags_code(), record.request.store_timestamp);
-        let size = self.options.mapped_file_size_consume_queue_ext;
+        let size = self.settings.mapped_file_size_consume_queue_ext;
         for _ in 0..MAX_APPEND_ATTEMPTS {
             self.ensure_extension_file(no);
             let Some(last) = self
@@ -230,7 +230,7 @@ impl StartupContext<'_> {
         if path.as_str().contains('\0') {
             return;
         }
-        let size = pos_of(self.options.mapped_file_size_consume_queue_ext.into());
+        let size = pos_of(self.settings.mapped_file_size_consume_queue_ext.into());
         let there = self.disk.find(&path);
         let file = there.unwrap_or_else(|| self.disk.create(path, size));
         self.disk.extend(file, size);

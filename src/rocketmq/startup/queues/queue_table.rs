@@ -29,7 +29,7 @@ impl StartupContext<'_> {
             return Ok(());
         }
         let min_phy_offset = self.log.min_offset();
-        let search = self.options.release.policy().min_offset;
+        let search = self.settings.release.policy().min_offset;
         self.topic_queue_table.clear();
         for no in self.queues.indices_in_broker_order() {
             match search {
@@ -46,8 +46,8 @@ impl StartupContext<'_> {
             }
         }
         let counts_waiting =
-            self.options.waits_for_role() && self.options.release.policy().counts_waiting;
-        let counts = self.options.duplication_enable || counts_waiting;
+            self.settings.waits_for_role() && self.settings.release.policy().counts_waiting;
+        let counts = self.settings.duplication_enable || counts_waiting;
         if counts && self.is_rule_enabled(&rules::UNCONFIRMED_COUNTED) {
             self.reserve_unconfirmed_queue_offsets()?;
         }
@@ -355,7 +355,7 @@ impl StartupContext<'_> {
                 _ => break,
             }
             let check = RecordCheckOptions {
-                dup_info: self.options.duplication_enable,
+                dup_info: self.settings.duplication_enable,
                 ..self.record_validation_options(true, true)
             };
             let request = match check_message(&mut Cursor::whole(&bytes), check) {

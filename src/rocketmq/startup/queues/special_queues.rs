@@ -2,7 +2,7 @@
 
 use crate::rocketmq::format::auxiliary::AuxiliaryStore;
 use crate::rocketmq::format::layout::{FileRole, Layout};
-use crate::rocketmq::options::Options;
+use crate::rocketmq::options::Settings;
 use std::collections::BTreeSet;
 
 /// The queues for which dispatch writes no ordinary consume queue file.
@@ -18,15 +18,15 @@ pub struct RocksDbAndBatchQueues {
 
 impl RocksDbAndBatchQueues {
     /// Determines from the store's files and the settings which queues are in RocksDB or are batch queues.
-    pub fn detect(layout: &Layout, options: &Options) -> Self {
+    pub fn detect(layout: &Layout, settings: &Settings) -> Self {
         let batch = layout.files().filter_map(|(path, role)| {
             let mut parts = path.as_str().split('/');
             (*role == FileRole::Beside(AuxiliaryStore::BatchQueue))
                 .then(|| parts.nth(1).unwrap_or("").to_owned())
         });
         Self {
-            rocksdb: options.has_rocksdb_queues(),
-            is_simulated: options.release.policy().rocksdb_queues,
+            rocksdb: settings.has_rocksdb_queues(),
+            is_simulated: settings.release.policy().rocksdb_queues,
             batch: batch.collect(),
         }
     }

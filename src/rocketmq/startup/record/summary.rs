@@ -298,7 +298,7 @@ mod tests {
     #[test]
     fn a_summary_is_accepted_only_where_the_record_gives_the_same_request() {
         let delays = DelayLevels::parse("1s 5s").unwrap();
-        let options = all_options(&delays);
+        let settings = all_options(&delays);
         let mut accepted = 0;
         for intact in [
             encode_message("Orders", b"body", "KEYS\x01k\x02DUP_INFO\x011_2\x02"),
@@ -318,7 +318,7 @@ mod tests {
                 let Some(summary) = RecordSummary::parse(&notes) else {
                     continue;
                 };
-                for check in &options {
+                for check in &settings {
                     let Some(request) = summary.accepted_under(check) else {
                         continue;
                     };

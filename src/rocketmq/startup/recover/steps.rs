@@ -27,7 +27,7 @@ const RUN_BYTES: u64 = 64 << 20;
 impl StartupContext<'_> {
     /// Prints the broker's log line that shows `commitLogRecoverMaxNum`, the most commit log files that recovery scans.
     pub(super) fn print_max_recovery_files(&mut self, mode: RecoveryMode) {
-        let files = self.options.max_recovery_files();
+        let files = self.settings.max_recovery_files();
         let line = match mode {
             RecoveryMode::Normal => &lines::MOST_FILES_NORMALLY,
             RecoveryMode::Abnormal => &lines::MOST_FILES_ABNORMALLY,
@@ -196,7 +196,7 @@ impl StartupContext<'_> {
         /// Every broker is assumed to have at least this much heap.
         const MIN_HEAP_BYTES: i32 = 256 << 20;
         // Since 5.3.2 the broker compares the size with the rest of the file before it allocates.
-        let allocates = rules::CHECK_HUGE_SIZE.is_in(self.options.release.number());
+        let allocates = rules::CHECK_HUGE_SIZE.is_in(self.settings.release.number());
         if allocates && stored > MIN_HEAP_BYTES && stored < i32::MAX - 1 {
             self.observations.findings.push(Finding::new(
                 ids::HEAP,
@@ -312,7 +312,7 @@ impl StartupContext<'_> {
     /// Prints the "Offset not matched" warnings of the queue flush that follows the scan since 5.2. The broker logs one for each queue
     /// whose last file is full, because that queue's end offset is in none of its files.
     pub(super) fn print_queue_flush_warnings(&mut self) {
-        if self.options.release.policy().truncation == TruncationOrder::LogThenQueues {
+        if self.settings.release.policy().truncation == TruncationOrder::LogThenQueues {
             return;
         }
         for no in self.queues.indices_in_broker_order() {

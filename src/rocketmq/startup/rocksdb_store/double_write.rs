@@ -71,7 +71,7 @@ impl CopiedQueue {
 impl StartupContext<'_> {
     /// Opens the RocksDB copy (`CombineConsumeQueueStore#load`). In 5.3 (`enableRocksdbCQWrite`) a failure is only logged.
     pub(crate) fn load_rocksdb_copy(&mut self) -> StartupResult {
-        if !self.rule_applies(&rules::COPY_OPENED, self.options.simulates_double_write()) {
+        if !self.rule_applies(&rules::COPY_OPENED, self.settings.simulates_double_write()) {
             return Ok(());
         }
         let mut opened = rocksdb_queues::open_database(self.store);
@@ -105,7 +105,7 @@ impl StartupContext<'_> {
             database,
             max_phy_offset,
             queues: queues.collect(),
-            files_back: self.options.double_write.extra_files,
+            files_back: self.settings.double_write.extra_files,
         });
         Ok(())
     }
@@ -143,7 +143,7 @@ impl StartupContext<'_> {
         } else if copy.files_back > 0 || !table.has(&rules::COPY_LEFT_BEHIND) {
             copy.files_back = copy.files_back.saturating_sub(1);
             (&rules::COPY_BEHIND, table.has(&rules::COPY_BEHIND))
-        } else if self.rule_applies(&rules::COPY_TOO_FAR, self.options.reads_copy()) {
+        } else if self.rule_applies(&rules::COPY_TOO_FAR, self.settings.reads_copy()) {
             return Err(self.record_startup_failure(&rules::COPY_TOO_FAR, place, facts));
         } else {
             (&rules::COPY_LEFT_BEHIND, false)
@@ -230,7 +230,7 @@ impl StartupContext<'_> {
         // A mismatch fails startup if consumers read from the RocksDB copy, unless the queue was simply absent from the copy.
         match apart.into_iter().find(|(found, _)| *found > 0) {
             Some((_, facts))
-                if self.rule_applies(&rules::COPY_APART, self.options.reads_copy()) =>
+                if self.rule_applies(&rules::COPY_APART, self.settings.reads_copy()) =>
             {
                 Err(self.record_startup_failure(&rules::COPY_APART, None, facts))
             }
@@ -252,7 +252,7 @@ impl StartupContext<'_> {
             lacking.push((&queue.key, copied.count_missing(min..max)));
             ahead.push((&queue.key, copied.next_offset().saturating_sub(max)));
         }
-        let severity = match self.options.reads_copy() {
+        let severity = match self.settings.reads_copy() {
             true => Severity::Warning,
             false => Severity::Info,
         };

@@ -20,7 +20,7 @@ use crate::rocketmq::format::consume_queue::{self, UNIT, UNIT_U64, Unit};
 use crate::rocketmq::format::layout::{self, QueueKey, file_name};
 use crate::rocketmq::format::rocksdb_queue::{self as format, OffsetRecord, PhyAndCqOffset};
 use crate::rocketmq::ids;
-use crate::rocketmq::options::Options;
+use crate::rocketmq::options::Settings;
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::common::mapped_file_queue::{MappedFile, OFF_MAP};
 use crate::rocketmq::startup::key_index::lazy_rebuild::DispatchRecord;
@@ -182,7 +182,7 @@ impl StartupContext<'_> {
     fn virtual_file_start(&self, number: i64) -> i64 {
         queue_file_start(
             number,
-            i64::from(self.options.mapped_file_size_consume_queue),
+            i64::from(self.settings.mapped_file_size_consume_queue),
         )
     }
 
@@ -206,7 +206,7 @@ impl StartupContext<'_> {
     /// Returns the view that presents a RocksDB queue's entries from byte offset `from` as a consume queue file. Creates the view if
     /// necessary.
     fn virtual_queue_file(&mut self, no: usize, from: i64) -> Option<FileNo> {
-        let size = pos_of(i64::from(self.options.mapped_file_size_consume_queue));
+        let size = pos_of(i64::from(self.settings.mapped_file_size_consume_queue));
         let queue = self.queues.get(no)?.key.clone();
         let rocksdb = self.rocksdb.as_mut()?;
         let database = &rocksdb.database;
@@ -259,7 +259,7 @@ impl StartupContext<'_> {
             queue.rebuilt = queue.rebuilt.saturating_add(1);
         }
         self.dispatched.count_queued();
-        if self.options.release.policy().rocksdb_moves_checkpoint {
+        if self.settings.release.policy().rocksdb_moves_checkpoint {
             self.checkpoint.logics_msg_timestamp = request.store_timestamp;
         }
         Ok(())
@@ -408,7 +408,7 @@ impl StartupContext<'_> {
             self.virtual_file_start(min),
             self.virtual_file_start(next.wrapping_sub(1)),
         );
-        let size = i64::from(self.options.mapped_file_size_consume_queue);
+        let size = i64::from(self.settings.mapped_file_size_consume_queue);
         let known = rocksdb.files.range((no, first)..=(no, last.max(first)));
         let mut files: Vec<i64> = known.map(|((_, from), _)| *from).collect();
         files.push(last);
@@ -585,13 +585,13 @@ pub(crate) type PathAndContent = (StorePath, Rc<dyn ReadAt>);
 /// Presents the store's RocksDB queues as consume queue files, for the loss analysis.
 pub(crate) fn virtual_queue_files(
     store: &Store,
-    options: &Options,
+    settings: &Settings,
 ) -> Result<Vec<PathAndContent>, ReadError> {
     let mut files: Vec<PathAndContent> = Vec::new();
     let Some(database) = damaged_as_missing(open_database(store))? else {
         return Ok(files);
     };
-    let (database, size) = (Rc::new(database), options.mapped_file_size_consume_queue);
+    let (database, size) = (Rc::new(database), settings.mapped_file_size_consume_queue);
     visit_first_entry_per_file(&database, None, i64::from(size), &mut |queue, number| {
         let from = queue_file_start(number, i64::from(size));
         let units = VirtualQueueFile {

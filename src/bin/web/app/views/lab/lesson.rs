@@ -274,11 +274,11 @@ impl LessonView {
 /// Renders a button that opens the timeline of an edited copy, next to the unmodified recovery.
 fn render_experiment_button(then: &SuggestedStoreEdits, ctx: &Context<LessonView>) -> Html {
     let ViewProps { route, go, .. } = ctx.props();
-    let asked = RecoveryOptions {
+    let options = RecoveryOptions {
         edits: then.edits.clone(),
         ..route.asked.clone()
     };
-    let to = route.with_options(asked).in_view(Default::default());
+    let to = route.with_options(options).in_view(Default::default());
     let go = go.clone();
     html! {
         <button class="small" data-try="true" onclick={move |_| go.emit(Navigation::To(Box::new(to.clone())))}>

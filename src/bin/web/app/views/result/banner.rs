@@ -199,11 +199,11 @@ fn render_release_prompt(view: &ViewProps) -> Html {
     let broker = &loaded.outcome.broker;
     let release = format!("{} {}", broker.family, broker.release);
     let choose = |release: &str| {
-        let request = RecoveryOptions {
+        let options = RecoveryOptions {
             release: Some(broker.release_option(release)),
             ..route.asked.clone()
         };
-        let (go, to) = (go.clone(), route.with_options(request));
+        let (go, to) = (go.clone(), route.with_options(options));
         Callback::from(move |_: MouseEvent| go.emit(Navigation::To(Box::new(to.clone()))))
     };
     html! {

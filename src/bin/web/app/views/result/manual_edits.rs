@@ -115,10 +115,10 @@ impl ManualEditsForm {
                     value: value.to_owned(),
                 }),
         );
-        let mut request = view.options_with_pinned_release();
-        request.release = self.release.clone().or(request.release);
+        let mut options = view.options_with_pinned_release();
+        options.release = self.release.clone().or(options.release);
         WhatIf {
-            asked: request,
+            asked: options,
             edits,
         }
     }

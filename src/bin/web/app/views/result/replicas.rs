@@ -29,13 +29,13 @@ pub fn ReplicaComparisonCard(view: &ViewProps) -> Html {
         },
     );
     let store_button = |store: &String| {
-        let request = RecoveryOptions {
+        let options = RecoveryOptions {
             store: Some(store.clone()),
             ..view.route.asked.clone()
         };
         let is_shown = view.route.asked.store.as_ref() == Some(store);
         html! {
-            <button class="small" data-store={store.clone()} aria-pressed={is_shown.to_string()} onclick={view.navigate_on_click(view.route.with_options(request))}>{ store }</button>
+            <button class="small" data-store={store.clone()} aria-pressed={is_shown.to_string()} onclick={view.navigate_on_click(view.route.with_options(options))}>{ store }</button>
         }
     };
     let stores = html! {

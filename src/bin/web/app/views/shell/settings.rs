@@ -40,10 +40,10 @@ impl Component for SettingsDialog {
     type Properties = SettingsProps;
 
     fn create(ctx: &Context<Self>) -> Self {
-        let request = &ctx.props().view.loaded.request;
+        let options = &ctx.props().view.loaded.request;
         Self {
-            release: request.release.clone(),
-            settings: request.settings.clone(),
+            release: options.release.clone(),
+            settings: options.settings.clone(),
         }
     }
 
@@ -62,14 +62,14 @@ impl Component for SettingsDialog {
             }
             Msg::Run => {
                 let ViewProps { route, go, .. } = &ctx.props().view;
-                let request = RecoveryOptions {
+                let options = RecoveryOptions {
                     release: self.release.clone(),
                     settings: self.settings.clone(),
                     ..route.asked.clone()
                 };
                 ctx.props().close.emit(());
-                if request != route.asked {
-                    go.emit(Navigation::To(Box::new(route.with_options(request))));
+                if options != route.asked {
+                    go.emit(Navigation::To(Box::new(route.with_options(options))));
                 }
                 return false;
             }

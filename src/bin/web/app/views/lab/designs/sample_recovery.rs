@@ -69,8 +69,8 @@ impl SampleRecovery {
     ) -> Result<(), String> {
         let worker = WorkerConnection::start("recover", on_event)?;
         worker.open_store(&files.into());
-        let asked = self.request.clone();
-        worker.send(Request::Recover { asked });
+        let options = self.request.clone();
+        worker.send(Request::Recover { asked: options });
         worker.send_single_query(query::Losses {
             filter: Box::default(),
             from: 0,
