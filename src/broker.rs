@@ -4,6 +4,7 @@
 //! [`crate::recovery::result::outcome::BrokerUsed`] and the rules that the steps cite.
 
 pub mod advisor;
+mod compat;
 mod config;
 mod errors;
 mod file_use;
@@ -563,9 +564,5 @@ pub trait Broker: Sync {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    BrowseContext as Contents, LogRecordSpan as Record, RecoveryOptions as Asked,
-    RecoveryResult as Recovered,
-};
+pub use compat::root::*;

@@ -3,6 +3,7 @@
 //! Call [`open`], and pass its result to [`crate::Analysis`], which runs the operations and keeps their results.
 
 mod archives;
+mod compat;
 mod directories;
 mod explain;
 mod failed_reads;
@@ -547,31 +548,5 @@ pub fn read_conf(file: &StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
     all.find_map(|broker| broker.read_conf(file.clone(), bytes))
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use crate::broker::{
-    BadRequest, BrokerConf, LogRecordSpan as Record, RecordKind, RecoveryOptions as Asked,
-    RecoveryResult as Recovered,
-};
-#[doc(hidden)]
-pub use crate::contents::filter;
-#[doc(hidden)]
-pub use check_store_with_outcome as check_with;
-#[doc(hidden)]
-pub mod rows {
-    pub use crate::contents::rows::{RecoveredLogState as Known, *};
-}
-#[doc(hidden)]
-pub use self::{
-    OpenedStore as Opened, add_retention_forecast as clean_up, broker_for as of,
-    check_store_with_outcome as check_started, consumer_offsets as positions,
-    deserialize_scanner as look_from, first_hour_retention as first_hour, message_search as hits,
-    options_open_same_store as opens_alike, parse_consumer_offsets as read_positions,
-    preview_from_listing as glance, preview_startup as foresee,
-};
-#[doc(hidden)]
-impl Brokers {
-    pub fn know(self, input: &Store, folder: &StorePath) -> bool {
-        self.is_store(input, folder)
-    }
-}
+pub use compat::root::*;

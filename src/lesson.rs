@@ -3,6 +3,8 @@
 //! The file does not contain the correct answer. Instead it points to a value that the simulated recovery computes for the store's files
 //! and the broker release. A lesson therefore cannot teach something that the broker does not do.
 
+mod compat;
+
 use crate::language::Language;
 use crate::recovery::edit::Edit;
 use serde::{Deserialize, Serialize};
@@ -114,24 +116,8 @@ fn look_up<'v>(pointer: &str, outcome: &'v Value, positions: &'v Value) -> Optio
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    AnswerChoice as Choice, CONSUMER_OFFSETS_PREFIX as POSITIONS, LocalizedText as Words,
-    SuggestedStoreEdits as Try,
-};
-#[doc(hidden)]
-impl LocalizedText {
-    pub fn of(&self, language: Language) -> &str {
-        self.in_language(language)
-    }
-}
-#[doc(hidden)]
-impl Lesson {
-    pub fn asks_for_positions(&self) -> bool {
-        self.needs_consumer_offsets()
-    }
-}
+pub use compat::root::*;
 
 #[cfg(test)]
 mod tests {

@@ -10,6 +10,7 @@
 //! have a million headers or a key of several megabytes, is limited to what a screen can show ([`Answer::shortened`]).
 
 mod chunking;
+mod compat;
 mod limits;
 mod messages;
 mod queries;
@@ -20,10 +21,5 @@ pub use limits::{MAX_PAYLOAD_BYTES, MAX_RECORD_FIELDS};
 pub use messages::{BUILD, CapsuleSummary, Request, Response, StoreSummary, TrailingZeroOffsets};
 pub use queries::{Answer, OutcomeDetail, Question, SearchProgress};
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    CHUNK_ITEMS as PART, CapsuleSummary as CapsuleOf, InspectedBytes as Seen,
-    MAX_PAYLOAD_BYTES as MOST_CARRIED, MAX_RECORD_FIELDS as MOST_OF_A_RECORD, OutcomeChunk as Part,
-    OutcomeDetail as Knowledge, SearchProgress as FoundSoFar, StoreSummary as Opened,
-};
+pub use compat::root::*;

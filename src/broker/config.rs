@@ -53,11 +53,3 @@ impl BrokerConf {
         }
     }
 }
-
-// Aliases for the former paths of moved items; see docs/upgrading.md.
-#[doc(hidden)]
-impl BrokerConf {
-    pub fn all_in(file: &dyn ReadAt) -> Option<BTreeMap<String, String>> {
-        Self::read_properties(file)
-    }
-}

@@ -107,14 +107,3 @@ impl RecoveryOptions {
         options
     }
 }
-
-// Aliases for the former paths of moved items; see docs/upgrading.md.
-#[doc(hidden)]
-impl RecoveryOptions {
-    pub fn is_as_dropped(&self) -> bool {
-        self.has_no_store_edits()
-    }
-    pub fn with(&self, conf: Option<&BrokerConf>) -> Self {
-        self.with_config(conf)
-    }
-}

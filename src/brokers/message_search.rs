@@ -174,17 +174,5 @@ impl MessageSearch {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::MessageSearch as Hits;
-#[doc(hidden)]
-impl MessageSearch {
-    pub fn go_on(
-        &mut self,
-        store: &Store,
-        recovered_log: &RecoveredLogState,
-        budget: u64,
-    ) -> Result<(), ReadError> {
-        self.resume(store, recovered_log, budget)
-    }
-}
+pub use crate::brokers::compat::message_search::*;

@@ -23,6 +23,7 @@
 //!
 //! [`Evidence`]: crate::evidence::Evidence
 
+mod compat;
 mod names;
 pub mod open;
 pub mod pack;
@@ -147,15 +148,5 @@ fn read_member(file: &Rc<dyn ReadAt>, path: &StorePath) -> Result<Vec<u8>, ReadE
     Ok(bytes)
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    MANIFEST_FILE as FILE, Manifest as About, ManifestFile as Kept, NAMES_FILE_SUFFIX as TABLE,
-    describe_read_error as unread,
-};
-#[doc(hidden)]
-impl Manifest {
-    pub fn is_whole(&self) -> bool {
-        self.includes_all_store_bytes()
-    }
-}
+pub use compat::root::*;

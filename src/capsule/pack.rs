@@ -218,6 +218,5 @@ fn merge_ranges(pieces: &mut Vec<Range<u64>>) {
     *pieces = merged;
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::PackedCapsule as Packed;
+pub use crate::capsule::compat::pack::*;

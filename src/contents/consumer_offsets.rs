@@ -217,10 +217,5 @@ pub struct ConsumerOffsetFile {
     pub why: Explanation,
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    ConsumerOffsetFile as PositionFile, ConsumerOffsets as Positions, DispatchLag as Dispatch,
-    GroupProgress as GroupPosition, MessageSpan as Span, NextDelivery as Next,
-    ReplicaEpochState as Replica, RetentionDeadline as Kept,
-};
+pub use crate::contents::compat::consumer_offsets::*;

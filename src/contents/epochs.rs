@@ -77,17 +77,6 @@ impl Epochs {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
-#[doc(hidden)]
-impl Epochs {
-    pub fn cut(&mut self, offset: i64) {
-        self.truncate_suffix(offset)
-    }
-    pub fn common(&self, end: i64, master: &Self, master_end: i64) -> Option<i64> {
-        self.consistent_point(end, master, master_end)
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

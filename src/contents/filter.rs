@@ -290,25 +290,8 @@ fn matches_log_position(row: &MessageRow, range: &RangeInclusive<i64>) -> bool {
     range.contains(&start) || (range.start() == range.end() && (start..end).contains(range.start()))
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{RowCategory as Only, TextPattern as Word};
-#[doc(hidden)]
-impl Filter {
-    pub fn lets_through<'p>(
-        &self,
-        row: &MessageRow,
-        property: impl Fn(&str) -> Option<Cow<'p, str>>,
-    ) -> bool {
-        self.matches_row(row, property)
-    }
-    pub fn lets_loss_through(&self, loss: &Loss) -> bool {
-        self.matches_loss(loss)
-    }
-    pub fn lets_record_through(&self, row: &MessageRow, bytes: RecordBytes<'_>) -> bool {
-        self.matches_record(row, bytes)
-    }
-}
+pub use crate::contents::compat::filter::*;
 
 #[cfg(test)]
 mod tests {

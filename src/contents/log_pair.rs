@@ -39,6 +39,5 @@ impl EntryTotals {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{EntryTotals as Held, LogComparison as LogPair};
+pub use crate::contents::compat::log_pair::*;

@@ -263,21 +263,8 @@ impl LossTable {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{LossTable as Lost, RereadLossesCallback as Again};
-#[doc(hidden)]
-impl LossFilter {
-    pub fn lets_through(&self, loss: &Loss) -> bool {
-        self.matches(loss)
-    }
-}
-#[doc(hidden)]
-impl LostTopics {
-    pub fn worst(&self, limit: usize) -> Vec<LostTopic> {
-        self.top_by_losses(limit)
-    }
-}
+pub use crate::contents::compat::loss_table::*;
 
 #[cfg(test)]
 mod tests {

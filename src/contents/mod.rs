@@ -1,5 +1,6 @@
 //! Broker-independent types for the contents of a store: table rows, filters, consumer offsets and decoded bytes.
 
+mod compat;
 pub mod consumer_offsets;
 pub mod epochs;
 pub mod filter;
@@ -27,6 +28,5 @@ pub struct InspectedBytes {
     pub bytes: Vec<u8>,
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{InspectedBytes as Seen, consumer_offsets as positions, loss_table as lost};
+pub use compat::root::*;

@@ -305,14 +305,5 @@ impl GroupOffsetRollback {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    FailoverResult as GoesOn, NodePairComparison as NodePair, SlaveTruncationAction as Follower,
-};
-#[doc(hidden)]
-impl FailoverResult {
-    pub fn goes_back(&self) -> bool {
-        self.loses_offsets()
-    }
-}
+pub use crate::contents::compat::node_pair::*;

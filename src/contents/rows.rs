@@ -42,15 +42,5 @@ impl Explanation {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    Explanation as Why, FetchRequest as FetchAsked, FetchResponse as Fetched, FetchStep as Looked,
-    FileEntryRange as Piece, HashChainEntry as Link, HashSlot as Slot,
-    IndexFileSearch as FileLookUp, InternalRecord as Means, KeyMatch as Found,
-    KeyQuery as KeyAsked, KeyQueryResult as LookUp, LogScanProgress as ReadTo,
-    MessageDetails as OpenMessage, PayloadPart as Part, PullRequest as PullAsked,
-    PullResponse as Pull, PulledEntry as Pulled, QueueOrIndexEntryList as List,
-    RecoveredLogState as AfterStart, RowContent as What, ScanPosition as At,
-    TargetMessage as Target, TextPrefix as Beginning,
-};
+pub use crate::contents::compat::rows::*;

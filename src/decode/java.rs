@@ -151,9 +151,8 @@ fn unicode_digit(c: char) -> Option<u32> {
     c.to_digit(10).or_else(|| ZEROS.iter().find_map(of_script))
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::hash_map_order as table_order;
+pub use crate::decode::compat::java::*;
 
 #[cfg(test)]
 mod tests {

@@ -2,6 +2,7 @@
 //! handling.
 
 pub mod calendar;
+mod compat;
 pub mod crc;
 #[cfg(target_arch = "wasm32")]
 #[allow(
@@ -141,15 +142,8 @@ impl<'a> Cursor<'a> {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::CursorError as Stop;
-#[doc(hidden)]
-impl<'a> Cursor<'a> {
-    pub fn behind(&self) -> &'a [u8] {
-        self.consumed()
-    }
-}
+pub use compat::root::*;
 
 #[cfg(test)]
 mod tests {

@@ -69,6 +69,5 @@ pub fn java_div(a: i64, b: i64) -> i64 {
     a.checked_div(b).unwrap_or(0)
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use super::calendar::date_from_days as civil;
+pub use crate::decode::compat::num::*;

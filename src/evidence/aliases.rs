@@ -433,48 +433,8 @@ impl Aliases {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::AliasTable as Table;
-#[doc(hidden)]
-impl Aliases {
-    pub fn back(table: &AliasTable) -> Self {
-        Self::for_restoring_real_names(table)
-    }
-    pub fn written(&mut self, bytes: &mut HexBytes) {
-        self.redact_or_restore_repair_bytes(bytes)
-    }
-    pub fn unread(&mut self, unread: &mut ReadError) {
-        self.replace_in_read_error(unread)
-    }
-    pub fn other(&mut self, name: &str) -> String {
-        self.name_alias(name)
-    }
-    pub fn outcome(&mut self, outcome: &mut Outcome) {
-        self.replace_in_outcome(outcome)
-    }
-    pub fn topic(&mut self, name: &str) -> String {
-        self.topic_alias(name)
-    }
-    pub fn group(&mut self, name: &str) -> String {
-        self.group_alias(name)
-    }
-    pub fn path(&mut self, path: &mut StorePath) {
-        self.replace_in_path(path)
-    }
-    pub fn place(&mut self, place: &mut Location) {
-        self.replace_in_location(place)
-    }
-    pub fn line(&mut self, line: &mut LogLine) {
-        self.replace_in_log_line(line)
-    }
-    pub fn finding(&mut self, finding: &mut Finding) {
-        self.replace_in_finding(finding)
-    }
-    pub fn facts(&mut self, facts: &mut Facts) {
-        self.replace_in_text_arguments(facts)
-    }
-}
+pub use crate::evidence::compat::aliases::*;
 
 #[cfg(test)]
 mod tests {

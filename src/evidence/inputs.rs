@@ -69,6 +69,5 @@ pub fn digest(inputs: &[InputFile]) -> String {
     hex(&hash.finalize())
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{InputFile as Input, checksum_files as all, is_used_by_recovery as is_read};
+pub use crate::evidence::compat::inputs::*;

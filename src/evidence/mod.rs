@@ -9,6 +9,7 @@
 //! [`crate::Analysis::evidence`] computes the evidence.
 
 pub mod aliases;
+mod compat;
 pub mod inputs;
 mod redact;
 
@@ -92,16 +93,5 @@ impl Evidence {
                 stored == Some(value)
                     || used.get(key).is_some_and(|used| used.to_string() == *value)
             })
-    }
-}
-
-// Aliases for the former paths of moved items; see docs/upgrading.md.
-#[doc(hidden)]
-impl Evidence {
-    pub fn of_start(outcome: Outcome) -> Self {
-        Self::from_outcome(outcome)
-    }
-    pub fn of<'s>(store: &'s Store, options: &RecoveryOptions) -> Option<&'s Self> {
-        Self::from_capsule_if_options_match(store, options)
     }
 }

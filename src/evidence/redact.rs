@@ -214,11 +214,3 @@ fn apply_aliases_to_offsets(positions: &mut ConsumerOffsets, aliases: &mut Alias
         aliases.replace_in_finding(finding);
     }
 }
-
-// Aliases for the former paths of moved items; see docs/upgrading.md.
-#[doc(hidden)]
-impl Evidence {
-    pub fn take_names_out(&mut self, aliases: &mut Aliases) {
-        self.redact(aliases)
-    }
-}

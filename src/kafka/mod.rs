@@ -28,6 +28,7 @@
 mod advisor;
 pub mod analysis;
 pub mod check;
+mod compat;
 pub mod consumer_offsets;
 pub mod contents;
 pub mod format;
@@ -487,28 +488,5 @@ fn release_policy(store: &Store, options: &RecoveryOptions) -> Option<ReleaseBeh
         .map(|(release, _)| release.known.recovery_behavior())
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use analysis::recover_without;
-#[doc(hidden)]
-pub use contents::{dump, entries, look_up, records};
-#[doc(hidden)]
-pub use open::detect_version as narrow;
-#[doc(hidden)]
-pub use release::BROKER_INFO as FAMILY;
-#[doc(hidden)]
-pub mod audit {
-    pub use crate::kafka::check::audit;
-}
-#[doc(hidden)]
-pub mod inspect {
-    pub use crate::kafka::contents::inspect::*;
-    pub use crate::kafka::open::{
-        as_log_dir as as_directory, is_log_dir as looks_like,
-        is_lone_partition as looks_like_partition,
-    };
-}
-#[doc(hidden)]
-pub use self::{
-    analysis as account, consumer_offsets as positions, repairs as remedies, startup as start,
-};
+pub use compat::root::*;

@@ -904,9 +904,8 @@ pub static BROKER_INFO: BrokerInfo = BrokerInfo {
     stop_file: Some(layout::CLEAN_SHUTDOWN_FILE),
 };
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{BROKER_INFO as FAMILY, SupportedRelease as Known};
+pub use crate::kafka::compat::release::*;
 
 #[cfg(test)]
 mod tests {

@@ -39,12 +39,8 @@ fn escape_control_except(text: &str, stays: fn(char) -> bool) -> Cow<'_, str> {
     Cow::Owned(escaped)
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    escape_control as spelled, escape_control_keeping_lines as spelled_lines,
-    is_control_or_bidi as is_obeyed,
-};
+pub use crate::language::compat::escape::*;
 
 #[cfg(test)]
 mod tests {

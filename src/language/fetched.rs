@@ -58,6 +58,5 @@ pub fn load_json(language: Language, json: &str) -> Result<(), String> {
     Ok(())
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{enable_compiled_in as have_all, is_loaded as has, load_json as learn};
+pub use crate::language::compat::fetched::*;

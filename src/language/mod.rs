@@ -8,6 +8,7 @@
 //!
 //! Callers choose the key. The key for a recovery step is built from the ID of its rule, and the key for a finding from the finding's ID.
 
+mod compat;
 pub mod escape;
 pub mod fetched;
 pub mod numbers;
@@ -122,9 +123,8 @@ fn find_in_tables(mut parts: impl Iterator<Item = TextTable>, key: &str) -> Opti
     })
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{TextSpan as Span, TextStyle as Look, escape as obeyed};
+pub use compat::root::*;
 
 #[cfg(test)]
 mod tests {

@@ -122,9 +122,8 @@ pub fn time_of_day(ms: i64) -> String {
     format!("{hours:02}:{minutes:02}:{seconds:02}.{millis:03}")
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{format_duration as lasting, time_of_day as clock};
+pub use crate::language::compat::numbers::*;
 
 #[cfg(test)]
 mod tests {

@@ -275,9 +275,8 @@ fn short_file_name(path: &str) -> (String, Option<String>) {
     (short, Some(path.to_owned()))
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{TextSpan as Span, TextStyle as Look};
+pub use crate::language::compat::sentence::*;
 
 #[cfg(test)]
 mod tests {

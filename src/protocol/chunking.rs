@@ -110,17 +110,6 @@ fn send_in_chunks<T>(
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
-#[doc(hidden)]
-impl OutcomeChunk {
-    pub fn put_into(self, outcome: &mut Option<Outcome>) {
-        self.merge_into(outcome)
-    }
-    pub fn belongs_to(&self) -> OutcomeDetail {
-        self.detail_level()
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

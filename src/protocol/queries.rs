@@ -302,17 +302,3 @@ pub struct SearchProgress {
     pub rows: u64,
     pub read: LogScanProgress,
 }
-
-// Aliases for the former paths of moved items; see docs/upgrading.md.
-#[doc(hidden)]
-impl Question {
-    pub fn image(&self) -> StoreSnapshotPoint {
-        self.required_snapshot()
-    }
-}
-#[doc(hidden)]
-impl Answer {
-    pub fn save_from(&mut self, file: String) {
-        self.set_download_url(file)
-    }
-}

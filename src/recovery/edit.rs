@@ -155,9 +155,8 @@ pub fn apply(store: &Store, edits: &[Edit]) -> Result<Store, ReadError> {
     Ok(disk.to_store())
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::HexBytes as Hex;
+pub use crate::recovery::compat::edit::*;
 
 #[cfg(test)]
 mod tests {

@@ -151,15 +151,5 @@ impl Finding {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::StepReference as DependsOn;
-#[doc(hidden)]
-impl Finding {
-    pub fn is_beside(&self) -> bool {
-        self.blocks_startup()
-    }
-    pub fn beside(id: &str, place: Option<Location>, facts: Facts) -> Self {
-        Self::startup_blocker(id, place, facts)
-    }
-}
+pub use crate::recovery::compat::finding::*;

@@ -48,6 +48,5 @@ impl FindingCollector {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::FindingCollector as Notes;
+pub use crate::recovery::compat::finding_collector::*;

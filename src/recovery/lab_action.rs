@@ -218,12 +218,8 @@ impl PowerLossRisk {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    PowerLossRisk as AtRisk, SimulatedMessageSpec as Message, SimulatedWriteOrFault as Action,
-    SurvivingPages as Kept, UnflushedRange as Unforced, WriteStage as Until, Xorshift as Chance,
-};
+pub use crate::recovery::compat::lab_action::*;
 
 #[cfg(test)]
 mod tests {

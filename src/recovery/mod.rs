@@ -19,6 +19,7 @@
 //! | [`result`] | The outcome, the losses, the plans and the advice. |
 //! | [`server_log`] | The lines that a broker logs during startup. |
 
+mod compat;
 pub mod edit;
 pub mod finding;
 pub mod finding_collector;
@@ -61,14 +62,5 @@ macro_rules! facts {
     }};
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    Location as Place, StepKind as Kind, StepReference as DependsOn, finding_collector as notes,
-    lab_action as action, replay::fact, replay::lane, replay::map,
-    replay::reserved_names as own_words, replay::rule, replay::scanned_ranges as log_read,
-    replay::sub_steps as moments, replay::trace, result::amount, result::check_report as checked,
-    result::difference, result::losses, result::outcome, result::partial_log as partial,
-    result::partition, result::plan, result::preview as foreseen, retention as clean_up,
-    server_log as own_log, versions::matrix, versions::release,
-};
+pub use compat::root::*;

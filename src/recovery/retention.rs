@@ -63,14 +63,5 @@ impl RetentionForecast {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    DeletionReason as Because, RetentionForecast as CleanUp, ScheduledDeletion as Goes,
-};
-#[doc(hidden)]
-impl RetentionForecast {
-    pub fn tell(&mut self, finding: Finding, is_unexpected: bool) {
-        self.add_finding(finding, is_unexpected)
-    }
-}
+pub use crate::recovery::compat::retention::*;

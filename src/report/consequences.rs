@@ -132,12 +132,5 @@ fn write_plans(report: &ReportContext<'_>, document: &mut Document) {
     );
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::AuthorNotes as Words;
-#[doc(hidden)]
-impl AuthorNotes {
-    pub fn said(&self) -> impl Iterator<Item = (&'static str, &str)> {
-        self.sections()
-    }
-}
+pub use crate::report::compat::consequences::*;

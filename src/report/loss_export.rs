@@ -101,9 +101,8 @@ fn csv_cell(text: &str) -> Cow<'_, str> {
     format!("\"{apostrophe}{}\"", text.replace('"', "\"\"")).into()
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::ExportFormat as Lines;
+pub use crate::report::compat::loss_export::*;
 
 #[cfg(test)]
 mod tests {

@@ -17,6 +17,7 @@
 //! This module writes no files and reads no clock. The caller supplies the time and saves the result.
 
 mod appendix;
+mod compat;
 pub mod consequences;
 mod document;
 mod first_page;
@@ -219,14 +220,5 @@ impl<'r> ReportContext<'r> {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{ReportOptions as Wanted, consequences as aftermath, loss_export as loss_lines};
-#[doc(hidden)]
-pub use crate::evidence::inputs;
-#[doc(hidden)]
-impl Format {
-    pub fn of(name: &str) -> Option<Self> {
-        Self::from_file_name(name)
-    }
-}
+pub use compat::root::*;

@@ -32,6 +32,7 @@
 mod advisor;
 pub mod analysis;
 pub mod check;
+mod compat;
 pub mod consumer_offsets;
 pub mod contents;
 mod delay_offsets;
@@ -588,46 +589,5 @@ impl broker::Broker for RocketMq {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use analysis::{record_playback_sub_steps as moments, simulate_startup as recover_without};
-#[doc(hidden)]
-pub use contents::{entries, inspect, look_up, messages};
-#[doc(hidden)]
-pub use format::layout;
-#[doc(hidden)]
-pub use open::{detect_version as narrow, loose_files as place_loose};
-#[doc(hidden)]
-pub use release::BROKER_INFO as FAMILY;
-#[doc(hidden)]
-pub use startup::record::{check_message, delay_levels, dispatch_request, reject};
-#[doc(hidden)]
-pub use startup::{
-    CONFIRM_OFFSET, INDEX_MSG_TIMESTAMP, LOGICS_MSG_TIMESTAMP, MAX_OFFSET,
-    MAX_PHY_OFFSET_OF_CONSUME_QUEUE, MIN_OFFSET, PHYSIC_MSG_TIMESTAMP, PROCESS_OFFSET,
-    REPUT_FROM_OFFSET,
-};
-#[doc(hidden)]
-pub mod beside {
-    pub use crate::rocketmq::format::auxiliary::*;
-    pub use crate::rocketmq::open::auxiliary::findings;
-}
-#[doc(hidden)]
-pub mod broker_conf {
-    pub use crate::broker::BrokerConf;
-    pub use crate::decode::properties::properties;
-    pub use crate::rocketmq::open::broker_conf::*;
-}
-#[doc(hidden)]
-pub mod log_roots {
-    pub use crate::rocketmq::open::log_roots::*;
-    pub use crate::rocketmq::options::LOG_FOLDERS as SETTING;
-}
-#[doc(hidden)]
-pub mod validate {
-    pub use crate::rocketmq::check::validate;
-}
-#[doc(hidden)]
-pub use self::{
-    analysis as account, consumer_offsets as positions, repairs as remedies, startup as start,
-};
+pub use compat::root::*;

@@ -651,28 +651,8 @@ pub fn index_size(slots: i32, entries: i32) -> Option<u64> {
     index_file::HEADER.checked_add(slots)?.checked_add(entries)
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::Settings as Options;
-#[doc(hidden)]
-pub use self::{
-    CompactionOptions as Compaction, DoubleWriteOptions as DoubleWrite,
-    QUEUE_SETTINGS as OF_QUEUES, RETENTION_SETTINGS as CLEAN_UP, ResolvedOptions as Chosen,
-    STORAGE_MODE_SETTINGS as FORMS, TimerOptions as Timer, UNSIMULATED_SETTINGS as NOT_FOLLOWED,
-    resolve_options as choose,
-};
-#[doc(hidden)]
-impl Settings {
-    pub fn follows_double_write(&self) -> bool {
-        self.simulates_double_write()
-    }
-    pub fn most_files_back(&self) -> i32 {
-        self.max_recovery_files()
-    }
-    pub fn disk_marks(&self) -> (u64, u64) {
-        self.disk_usage_thresholds()
-    }
-}
+pub use crate::rocketmq::compat::options::*;
 
 #[cfg(test)]
 mod tests {

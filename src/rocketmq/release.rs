@@ -416,13 +416,8 @@ pub static BROKER_INFO: BrokerInfo = BrokerInfo {
     stop_file: Some(layout::ABORT),
 };
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    BROKER_INFO as FAMILY, CleanShutdownScanStart as NormalStart, ConfigFilePolicy as Config,
-    CrashRecoveryScanStart as MatchTest, DelayLevelsLoadPhase as DelayLevelsRead,
-    SupportedRelease as Known, TruncationOrder as Truncation,
-};
+pub use crate::rocketmq::compat::release::*;
 
 #[cfg(test)]
 mod tests {

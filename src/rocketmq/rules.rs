@@ -212,6 +212,5 @@ rules! {
     ABORT_BACKED_UP "start.abort-backed-up" "MixAll#string2File" Ready Notice "5.0";
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::ActiveRules as InForce;
+pub use crate::rocketmq::compat::rules::*;

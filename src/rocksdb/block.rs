@@ -147,12 +147,5 @@ pub fn decompress(packed: Vec<u8>, kind: u8) -> Option<Vec<u8>> {
     (bytes.len() == len).then_some(bytes)
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{ValueEncoding as Values, decompress as unpack};
-#[doc(hidden)]
-impl Block {
-    pub fn first_not(&self, is_before: impl Fn(&[u8]) -> bool) -> usize {
-        self.partition_point(is_before)
-    }
-}
+pub use crate::rocksdb::compat::block::*;

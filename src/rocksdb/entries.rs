@@ -121,6 +121,5 @@ impl<'f> MergedEntries<'f> {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::MergedEntries as Entries;
+pub use crate::rocksdb::compat::entries::*;

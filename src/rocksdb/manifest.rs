@@ -238,6 +238,5 @@ fn read_new_table_with_path_id(fields: &mut SliceReader<'_>) -> Option<(u64, u64
     Some((number, size))
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{ColumnFamilyFiles as Family, write_ahead_logs as logs};
+pub use crate::rocksdb::compat::manifest::*;

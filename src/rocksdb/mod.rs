@@ -14,6 +14,7 @@
 //! operators, blobs and partitioned indexes, which RocketMQ does not use, are reported as [`DamageKind::NotKnown`].
 
 pub mod block;
+mod compat;
 pub mod entries;
 pub mod manifest;
 pub mod record_log;
@@ -190,15 +191,5 @@ impl ColumnFamily {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    ColumnFamily as Family, DamageKind as Why, DatabaseError as Fault, DatabaseResult as Read,
-    OpenOptions as Opened,
-};
-#[doc(hidden)]
-impl DamageKind {
-    pub fn word(self) -> &'static str {
-        self.id()
-    }
-}
+pub use compat::root::*;

@@ -154,6 +154,5 @@ impl<'f> RecordLog<'f> {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::NextRecord as Next;
+pub use crate::rocksdb::compat::record_log::*;

@@ -309,9 +309,8 @@ fn read_footer(footer: &[u8; 53]) -> Option<(u8, BlockHandle, BlockHandle)> {
     ))
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{KeyVersion as Change, TablePosition as At};
+pub use crate::rocksdb::compat::table::*;
 
 #[cfg(test)]
 mod tests {

@@ -63,9 +63,8 @@ pub fn masked_crc(crc: u32) -> u32 {
     crc.rotate_right(15).wrapping_add(0xa282_ead8)
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::SliceReader as Bytes;
+pub use crate::rocksdb::compat::varint::*;
 
 #[cfg(test)]
 mod tests {

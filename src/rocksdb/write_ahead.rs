@@ -180,6 +180,5 @@ impl<'a> WriteBatch<'a> {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{Memtable as Recent, WalRecoveryMode as Replay};
+pub use crate::rocksdb::compat::write_ahead::*;

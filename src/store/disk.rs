@@ -546,6 +546,5 @@ fn read_exact_at(mut file: &File, offset: u64, buf: &mut [u8]) -> io::Result<()>
     file.read_exact(buf)
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{contains_path as reaches, list_two_levels_of_names as outline};
+pub use crate::store::compat::disk::*;

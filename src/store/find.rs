@@ -229,9 +229,8 @@ pub fn parse_search_term(typed: &str) -> Option<Vec<u8>> {
     })
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{SearchResult as Sought, parse_search_term as needle};
+pub use crate::store::compat::find::*;
 
 #[cfg(test)]
 mod tests {

@@ -28,9 +28,8 @@ fn split_html_around_embedded_zip(page: &str) -> Option<(&str, &str, &str)> {
     Some((before, inside, after))
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{embed_zip_in_html as put_in, extract_zip_from_html as take_out};
+pub use crate::store::compat::in_page::*;
 
 #[cfg(test)]
 mod tests {

@@ -7,6 +7,7 @@ pub mod archive;
 pub mod as_tar;
 pub mod as_zip;
 pub(crate) mod cache;
+mod compat;
 mod compressed_page;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod disk;
@@ -415,24 +416,8 @@ impl Store {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    DirEntry as Entry, DiskUsage as Disk, MemoryFileWithMtime as Dated, ReadWindow as Window,
-    partial_file as pieces,
-};
-#[doc(hidden)]
-impl Store {
-    pub fn lie_on(&mut self, disk: Option<DiskUsage>) {
-        self.set_disk_usage(disk)
-    }
-    pub fn tell(&mut self, results: Rc<dyn Any>) {
-        self.attach_precomputed_results(results)
-    }
-    pub fn told<T: 'static>(&self) -> Option<&T> {
-        self.precomputed_results()
-    }
-}
+pub use compat::root::*;
 
 #[cfg(test)]
 mod tests {

@@ -567,18 +567,8 @@ impl ReadAt for MissingFileReader {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::LastUsedFileReadBuffer as LastFile;
-#[doc(hidden)]
-impl Overlay {
-    pub fn keep_aside(&mut self, path: StorePath, bytes: Rc<dyn ReadAt>) -> FileNo {
-        self.add_scratch_file(path, bytes)
-    }
-    pub fn put_below(&mut self, file: FileNo, bytes: Rc<dyn ReadAt>) {
-        self.replace_file_content(file, bytes)
-    }
-}
+pub use crate::store::compat::overlay::*;
 
 #[cfg(test)]
 mod tests {

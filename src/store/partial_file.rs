@@ -63,9 +63,8 @@ impl ReadAt for PartialFile {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{AvailableRange as Piece, PartialFile as Pieces};
+pub use crate::store::compat::partial_file::*;
 
 #[cfg(test)]
 mod tests {

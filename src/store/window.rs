@@ -156,23 +156,6 @@ impl<'f> ReadWindow<'f> {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
-#[doc(hidden)]
-impl<'f> ReadWindow<'f> {
-    pub fn look(file: &'f dyn ReadAt) -> Self {
-        Self::for_point_reads(file)
-    }
-    pub fn from(&mut self, offset: u64, want: usize) -> Result<&[u8], ReadError> {
-        self.bytes_at(offset, want)
-    }
-    pub fn along(file: &'f dyn ReadAt, files: usize) -> Self {
-        Self::with_share_of_memory_budget(file, files)
-    }
-    pub fn over<'g>(self, file: &'g dyn ReadAt) -> ReadWindow<'g> {
-        self.reuse_for(file)
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

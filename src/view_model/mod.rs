@@ -25,6 +25,7 @@ pub mod advice;
 pub mod browse;
 pub mod common;
 pub mod compare;
+mod compat;
 pub mod diagram;
 pub mod explained_log;
 #[cfg(test)]
@@ -81,24 +82,5 @@ pub struct Bar {
     pub title: String,
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    browse::byte_rows, browse::field_gaps as gaps, browse::file_rows, browse::list_names,
-    browse::list_route, browse::loss_filter, browse::message_filter, browse::partitions,
-    browse::payload as carried, common::broker_terms as words, common::glossary as terms,
-    common::scale, common::scroll, common::steps, compare::designs, compare::nodes,
-    compare::release_chips, compare::side_by_side, layout::close_up,
-    layout::lane_filter as lane_choice, layout::lanes, layout::log_bars, layout::magnifier,
-    layout::map_table, layout::phase_strip as strip, layout::replay, layout::selection,
-    layout::step_changes as changed, layout::timeline, navigation::lab, navigation::palette,
-    navigation::route, navigation::stories, results::amounts,
-    results::consumer_offsets as positions, results::losses, results::overview, results::plans,
-    results::preview as foreseen, results::startup_time as how_long, results::verdict,
-};
-#[doc(hidden)]
-impl Tone {
-    pub fn word(self) -> &'static str {
-        self.id()
-    }
-}
+pub use compat::root::*;

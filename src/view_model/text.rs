@@ -209,12 +209,8 @@ fn plain_text(sentence: &Sentence) -> String {
     sentence.to_string()
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    check_lines as findings, outcome_lines as whole, severity_label as severity,
-    verdict_lines as end,
-};
+pub use crate::view_model::compat::text::*;
 
 #[cfg(test)]
 mod tests {

@@ -285,6 +285,5 @@ fn discard_unflushed_pages(
     edits
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{FaultInjectionResult as Left, apply_actions as after};
+pub use crate::what_if::compat::lab::*;

@@ -88,6 +88,5 @@ fn compare_log(name: &str, left: &LogDigest, right: &LogDigest) -> LogComparison
     pair
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{EntryTotals as Held, LogComparison as LogPair};
+pub use crate::what_if::compat::logs::*;

@@ -4,6 +4,7 @@
 
 pub mod assessment;
 mod basis;
+mod compat;
 mod damage;
 pub mod lab;
 pub mod logs;
@@ -257,36 +258,5 @@ pub(crate) fn simulate_other_versions(
     Ok(others)
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    OutcomeSummary as Gist, SimulationError as Untried, try_other_releases as candidates,
-};
-#[doc(hidden)]
-pub use crate::recovery::edit::Edit;
-#[doc(hidden)]
-impl OutcomeSummary {
-    pub fn beside(outcome: &Outcome, other: &Outcome) -> Self {
-        Self::compared_with(outcome, other)
-    }
-}
-#[doc(hidden)]
-impl WhatIf {
-    pub fn beside(
-        &self,
-        store: &Store,
-        outcome: &Outcome,
-        progress: &mut dyn FnMut(Progress),
-    ) -> Result<RecoveryComparison, SimulationError> {
-        self.compare(store, outcome, progress)
-    }
-    pub fn under(options: &RecoveryOptions, release: String) -> Self {
-        Self::with_release(options, release)
-    }
-}
-#[doc(hidden)]
-pub mod evidence {
-    pub use crate::analysis::{
-        collect_evidence, collect_evidence as evidence, collect_evidence_in_scope,
-    };
-}
+pub use compat::root::*;

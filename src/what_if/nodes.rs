@@ -110,6 +110,5 @@ pub fn compare_nodes(
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{compare_nodes as beside, read_node_offsets as positions};
+pub use crate::what_if::compat::nodes::*;

@@ -474,8 +474,5 @@ fn subsets(remedies: &[Repair]) -> impl Iterator<Item = Vec<&Repair>> {
     })
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::available_repairs as remedies;
-#[doc(hidden)]
-pub use super::assessment::find_plans as plans;
+pub use crate::what_if::compat::plans::*;

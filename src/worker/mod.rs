@@ -10,6 +10,7 @@
 //! A [`Host`] supplies the environment: a web worker (`src/bin/reader`), or the machine that has the store (`storescope open`).
 
 mod browse;
+mod compat;
 mod session;
 mod verify;
 
@@ -425,6 +426,5 @@ fn progress_response(Progress { bytes, of }: Progress) -> Response {
     Response::Progress { bytes, of }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::RequestHandler as Reader;
+pub use compat::root::*;

@@ -9,6 +9,7 @@ mod docs;
 mod former_paths;
 mod ids;
 mod language;
+mod released_paths;
 mod releases;
 mod sentences;
 mod third_party_broker;

@@ -599,6 +599,5 @@ fn deletions_to_force_recovery(trace: &Trace) -> Vec<Vec<StorePath>> {
     vec![vec![flag.clone()], vec![flag, points]]
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::preview as foresee;
+pub use crate::kafka::compat::analysis::*;

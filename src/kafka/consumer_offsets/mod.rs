@@ -293,6 +293,5 @@ impl ConsumerOffsetAnalysis<'_> {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::consumer_offsets as positions;
+pub use crate::kafka::compat::consumer_offsets::*;

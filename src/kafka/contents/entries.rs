@@ -385,6 +385,5 @@ impl SegmentBatchLookup<'_> {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::for_each_entry as each;
+pub use crate::kafka::compat::contents_entries::*;

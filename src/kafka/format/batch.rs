@@ -278,21 +278,8 @@ pub fn attributes_text(attributes: i16) -> String {
     words.join(", ")
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{BatchHeader as Header, TruncatedFieldError as Beyond};
-#[doc(hidden)]
-impl BatchHeader {
-    pub fn cut_to(&self, size: u64) -> Self {
-        self.limited_to(size)
-    }
-    pub fn is_whole(&self) -> bool {
-        self.is_complete()
-    }
-    pub fn name(&self, fields: &mut impl Fields) -> Result<(), TruncatedFieldError> {
-        self.visit_fields(fields)
-    }
-}
+pub use crate::kafka::compat::format_batch::*;
 
 #[cfg(test)]
 mod tests {

@@ -260,11 +260,8 @@ fn encode_uuid(bytes: [u8; 16]) -> String {
         .collect()
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    PartitionMetadataError as BadMetadata, TextFileError as BadText, split_fields as words,
-};
+pub use crate::kafka::compat::format_checkpoint::*;
 
 #[cfg(test)]
 mod tests {

@@ -510,18 +510,8 @@ fn is_zstd_frame_prefix(bytes: &[u8]) -> bool {
     skipped || ZSTD_MAGIC.starts_with(bytes)
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    CodecChecks as Reads, DecompressedData as Unpacked, GZIP_TRUNCATED as CUT_OFF,
-    SnappyHeaderCheck as Snappy, ZstdTrailingBytesHandling as Zstd, decompress_stream as unpack,
-};
-#[doc(hidden)]
-impl Codec {
-    pub fn of(id: i64) -> Option<Self> {
-        Self::from_id(id)
-    }
-}
+pub use crate::kafka::compat::format_compression::*;
 
 #[cfg(test)]
 mod tests {

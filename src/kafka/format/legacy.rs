@@ -543,10 +543,5 @@ pub fn read_fields(cursor: &mut Cursor<'_>, fields: &mut impl Fields) -> Result<
     Ok(())
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    LegacyMessage as Message, MIN_MESSAGE_SIZE as SMALLEST, WrapperDecodingMode as Inner,
-};
-#[doc(hidden)]
-pub use super::batch::NO_TIMESTAMP;
+pub use crate::kafka::compat::format_legacy::*;

@@ -57,11 +57,3 @@ impl QuorumState {
         has_its_own && numbers.into_iter().all(is_int)
     }
 }
-
-// Aliases for the former paths of moved items; see docs/upgrading.md.
-#[doc(hidden)]
-impl QuorumState {
-    pub fn is_whole_as(&self, version: i64) -> bool {
-        self.has_fields_of_version(version)
-    }
-}

@@ -433,21 +433,5 @@ pub fn size_of(bytes: Option<&Vec<u8>>) -> Option<u64> {
     bytes.map(|bytes| num::u64_of(bytes.len()))
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    DecodedRecords as Records, MAX_RECORDS as MOST, RecordError as Fault,
-    decode_records_until_error as streamed,
-};
-#[doc(hidden)]
-impl RecordError {
-    pub fn of_stream(why: &'static str) -> Self {
-        Self::from_decompression(why)
-    }
-}
-#[doc(hidden)]
-impl DecodedRecords {
-    pub fn fails(fault: RecordError) -> Self {
-        Self::from_error(fault)
-    }
-}
+pub use crate::kafka::compat::format_record::*;

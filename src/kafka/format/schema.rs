@@ -325,6 +325,5 @@ fn append_flattened_rows(path: String, node: &SchemaValue, to: &mut Vec<(String,
     to.push((path, value));
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{FieldType as Kind, SchemaValue as Node, read_struct as members};
+pub use crate::kafka::compat::format_schema::*;

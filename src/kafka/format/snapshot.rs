@@ -125,9 +125,8 @@ pub fn write(entries: &[SnapshotEntry]) -> Vec<u8> {
     bytes
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{SnapshotEntry as Entry, SnapshotError as BadSnapshot};
+pub use crate::kafka::compat::format_snapshot::*;
 
 #[cfg(test)]
 mod tests {

@@ -66,9 +66,8 @@ fn read_unsigned(bytes: &[u8], max_len: usize) -> Result<(u64, usize), VarintErr
     })
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::VarintError as BadVarint;
+pub use crate::kafka::compat::format_varint::*;
 
 #[cfg(test)]
 mod tests {

@@ -124,6 +124,5 @@ pub fn finding(store: &Store, release: &Release) -> Option<Finding> {
     Some(startup_refusal_finding(id, &path, facts))
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{BootstrapError as Wrong, find_bootstrap_error as wrong};
+pub use crate::kafka::compat::open_bootstrap::*;

@@ -125,10 +125,5 @@ pub fn read_property(store: &Store, path: &StorePath, name: &str) -> Option<Stri
     found.map(|(_, value)| value.trim().to_owned())
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    duplicate_partition_finding as twice, held_lock_finding as locked,
-    is_kraft_meta_properties as is_of_kraft, other_cluster_finding as other, read_node_id as node,
-    read_property as property,
-};
+pub use crate::kafka::compat::open_cluster::*;

@@ -215,6 +215,5 @@ fn last_segments(store: &Store) -> impl Iterator<Item = (&StorePath, &Rc<dyn Rea
     })
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::detect_release as narrow;
+pub use crate::kafka::compat::open_detect_version::*;

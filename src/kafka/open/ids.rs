@@ -250,9 +250,5 @@ fn parse_uuid(text: &str) -> Result<u128, &'static str> {
     bytes.map(u128::from_be_bytes).ok_or("directory.id")
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    LogDirMeta as Dir, MetaPropertiesError as Wrong, conflicting_dir_ids_finding as beside,
-    find_meta_properties_error as wrong,
-};
+pub use crate::kafka::compat::open_ids::*;

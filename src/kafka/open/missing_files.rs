@@ -29,6 +29,5 @@ pub(crate) fn missing_hidden_files_finding(input: &Store, folder: &StorePath) ->
     is_missing.then(|| Finding::new(ids::K_HIDDEN_FILES_MISSING, Severity::Info, None, facts! {}))
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::missing_top_level_files as missing;
+pub use crate::kafka::compat::open_missing_files::*;

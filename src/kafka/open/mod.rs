@@ -89,6 +89,5 @@ pub fn as_log_dir(store: &Store) -> Store {
     directory
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{detect_version as narrow, missing_files as parts};
+pub use crate::kafka::compat::open::*;

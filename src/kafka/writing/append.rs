@@ -155,6 +155,5 @@ fn advance_recovery_point(
     })
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{edits_to_empty as emptied, simulate_append as live};
+pub use crate::kafka::compat::writing_append::*;

@@ -79,6 +79,5 @@ fn put_length_prefixed_bytes(into: &mut Vec<u8>, bytes: Option<&[u8]>) -> Option
     Some(())
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{BatchHeaderFields as Head, encode_batch as batch};
+pub use crate::kafka::compat::writing_batch::*;

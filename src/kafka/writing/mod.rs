@@ -4,6 +4,5 @@ pub mod append;
 pub mod batch;
 pub mod power;
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::append as life;
+pub use crate::kafka::compat::writing::*;

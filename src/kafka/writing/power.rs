@@ -84,6 +84,5 @@ fn recovery_point(store: &Store, folder: &StorePath) -> Result<i64, ReadError> {
     Ok(own.map_or(0, |(_, _, offset)| offset))
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::unflushed_ranges as unforced;
+pub use crate::kafka::compat::writing_power::*;

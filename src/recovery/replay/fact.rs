@@ -294,15 +294,5 @@ impl From<&StorePath> for Fact {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{FactValue as Told, UserDataKind as Name};
-#[doc(hidden)]
-impl Fact {
-    pub fn told(&self) -> FactValue<'_> {
-        self.value()
-    }
-    pub fn is_somebodys(&self) -> bool {
-        self.is_user_data()
-    }
-}
+pub use crate::recovery::compat::replay_fact::*;

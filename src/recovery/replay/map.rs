@@ -308,9 +308,5 @@ impl LaneState {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    EntryLogRange as Stretch, FileState as FileNow, LaneState as LaneNow,
-    RebuiltAndTruncatedCounts as Sums, StoreStateAtStep as MapNow,
-};
+pub use crate::recovery::compat::replay_map::*;

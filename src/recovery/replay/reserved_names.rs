@@ -164,11 +164,8 @@ fn is_digits(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    NameOrigin as Whose, classify_path_components as parts, is_broker_defined_path as all_in,
-};
+pub use crate::recovery::compat::replay_reserved_names::*;
 
 #[cfg(test)]
 mod tests {

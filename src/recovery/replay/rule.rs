@@ -198,12 +198,8 @@ macro_rules! rules {
     };
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    RuleCitation as Cited, StepKind as Kind, UpstreamBug as Fault, VersionNumber as Number,
-    first_version_in_line as first_of, last_version_in_line as last_of,
-};
+pub use crate::recovery::compat::replay_rule::*;
 
 #[cfg(test)]
 mod tests {

@@ -103,9 +103,8 @@ impl FromIterator<LogRange> for ScannedRanges {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::ScannedRanges as LogRead;
+pub use crate::recovery::compat::replay_scanned_ranges::*;
 
 #[cfg(test)]
 mod tests {

@@ -193,18 +193,8 @@ impl SubStepRecorder {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    SubStep as Moment, SubStepRange as Stretch, SubStepRecorder as MomentRecorder,
-    SubSteps as Moments,
-};
-#[doc(hidden)]
-impl SubStepRecorder {
-    pub fn tell(&mut self, to: i64, verified: bool, changes: Vec<Change>) {
-        self.record(to, verified, changes)
-    }
-}
+pub use crate::recovery::compat::replay_sub_steps::*;
 
 #[cfg(test)]
 mod tests {

@@ -374,44 +374,5 @@ impl TraceRecorder {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    Location as Place, LogLevel as Level, RedactableName as Named, StoreSnapshotPoint as Image,
-    TraceRecorder as Recorder,
-};
-#[doc(hidden)]
-impl Location {
-    pub fn in_image(self, image: StoreSnapshotPoint) -> Self {
-        self.in_snapshot(image)
-    }
-}
-#[doc(hidden)]
-impl LogLevel {
-    pub fn word(self) -> &'static str {
-        self.as_str()
-    }
-}
-#[doc(hidden)]
-impl Trace {
-    pub fn portions(steps: &[Step], size: usize) -> impl Iterator<Item = &[Step]> {
-        Self::split_into_chunks(steps, size)
-    }
-}
-#[doc(hidden)]
-impl TraceRecorder {
-    pub fn run(
-        &mut self,
-        rule: &'static Rule,
-        place: Option<Location>,
-        facts: Facts,
-        changes: Vec<Change>,
-        tally: Vec<(RuleId, u64)>,
-        log: Vec<LogLine>,
-    ) {
-        self.step_with_log(rule, place, facts, changes, tally, log)
-    }
-    pub fn printed_last(&mut self, log: Vec<LogLine>) {
-        self.append_log_to_last_step(log)
-    }
-}
+pub use crate::recovery::compat::replay_trace::*;

@@ -41,6 +41,5 @@ impl Amount {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::BeforeAfter as Moved;
+pub use crate::recovery::compat::result_amount::*;

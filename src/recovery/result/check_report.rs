@@ -90,18 +90,5 @@ impl CheckReport {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{CheckReport as Checked, CheckTotals as Seen};
-#[doc(hidden)]
-impl CheckReport {
-    pub fn of_a_part(broker: &BrokerUsed, unread: ReadError) -> Self {
-        Self::incomplete(broker, unread)
-    }
-    pub fn above_info(&self) -> usize {
-        self.problem_count()
-    }
-    pub fn met_by_start(&self) -> usize {
-        self.startup_affecting_problem_count()
-    }
-}
+pub use crate::recovery::compat::result_check_report::*;

@@ -318,19 +318,8 @@ fn without_map_indexes(change: &Change) -> Change {
     change
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    AffectedMessageCount as Cost, ComparedVerdictField as Differs, FileDifference as FileDiffers,
-    OutcomeDifference as Difference, StepAlignment as Pair, UNUSED_MARK as NOT_KEPT,
-    compare_verdict_fields as compared, verdict_differences as verdict,
-};
-#[doc(hidden)]
-impl ComparedVerdictField {
-    pub fn is_otherwise(&self) -> bool {
-        self.is_different()
-    }
-}
+pub use crate::recovery::compat::result_difference::*;
 
 #[cfg(test)]
 mod tests {

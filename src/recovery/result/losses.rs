@@ -449,33 +449,8 @@ impl LossCount {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::LossEvidence as Evidence;
-#[doc(hidden)]
-impl Slot {
-    pub fn of(self) -> i32 {
-        self.queue_number()
-    }
-}
-#[doc(hidden)]
-impl LossFate {
-    pub fn word(self) -> &'static str {
-        self.as_str()
-    }
-}
-#[doc(hidden)]
-impl LossEvidence {
-    pub fn word(self) -> &'static str {
-        self.as_str()
-    }
-}
-#[doc(hidden)]
-impl LossCount {
-    pub fn of(self, fate: LossFate) -> u64 {
-        self.count_for_fate(fate)
-    }
-}
+pub use crate::recovery::compat::result_losses::*;
 
 #[cfg(test)]
 mod tests {

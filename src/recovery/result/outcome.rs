@@ -559,32 +559,5 @@ impl LossCount {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    AffectedMessageCount as Cost, AlternativeReleases as Candidate, BeforeAfter as Moved,
-    BrokerInfo as Family, ComparedVerdictField as Differs, EntryCounts as Counts,
-    LARGE_LOG_BYTES as UNASKED_BYTES, LogEntryKind as Holds, SettingSource as Source,
-    StartupEnd as End,
-};
-#[doc(hidden)]
-impl Outcome {
-    pub fn take_clean_up(&mut self, at: i64, clean_up: RetentionForecast) {
-        self.add_retention(at, clean_up)
-    }
-}
-#[doc(hidden)]
-impl BrokerUsed {
-    pub fn asked_as(&self, release: &str) -> String {
-        self.release_option(release)
-    }
-    pub fn named(&self, asked: &str) -> String {
-        self.display_name(asked)
-    }
-}
-#[doc(hidden)]
-impl OptionsUsed {
-    pub fn as_asked(&self) -> BTreeMap<String, String> {
-        self.settings_as_strings()
-    }
-}
+pub use crate::recovery::compat::result_outcome::*;

@@ -37,6 +37,5 @@ pub fn partial_log_finding(outcome: &Outcome) -> Option<&Finding> {
         .find(|finding| [COPY, PERHAPS].contains(&finding.id.as_str()))
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{MissingLogFilesCause as Absence, partial_log_finding as limit_of};
+pub use crate::recovery::compat::result_partial_log::*;

@@ -103,12 +103,5 @@ pub fn sort_worst_first(partitions: &mut [PartitionFate]) {
     });
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{PartitionVerdict as Verdict, sort_worst_first as worst_first};
-#[doc(hidden)]
-impl PartitionVerdict {
-    pub fn word(self) -> &'static str {
-        self.as_str()
-    }
-}
+pub use crate::recovery::compat::result_partition::*;

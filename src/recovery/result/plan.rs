@@ -204,18 +204,5 @@ impl ExpectedPlanResult {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{ExpectedPlanResult as Expected, Repair as Remedy};
-#[doc(hidden)]
-impl Plan {
-    pub fn is_as_it_is(&self) -> bool {
-        self.is_unrepaired()
-    }
-}
-#[doc(hidden)]
-impl ExpectedPlanResult {
-    pub fn blocking(&self) -> u64 {
-        self.decoder_failures()
-    }
-}
+pub use crate::recovery::compat::result_plan::*;

@@ -46,6 +46,5 @@ pub fn preview_file_filter<'d>(dirs: impl Iterator<Item = &'d str>) -> impl Fn(&
     move |file| above.contains(parent(file))
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{StartupPreview as Foreseen, preview_file_filter as is_glanced_at};
+pub use crate::recovery::compat::result_preview::*;

@@ -180,10 +180,5 @@ pub(crate) fn values_from_matching_lines(
         })
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    LineMatch as Says, LogEvent as Line, LogTemplate as Row, MatchedLine as Held,
-    PastEventLogPattern as Memory, PendingLogLines as Waiting, ServerLogCheck as HeldLog,
-    compare_server_log as hold, fill_template as fill,
-};
+pub use crate::recovery::compat::server_log::*;

@@ -56,8 +56,5 @@ fn parse_release_test_row(text: &str) -> Option<TestedRelease> {
     })
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    ReleaseTestResult as Proof, TestedRelease as Line, parse_release_test_table as lines,
-};
+pub use crate::recovery::compat::versions_matrix::*;

@@ -330,34 +330,5 @@ fn group_by_behaviour<K: ReleaseRuleSet>(releases: &[K]) -> Vec<Vec<&'static str
     groups.into_iter().map(|(_, names)| names).collect()
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    ActiveRules as InForce, DetectedVersion as Narrowed, ReleaseGroups as Courses,
-    ReleaseRuleSet as Known, RuleSetVersions as Row, VersionBound as Bound, VersionHint as Sign,
-};
-#[doc(hidden)]
-impl<'c> ActiveRules<'c> {
-    pub fn whole(self) -> ActiveRules<'static> {
-        self.with_all_rules_enabled()
-    }
-}
-#[doc(hidden)]
-impl<K: ReleaseRuleSet> DetectedVersion<K> {
-    pub fn courses(&self) -> ReleaseGroups {
-        self.release_groups()
-    }
-    pub fn by(signs: Vec<VersionHint>) -> Self {
-        Self::from_hints(signs)
-    }
-}
-#[doc(hidden)]
-impl<K: ReleaseRuleSet> Release<K> {
-    pub fn chosen(
-        requested: Option<&str>,
-        store: &Store,
-        detect: fn(&Store) -> Result<DetectedVersion<K>, ReadError>,
-    ) -> Self {
-        Self::choose_or_newest(requested, store, detect)
-    }
-}
+pub use crate::recovery::compat::versions_release::*;

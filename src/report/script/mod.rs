@@ -384,6 +384,5 @@ fn octal_escapes(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("\\{byte:03o}")).collect()
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::write_script_zip as zip;
+pub use crate::report::compat::script::*;

@@ -360,9 +360,5 @@ impl StartupContext<'_> {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    preview as foresee, preview_from_listing as glance, record_playback_sub_steps as moments,
-    simulate_startup as recover_without,
-};
+pub use crate::rocketmq::compat::analysis::*;

@@ -348,6 +348,5 @@ fn consumer_progress_row(
     })
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{analyse_offsets as positions, from_offsets_file as of_file};
+pub use crate::rocketmq::compat::consumer_offsets::*;

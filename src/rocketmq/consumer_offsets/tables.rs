@@ -91,9 +91,5 @@ pub fn parse_committed_offsets(json: &Value) -> CommittedOffsets {
     offsets
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    CommittedOffsets as Positions, ConfigTables as Tables, TopicQueueCounts as Topic,
-    parse_committed_offsets as positions,
-};
+pub use crate::rocketmq::compat::consumer_offsets_tables::*;

@@ -390,6 +390,5 @@ pub(crate) fn index_key_hash(topic: &str, key: &str) -> (String, i64) {
     (hashed, hash)
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{entry_list as list, for_each_row as each};
+pub use crate::rocketmq::compat::contents_entries::*;

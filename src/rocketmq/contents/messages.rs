@@ -749,6 +749,5 @@ fn message_title(fields: &FieldTree) -> Option<String> {
     })
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{for_each_message as each, read_message_details as open};
+pub use crate::rocketmq::compat::contents_messages::*;

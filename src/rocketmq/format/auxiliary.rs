@@ -91,17 +91,5 @@ pub(crate) fn is_dledger_data(path: &StorePath) -> bool {
     path.as_str().starts_with("dledger-") && path.as_str().split('/').nth(1) == Some(dledger::DATA)
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::AuxiliaryStore as Beside;
-#[doc(hidden)]
-pub use super::layout::{dledger_has_entries, queues_are_in_rocksdb};
-#[doc(hidden)]
-impl AuxiliaryStore {
-    pub fn word(self) -> &'static str {
-        self.id()
-    }
-    pub fn of(parts: &[&str]) -> Option<Self> {
-        Self::from_path(parts)
-    }
-}
+pub use crate::rocketmq::compat::format_auxiliary::*;

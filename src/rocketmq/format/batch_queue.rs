@@ -71,6 +71,5 @@ pub fn parse_batch_queue_entry(
     })
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::parse_batch_queue_entry as unit;
+pub use crate::rocketmq::compat::format_batch_queue::*;

@@ -32,9 +32,8 @@ pub fn parse_identity(bytes: &[u8], is_temporary: bool) -> Option<BrokerIdentity
     })
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{BrokerIdentity as Identity, parse_identity as identity};
+pub use crate::rocketmq::compat::format_broker_identity::*;
 
 #[cfg(test)]
 mod tests {

@@ -86,9 +86,8 @@ impl Checkpoint {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::parse_checkpoint as checkpoint;
+pub use crate::rocketmq::compat::format_checkpoint::*;
 
 #[cfg(test)]
 mod tests {

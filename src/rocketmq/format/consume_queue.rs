@@ -80,12 +80,5 @@ pub fn parse_queue_entry(
     })
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::parse_queue_entry as unit;
-#[doc(hidden)]
-impl Unit {
-    pub fn is_one(self) -> bool {
-        self.is_valid()
-    }
-}
+pub use crate::rocketmq::compat::format_consume_queue::*;

@@ -139,19 +139,5 @@ pub fn parse_entry_header(
     })
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    EntryHeader as Entry, entry_end_from_index_record as end_by_unit,
-    header_or_padding_len as own_bytes, parse_entry_header as entry,
-    parse_valid_entry_header as header,
-};
-#[doc(hidden)]
-impl EntryHeader {
-    pub fn whole_size(self) -> Option<u64> {
-        self.total_size()
-    }
-    pub fn adds_up(self) -> bool {
-        self.has_consistent_size()
-    }
-}
+pub use crate::rocketmq::compat::format_dledger::*;

@@ -69,9 +69,8 @@ fn lines_with_offsets(text: &str) -> impl Iterator<Item = (u64, &str)> {
     })
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{EpochFileError as Bad, parse_epochs as epochs};
+pub use crate::rocketmq::compat::format_epoch_file::*;
 
 #[cfg(test)]
 mod tests {

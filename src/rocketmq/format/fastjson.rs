@@ -271,9 +271,8 @@ fn integer_part(word: &str) -> Option<i64> {
     digits.parse().ok().filter(|_| is_number)
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::parse as read;
+pub use crate::rocketmq::compat::format_fastjson::*;
 
 #[cfg(test)]
 mod tests {

@@ -188,9 +188,5 @@ pub fn key_hash(java_hash: i32) -> i32 {
     java_hash.checked_abs().unwrap_or(0)
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    IndexEntry as Entry, IndexHeader as Header, parse_entry as entry, parse_header as header,
-    read_header as header_of,
-};
+pub use crate::rocketmq::compat::format_index_file::*;

@@ -93,6 +93,5 @@ fn search_slot_and_entry_counts(
         })
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::infer_slot_and_entry_counts as geometry_of;
+pub use crate::rocketmq::compat::format_index_geometry::*;

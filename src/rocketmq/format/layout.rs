@@ -306,15 +306,8 @@ fn first_dledger_entry(store: &Store, path: &StorePath) -> Option<dledger::Entry
     dledger::parse_entry_header(&mut Cursor::whole(bytes), &mut ()).ok()
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::FileRole as Role;
-#[doc(hidden)]
-impl FileRole {
-    pub fn word(&self) -> &'static str {
-        self.id()
-    }
-}
+pub use crate::rocketmq::compat::format_layout::*;
 
 #[cfg(test)]
 mod tests {

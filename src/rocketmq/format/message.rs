@@ -598,21 +598,8 @@ pub fn decode_text(bytes: &[u8]) -> Cow<'_, str> {
     java::string(bytes)
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    MessageVersion as Version, PropertyIter as Properties, RecordHeaderAndBody as Head,
-    RecordParseError as Broken, TopicAndProperties as Tail, decode_text as text,
-    find_next_record as next_begin, is_repair_filler as is_stand_in,
-    parse_head_for_release as head_by, parse_header_and_body as head,
-    parse_size_and_magic as frame, parse_topic_and_properties as tail,
-};
-#[doc(hidden)]
-impl MessageVersion {
-    pub fn of(magic: i32) -> Option<Self> {
-        Self::from_magic(magic)
-    }
-}
+pub use crate::rocketmq::compat::format_message::*;
 
 #[cfg(test)]
 mod tests {

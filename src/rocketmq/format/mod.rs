@@ -19,6 +19,5 @@ pub mod rocksdb_queue;
 pub mod timer;
 pub(crate) mod topics;
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::auxiliary as beside;
+pub use crate::rocketmq::compat::format::*;

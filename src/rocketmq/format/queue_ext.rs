@@ -114,9 +114,8 @@ pub fn parse_extension_entry(
     })
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{extension_offset_from_tags_code as address, parse_extension_entry as unit};
+pub use crate::rocketmq::compat::format_queue_ext::*;
 
 #[cfg(test)]
 mod tests {

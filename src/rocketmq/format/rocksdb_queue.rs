@@ -110,11 +110,8 @@ pub fn parse_offset_record(key: &[u8], value: &[u8]) -> Option<OffsetRecord> {
     })
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    OffsetRecord as Offset, parse_offset_record as offset, parse_queue_entry_key as unit_of,
-};
+pub use crate::rocketmq::compat::format_rocksdb_queue::*;
 
 #[cfg(test)]
 mod tests {

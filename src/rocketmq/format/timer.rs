@@ -196,9 +196,5 @@ pub fn parse_checkpoint(
     })
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    TimerCheckpoint as Checkpoint, TimerLogRecord as LogRecord, WheelSlot as Slot,
-    parse_checkpoint as checkpoint, parse_log_record as log_record, parse_slot as slot,
-};
+pub use crate::rocketmq::compat::format_timer::*;

@@ -289,6 +289,5 @@ fn scan_records(
     Ok(())
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::timer_unsupported_reason as timer_not_followed;
+pub use crate::rocketmq::compat::open_auxiliary::*;

@@ -16,6 +16,5 @@ pub fn import_client_offsets(input: &Store, store: &mut Store) {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::import_client_offsets as bring;
+pub use crate::rocketmq::compat::open_client_offsets::*;

@@ -246,6 +246,5 @@ fn read_message_features(
     Ok(Some((features, len)))
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::detect_version as narrow;
+pub use crate::rocketmq::compat::open_detect_version::*;

@@ -224,6 +224,5 @@ fn folder_finding(
     )
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{merge_log_folders as join, pick_store_root as root_of};
+pub use crate::rocketmq::compat::open_log_roots::*;

@@ -202,6 +202,5 @@ fn queue_of_message(
     Ok(decode())
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::sort_files_into_store_layout as place;
+pub use crate::rocketmq::compat::open_loose_files::*;

@@ -28,6 +28,5 @@ pub mod parts;
 pub(crate) mod preflight;
 pub(crate) mod replication;
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{auxiliary as beside, detect_version as narrow, loose_files as place_loose};
+pub use crate::rocketmq::compat::open::*;

@@ -87,8 +87,5 @@ pub fn finding_applies_without_queues(finding: &Finding) -> bool {
     finding.hazard.is_none() || log_only_ids.contains(&finding.id.as_str())
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    finding_applies_without_queues as holds_without_queues, paths_omitted_from_input as missing,
-};
+pub use crate::rocketmq::compat::open_parts::*;

@@ -159,9 +159,5 @@ pub fn files_to_restore(
         .collect()
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    files_to_restore as to_put_back, propose_repairs as remedies,
-    repairs_for_faster_startup as shortcuts, required_repair as needed,
-};
+pub use crate::rocketmq::compat::repairs::*;

@@ -447,9 +447,5 @@ pub(crate) fn log_location(broker: &StartupContext<'_>, offset: i64, length: i32
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    metadata::config, metadata::membership, record::check_message, record::delay_levels,
-    record::dispatch_request, record::reject,
-};
+pub use crate::rocketmq::compat::startup::*;

@@ -184,6 +184,5 @@ fn record_timer_file_changes(files: &mut [FileFate], ends: &BTreeMap<StorePath, 
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::simulate_recovery as follow;
+pub use crate::rocketmq::compat::timer::*;

@@ -106,6 +106,5 @@ fn first_entry_position_from_offset(file: &dyn ReadAt, from: i64) -> Result<u64,
     Ok(low.saturating_mul(UNIT_U64).min(file.size()))
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::unflushed_ranges as unforced;
+pub use crate::rocketmq::compat::writing_power_failure::*;

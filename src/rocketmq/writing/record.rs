@@ -64,9 +64,5 @@ pub fn fits_in_file(record: &[u8], left: i64) -> bool {
     long_len(record.len()).saturating_add(MIN_BLANK_LEN) <= left
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    MIN_BLANK_LEN as LEAST_BLANK, encode_end_of_file_padding as blank, encode_message as message,
-    fits_in_file as fits,
-};
+pub use crate::rocketmq::compat::writing_record::*;

@@ -294,6 +294,5 @@ fn checkpoint_edit(ready: &Store, until: WriteStage, last: i64) -> Result<Option
     }))
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{empty_store_edits as emptied, simulate_writes as live};
+pub use crate::rocketmq::compat::writing_simulate_writes::*;

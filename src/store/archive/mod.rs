@@ -538,18 +538,8 @@ fn past_end_error(offset: u64, len: usize, size: u64) -> ReadError {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    ArchiveDamage as Damage, ArchiveError as Refused, ArchiveFormat as Kind,
-    OpenedArchive as Unpacked, SkipReason as LeftOut, SkippedEntries as Left,
-};
-#[doc(hidden)]
-impl SkipReason {
-    pub fn word(self) -> &'static str {
-        self.as_str()
-    }
-}
+pub use crate::store::compat::archive::*;
 
 #[cfg(test)]
 mod tests {

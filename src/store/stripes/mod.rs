@@ -173,27 +173,8 @@ impl ParallelScan {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    HEADER_BYTES as HEAD, MAX_RECORD_BYTES as LONGEST, ParallelScan as Stripes,
-    ParallelScanLookup as Offer, ScanBuffer as Sight, ScanProgress as Noted, ScanTask as Task,
-    ScanThreadPool as Threads, StripeResults as Crew, StripeScanState as Walk,
-    StripeScanner as Look, VerifiedRecordRange as Stretch,
-};
-#[doc(hidden)]
-impl ParallelScan {
-    pub fn of(file: &dyn ReadAt, scanner: impl StripeScanner + 'static) -> Option<Self> {
-        Self::start(file, scanner)
-    }
-    pub fn of_part(
-        file: &dyn ReadAt,
-        part: Range<u64>,
-        scanner: impl StripeScanner + 'static,
-    ) -> Option<Self> {
-        Self::start_in_range(file, part, scanner)
-    }
-}
+pub use crate::store::compat::stripes::*;
 
 #[cfg(test)]
 pub(crate) mod tests {

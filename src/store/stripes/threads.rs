@@ -136,14 +136,3 @@ impl ScanWorker {
         let _ = sender.send(runs);
     }
 }
-
-// Aliases for the former paths of moved items; see docs/upgrading.md.
-#[doc(hidden)]
-impl ScanThreadPool {
-    pub fn crew<F>(file: &F, task: ScanTask, threads: usize) -> Option<StripeResults>
-    where
-        F: ReadAt + Clone + Send + 'static,
-    {
-        Self::start_scan(file, task, threads)
-    }
-}

@@ -157,14 +157,3 @@ impl StripeScanState {
             .min(self.pending.end);
     }
 }
-
-// Aliases for the former paths of moved items; see docs/upgrading.md.
-#[doc(hidden)]
-impl StripeScanState {
-    pub fn room_for(&mut self, len: usize) -> &mut [u8] {
-        self.input_buffer(len)
-    }
-    pub fn go_on(&mut self) -> Option<&VerifiedRecordRange> {
-        self.scan_buffered_bytes()
-    }
-}

@@ -161,12 +161,8 @@ pub fn format_value(value: &Value, differs: &impl Fn(&str, &str) -> String) -> S
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    BYTES_PER_ROW as ROW, field_bytes as chosen, format_value as value, java_array_literal as java,
-    rows_of_width as rows_of, structure_name as title,
-};
+pub use crate::view_model::compat::browse_byte_rows::*;
 
 #[cfg(test)]
 mod tests {

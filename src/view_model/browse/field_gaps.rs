@@ -43,9 +43,8 @@ pub fn fields_and_gaps(tree: &FieldTree) -> Vec<FieldOrGap> {
     lines
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{FieldOrGap as Line, fields_and_gaps as lines};
+pub use crate::view_model::compat::browse_field_gaps::*;
 
 #[cfg(test)]
 mod tests {

@@ -201,12 +201,8 @@ pub fn length_change(fate: &FileFate) -> Option<i64> {
     (before != after).then(|| long_of(after).saturating_sub(long_of(before)))
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    files_listed_in_menu as in_menu, input_paths as dropped, length_change as change,
-    retention_reason as goes, steps_affecting as touching,
-};
+pub use crate::view_model::compat::browse_file_rows::*;
 
 #[cfg(test)]
 mod tests {

@@ -46,9 +46,8 @@ pub fn queue_or_index_summaries<'o>(
         .collect()
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{QueueOrIndexSummary as ListName, queue_or_index_summaries as names};
+pub use crate::view_model::compat::browse_list_names::*;
 
 #[cfg(test)]
 mod tests {

@@ -86,9 +86,8 @@ impl ListRoute {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::SNAPSHOT_IDS as IMAGES;
+pub use crate::view_model::compat::browse_list_route::*;
 
 #[cfg(test)]
 mod tests {

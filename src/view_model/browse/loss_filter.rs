@@ -92,12 +92,8 @@ pub fn toggle_terms(text: &str, terms: &[String]) -> String {
     others.chain(added).collect::<Vec<_>>().join(" ")
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    LOSS_FIELDS as NAMES, ParsedLossFilter as Parsed, has_terms as has, hour_term as hour_word,
-    toggle_terms as toggled,
-};
+pub use crate::view_model::compat::browse_loss_filter::*;
 
 #[cfg(test)]
 mod tests {

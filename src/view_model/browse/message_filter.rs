@@ -171,15 +171,8 @@ fn parse_number(text: &str) -> Option<i64> {
     digits.parse().ok()
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    FilterFields as Names, MESSAGE_FIELDS as OF_MESSAGES, ParsedMessageFilter as Parsed,
-    RECORD_FIELDS as OF_RECORDS, fields_for_broker as names, format_term as word_of,
-    split_terms as words,
-};
-#[doc(hidden)]
-pub use super::time_range::parse_time_range as times;
+pub use crate::view_model::compat::browse_message_filter::*;
 
 #[cfg(test)]
 mod tests {

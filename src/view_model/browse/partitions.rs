@@ -276,19 +276,8 @@ impl fmt::Display for PartitionFilter {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    OffsetMarker as Tick, PartitionDrawing as Drawing, PartitionFilter as Choice,
-    counts_by_verdict as counts, deciding_step as deciding,
-    partition_range_on_byte_axis as stretch, verdict_label as word,
-};
-#[doc(hidden)]
-impl PartitionFilter {
-    pub fn wants(&self, partition: &PartitionFate) -> bool {
-        self.matches(partition)
-    }
-}
+pub use crate::view_model::compat::browse_partitions::*;
 
 #[cfg(test)]
 mod tests {

@@ -30,9 +30,8 @@ impl Write for BoundedBuffer {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::pretty_json as json;
+pub use crate::view_model::compat::browse_payload::*;
 
 #[cfg(test)]
 mod tests {

@@ -31,8 +31,5 @@ pub fn broker_text(outcome: &Outcome, key: &str, language: Language) -> &'static
         .unwrap_or("")
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    broker_specific_text_key as own, broker_text as own_text, key_for_broker as of_broker,
-};
+pub use crate::view_model::compat::common_broker_terms::*;

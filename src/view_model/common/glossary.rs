@@ -116,15 +116,8 @@ pub fn definition(key: &str, language: Language) -> Option<Sentence> {
     Some(sentence::fill(meaning, &Facts::new(), language))
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{Glossary as Terms, SentenceFragment as Piece, definition as meaning};
-#[doc(hidden)]
-impl Glossary {
-    pub fn of(broker: &BrokerUsed, language: Language) -> Self {
-        Self::new(broker, language)
-    }
-}
+pub use crate::view_model::compat::common_glossary::*;
 
 #[cfg(test)]
 mod tests {

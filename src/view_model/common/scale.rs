@@ -260,18 +260,8 @@ fn spaced_ticks(scale: &Scale, offsets: impl Iterator<Item = i64>) -> Vec<AxisTi
     placed
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    AxisTick as Tick, pan_window as panned, to_float as float, to_int as whole,
-    window_around as around, zoom_window as zoomed,
-};
-#[doc(hidden)]
-impl Scale {
-    pub fn stretch(&self, from: i64, to: i64, least: f64) -> (f64, f64) {
-        self.pixel_extent(from, to, least)
-    }
-}
+pub use crate::view_model::compat::common_scale::*;
 
 #[cfg(test)]
 mod tests {

@@ -202,18 +202,8 @@ impl<R> RowCache<R> {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    RowCache as Held, VisibleRows as Slice, is_row_visible as is_seen,
-    scaled_wheel_delta as turned, scroll_top_for as top_for, visible_rows as slice,
-};
-#[doc(hidden)]
-impl<R> RowCache<R> {
-    pub fn ask_for(&mut self, slice: VisibleRows) -> Option<(u64, u64)> {
-        self.next_range_to_request(slice)
-    }
-}
+pub use crate::view_model::compat::common_scroll::*;
 
 #[cfg(test)]
 mod tests {

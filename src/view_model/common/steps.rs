@@ -323,22 +323,8 @@ pub fn phase_key(group: &str, phase: Phase) -> &'static str {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    StepGroup as Run, StepRow as Row, describe_known_bug as fault, extend_rendered_rows as shifted,
-    find_repetitive_step_groups as runs, group_containing as run_of,
-    group_sentence as run_sentence, row_index_of as row_of,
-};
-#[doc(hidden)]
-impl StepRow {
-    pub fn stands_for(&self) -> u32 {
-        self.selected_step()
-    }
-    pub fn holds(&self, step: u32) -> bool {
-        self.contains_step(step)
-    }
-}
+pub use crate::view_model::compat::common_steps::*;
 
 #[cfg(test)]
 mod tests {

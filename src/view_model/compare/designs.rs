@@ -249,33 +249,5 @@ fn question_that_reveals_loss(fate: LossFate) -> DesignQuestion {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    DesignAnswer as Answer, DesignComparisonColumn as Side, DesignQuestion as Question,
-    FaultScenario as Scene,
-};
-#[doc(hidden)]
-impl FaultScenario {
-    pub fn word(self) -> &'static str {
-        self.id()
-    }
-    pub fn named(word: &str) -> Option<Self> {
-        Self::from_id(word)
-    }
-}
-#[doc(hidden)]
-impl DesignQuestion {
-    pub fn word(self) -> &'static str {
-        self.id()
-    }
-    pub fn numbered(number: Option<u32>) -> Option<Self> {
-        Self::from_number(number)
-    }
-}
-#[doc(hidden)]
-impl DesignComparisonColumn {
-    pub fn left(&self, by: DesignQuestion) -> i64 {
-        self.surviving_order_count(by)
-    }
-}
+pub use crate::view_model::compat::compare_designs::*;

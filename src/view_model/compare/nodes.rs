@@ -153,6 +153,5 @@ fn advise_takeover(
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{SERVED_STORE_SUFFIX as ON_HOST, explain_why_not_comparable as refusal};
+pub use crate::view_model::compat::compare_nodes::*;

@@ -192,12 +192,8 @@ fn minor_version(release: &str) -> &str {
     release.rsplit_once('.').map_or(release, |(line, _)| line)
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    ReleaseDifferences as Other, ReleaseOption as Choice, is_simulated_with_any_release as is_own,
-    release_options as to_choose,
-};
+pub use crate::view_model::compat::compare_release_chips::*;
 
 #[cfg(test)]
 mod tests {

@@ -419,21 +419,8 @@ fn describe_log_range(range: EntryTotals, language: Language) -> String {
     language.plain("logs.held", &facts)
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    ComparedValue as Row, ComparisonRow as Line, DivergentStep as Parted,
-    RecoveryComparison as Beside, compared_value as row, comparison_rows as lines,
-    describe_differences as differing, describe_main_difference as foremost,
-    describe_other_releases as candidates, describe_rule_releases as releases_of,
-    divergent_steps as parted, log_comparison_lines as log_lines, terminal_lines as in_words,
-};
-#[doc(hidden)]
-impl RecoveryComparison {
-    pub fn of(first: &Outcome, other: Outcome) -> Self {
-        Self::new(first, other)
-    }
-}
+pub use crate::view_model::compat::compare_side_by_side::*;
 
 #[cfg(test)]
 mod tests {

@@ -81,12 +81,8 @@ pub fn byte_boxes(seen: &InspectedBytes, start: i64, scale: &Scale) -> Vec<ByteB
     laid_out
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    MAX_BYTE_WINDOW as BYTES, MAX_RECORD_WINDOW as RECORDS, byte_boxes as bytes,
-    record_boxes as records,
-};
+pub use crate::view_model::compat::layout_close_up::*;
 
 #[cfg(test)]
 mod tests {

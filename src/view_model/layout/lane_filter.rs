@@ -138,24 +138,8 @@ impl fmt::Display for QueueRowFilter {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{QueueRowFilter as LaneChoice, QueueSortOrder as Sort};
-#[doc(hidden)]
-impl QueueSortOrder {
-    pub fn word(self) -> &'static str {
-        self.id()
-    }
-    pub fn named(word: &str) -> Option<Self> {
-        Self::from_id(word)
-    }
-}
-#[doc(hidden)]
-impl QueueRowFilter {
-    pub fn of(&self, queues: &[(usize, String)], last: &StoreStateAtStep) -> Vec<(usize, String)> {
-        self.apply(queues, last)
-    }
-}
+pub use crate::view_model::compat::layout_lane_filter::*;
 
 #[cfg(test)]
 mod tests {

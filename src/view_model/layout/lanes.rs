@@ -152,9 +152,8 @@ fn queue_or_index_bars(
     merged
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{name_sort_key as name_order, queues_by_impact as order};
+pub use crate::view_model::compat::layout_lanes::*;
 
 #[cfg(test)]
 mod tests {

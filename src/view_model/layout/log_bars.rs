@@ -370,24 +370,8 @@ pub fn short_name(name: &str) -> String {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    FileExtent as Span, LogLayout as Log, LogRegion as Piece, ScanCoverage as ReadSoFar,
-    file_boxes as boxes, file_regions as pieces, unread_bytes as unread,
-};
-#[doc(hidden)]
-impl<'m> ScanCoverage<'m> {
-    pub fn of(now: &'m StoreStateAtStep) -> Self {
-        Self::new(now)
-    }
-}
-#[doc(hidden)]
-impl LogLayout {
-    pub fn of(last: &StoreStateAtStep, truncated: &[(i64, i64)]) -> Self {
-        Self::new(last, truncated)
-    }
-}
+pub use crate::view_model::compat::layout_log_bars::*;
 
 #[cfg(test)]
 mod tests {

@@ -202,12 +202,8 @@ pub(crate) fn fitting_label(text: &str, width: f64) -> Option<String> {
         .map(str::to_owned)
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    KIND_LABEL_WIDTH as WORDS_FIT, ScanState as Known, ScanState as ReadLog, kind_label as kind,
-    lay_out_magnified_records as boxes, record_tooltip as title,
-};
+pub use crate::view_model::compat::layout_magnifier::*;
 
 #[cfg(test)]
 mod tests {

@@ -130,9 +130,8 @@ pub fn fate_id(fate: Fate) -> &'static str {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{MAX_TABLE_ROWS as MOST_LINES, fate_id as fate_word};
+pub use crate::view_model::compat::layout_map_table::*;
 
 #[cfg(test)]
 mod tests {

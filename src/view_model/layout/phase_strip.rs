@@ -121,9 +121,8 @@ pub fn step_at(sections: &[PhaseSection], x: f64) -> Option<u32> {
     Some(section.first.saturating_add(at).min(section.last))
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{PhaseSection as Section, lay_out_sections as sections, step_x as position};
+pub use crate::view_model::compat::layout_phase_strip::*;
 
 #[cfg(test)]
 mod tests {

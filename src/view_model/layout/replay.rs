@@ -76,18 +76,8 @@ impl ReplayCache {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::ReplayCache as Replay;
-#[doc(hidden)]
-impl ReplayCache {
-    pub fn of(outcome: &Outcome) -> Self {
-        Self::new(outcome)
-    }
-    pub fn follow(&mut self, outcome: &Outcome) {
-        self.replay_new_steps(outcome)
-    }
-}
+pub use crate::view_model::compat::layout_replay::*;
 
 #[cfg(test)]
 mod tests {

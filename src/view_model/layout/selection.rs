@@ -151,12 +151,8 @@ fn last_changed_offset(step: &Step) -> Option<i64> {
     })
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    StepMove as Move, deciding_step as deciding, log_offset_of as of_place,
-    log_offset_to_magnify as interest, step_after_move as moved, step_location as place,
-};
+pub use crate::view_model::compat::layout_selection::*;
 
 #[cfg(test)]
 mod tests {

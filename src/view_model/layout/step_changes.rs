@@ -59,9 +59,8 @@ fn running_totals(now: &StoreStateAtStep) -> [(&'static str, i64); 6] {
     ]
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::changed_range as lane;
+pub use crate::view_model::compat::layout_step_changes::*;
 
 #[cfg(test)]
 mod tests {

@@ -566,25 +566,8 @@ pub fn accessible_description(
     language.plain(&timeline.words.summary, &facts)
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    Highlight as Spot, MapSelection as Chosen, MarkerLine as Line, RowLabels as Words,
-    TimelineLayout as Ground, TimelineOptions as Wanted, accessible_description as summary,
-    location_at as place_at,
-};
-#[doc(hidden)]
-impl TimelineLayout {
-    pub fn of(outcome: &Outcome, last: &StoreStateAtStep) -> Self {
-        Self::new(outcome, last)
-    }
-}
-#[doc(hidden)]
-impl MapSelection {
-    pub fn of(replay: &ReplayCache, place: Option<&Location>) -> Self {
-        Self::new(replay, place)
-    }
-}
+pub use crate::view_model::compat::layout_timeline::*;
 
 #[cfg(test)]
 mod tests {

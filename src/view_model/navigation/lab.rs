@@ -453,22 +453,5 @@ pub fn editable_fields(fields: &FieldTree) -> Vec<(String, String)> {
         .collect()
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    SuggestedLabAction as Offer, damaged_offsets as marks,
-    default_message_to_write as first_message, describe_lab_action as says,
-    describe_location as what, editable_fields as fields_to_set,
-    lab_actions_at_location as at_place, main_differences as otherwise,
-    power_loss_actions as power_losses, toggle_shutdown_marker_action as stop_file,
-    write_form_label as write_word, write_stages as moments,
-};
-#[doc(hidden)]
-impl Route {
-    pub fn after(&self, action: SimulatedWriteOrFault) -> Self {
-        self.with_lab_action(action)
-    }
-    pub fn without(&self, number: usize) -> Self {
-        self.without_lab_action(number)
-    }
-}
+pub use crate::view_model::compat::navigation_lab::*;

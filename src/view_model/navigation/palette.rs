@@ -202,18 +202,8 @@ fn step_and_offset_entries(
     found
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{PaletteAction as Act, PaletteEntry as Entry, PaletteSearch as Search};
-#[doc(hidden)]
-impl PaletteSearch {
-    pub fn go_on(&mut self, outcome: &Outcome, language: Language) {
-        self.search_next_batch(outcome, language)
-    }
-    pub fn is_over(&self, outcome: &Outcome) -> bool {
-        self.is_finished(outcome)
-    }
-}
+pub use crate::view_model::compat::navigation_palette::*;
 
 #[cfg(test)]
 mod tests {

@@ -509,33 +509,8 @@ fn parse_location(text: &str) -> Option<Location> {
     })
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    INLINE_PREFIX as INLINE, MAX_INLINE_CAPSULE as LONGEST_CAPSULE, Navigation as Go,
-    StoreSource as Source,
-};
-#[doc(hidden)]
-impl View {
-    pub fn word(self) -> &'static str {
-        self.id()
-    }
-}
-#[doc(hidden)]
-impl Route {
-    pub fn of(source: StoreSource) -> Self {
-        Self::new(source)
-    }
-    pub fn asked_of(&self, source: &StoreSource) -> Option<&RecoveryOptions> {
-        self.recovery_options_for_store(source)
-    }
-    pub fn under(&self, options: RecoveryOptions) -> Self {
-        self.with_options(options)
-    }
-    pub fn went(&self, go: Navigation) -> Self {
-        self.navigate(go)
-    }
-}
+pub use crate::view_model::compat::navigation_route::*;
 
 #[cfg(test)]
 mod tests {

@@ -34,6 +34,5 @@ pub fn step_to_watch(sample: &str, trace: &Trace) -> Option<u32> {
     Some(step.number)
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::is_sample_with_explanation as is_told;
+pub use crate::view_model::compat::navigation_stories::*;

@@ -330,22 +330,8 @@ pub fn ruler(group: &GroupProgress, ends: Option<&QueueEnds>) -> Option<Consumer
     })
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    ConsumerFindingGroup as Incident, ConsumerOffsetDrawing as Ruler, GroupTotals as OfGroup,
-    ResumePoints as Readers, advice_before_consumers_connect as next, dispatch_progress as reaches,
-    group_details as more, is_next_step_about_retention as next_keeps_messages,
-    queue_details as more_of_queue, resume_points as readers,
-    resumes_off_committed_offset as is_moved, serious_incident_labels as grave,
-    totals_by_group as by_group,
-};
-#[doc(hidden)]
-impl ConsumerFindingGroup<'_> {
-    pub fn in_short(&self, language: Language) -> String {
-        self.short_label(language)
-    }
-}
+pub use crate::view_model::compat::results_consumer_offsets::*;
 
 #[cfg(test)]
 mod tests {

@@ -221,11 +221,5 @@ fn describe_user_losses(count: &LossCount, broker: &BrokerUsed, language: Langua
         .fold(Sentence::default(), Sentence::then)
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    describe_counts_by_loss_kind as kinds, describe_losses_in_unlisted_hours as other_times,
-    describe_totals as sum, explain_loss as why, format_lost_offsets as offsets,
-    line_formatter as lines, loss_kind_definitions as glossary, loss_kind_label as fate,
-    message_label as name,
-};
+pub use crate::view_model::compat::results_losses::*;

@@ -30,11 +30,3 @@ impl Overview {
         }
     }
 }
-
-// Aliases for the former paths of moved items; see docs/upgrading.md.
-#[doc(hidden)]
-impl Overview {
-    pub fn of(outcome: &Outcome) -> Self {
-        Self::new(outcome)
-    }
-}

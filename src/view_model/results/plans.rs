@@ -371,15 +371,8 @@ pub fn describe_fastest_plan(plans: &[Plan], language: Language) -> Option<Sente
     )
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    best_repair as better, changed_files as files_of, describe_caveats_and_side_effects as price,
-    describe_faster_startup as quicker, describe_fastest_plan as shorter, describe_result as why,
-    describe_settings as settings, explain_why_repair_first as next, instructions as to_do,
-    messages_saved as saved, options_with_edits as asked, repair_instruction as to_do_alone,
-    restore_and_repair_advice as in_full, result_label as result,
-};
+pub use crate::view_model::compat::results_plans::*;
 
 #[cfg(test)]
 mod tests {

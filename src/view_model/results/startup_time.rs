@@ -42,9 +42,5 @@ pub fn describe_scan_start(outcome: &Outcome, language: Language) -> Option<Sent
     Some(why.then(steps::sentence(chose, language)))
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    DEFAULT_DISK_SPEED as USUAL_SPEED, describe_scan_start as cause,
-    describe_startup_work_and_time as work, read_duration as lasting,
-};
+pub use crate::view_model::compat::results_startup_time::*;

@@ -498,18 +498,8 @@ fn stat_tiles(outcome: &Outcome, amounts: &Amounts, language: Language) -> Vec<S
     tiles
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    ReasonChip as Chip, StatTile as Tile, VerdictData as Basis, describe_retention as soon,
-    discards_intact_messages as can_save,
-};
-#[doc(hidden)]
-impl VerdictData {
-    pub fn of(outcome: &Outcome, last: &StoreStateAtStep) -> Self {
-        Self::new(outcome, last)
-    }
-}
+pub use crate::view_model::compat::results_verdict::*;
 
 #[cfg(test)]
 mod tests {

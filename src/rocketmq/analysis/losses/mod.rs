@@ -765,6 +765,5 @@ fn loss_without_details(queue: &QueueKey, queue_offset: i64) -> Loss {
     Loss::bare(queue.topic.clone(), slot)
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::MisplacedRecord as Misplaced;
+pub use crate::rocketmq::compat::analysis_losses::*;

@@ -281,9 +281,5 @@ pub fn read_text(store: &Store, path: &StorePath) -> Result<Option<String>, Read
 /// The most bytes that are read from a metadata file. A larger file fails to parse, but no real metadata file is this large.
 const MAX_FILE_BYTES: u64 = 256 << 20;
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    LoadedConfig as Loaded, read_text as text, unparsable_config_findings as damaged,
-    unsupported_metadata_dir as not_read,
-};
+pub use crate::rocketmq::compat::startup_metadata_config::*;

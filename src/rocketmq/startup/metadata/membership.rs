@@ -84,6 +84,5 @@ fn read_small_file(store: &Store, path: &StorePath) -> Result<Option<Vec<u8>>, R
     Ok(Some(bytes))
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{EpochLoadResult as EpochsRead, RegistrationState as Claim};
+pub use crate::rocketmq::compat::startup_metadata_membership::*;

@@ -437,23 +437,8 @@ pub(super) fn delayed_delivery_time(
 /// The topic in which delayed messages wait (`TopicValidator.RMQ_SYS_SCHEDULE_TOPIC`).
 pub const SCHEDULE_TOPIC: &str = "SCHEDULE_TOPIC_XXXX";
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::{
-    BrokerCopyBufferSize as Buffer, InvalidRecord as Bad, RecordCheckOptions as Check,
-    RecordCheckResult as Checked,
-};
-#[doc(hidden)]
-impl BrokerCopyBufferSize {
-    pub const OF_EACH_RECORD: Self = Self::PER_RECORD;
-    pub const KEPT: Self = Self::REUSED;
-    pub fn keep(&mut self, record: i32) {
-        self.grow_for(record)
-    }
-    pub fn forget(&mut self) {
-        self.reset()
-    }
-}
+pub use crate::rocketmq::compat::startup_record_check_message::*;
 
 #[cfg(test)]
 pub(crate) mod tests {

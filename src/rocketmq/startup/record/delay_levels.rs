@@ -77,14 +77,6 @@ fn split_levels(text: &str) -> impl Iterator<Item = &str> {
     trimmed.split(' ').filter(move |_| !none)
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
-#[doc(hidden)]
-impl DelayLevels {
-    pub fn parse_front(text: &str) -> Self {
-        Self::parse_until_error(text)
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -154,9 +154,8 @@ pub fn belongs_to_a_queue(request: &DispatchRequest) -> bool {
     )
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::DispatchProperties as Properties;
+pub use crate::rocketmq::compat::startup_record_dispatch_request::*;
 
 #[cfg(test)]
 mod tests {

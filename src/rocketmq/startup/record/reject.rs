@@ -103,6 +103,5 @@ impl RejectReason {
     }
 }
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
-pub use self::RejectReason as Reject;
+pub use crate::rocketmq::compat::startup_record_reject::*;

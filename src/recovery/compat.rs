@@ -1,0 +1,379 @@
+//! Keeps the released names in `recovery` working; see `docs/upgrading.md`.
+//!
+//! Each module here holds the aliases of the module whose path it is named after.
+
+pub(super) mod edit {
+    pub use crate::recovery::edit::HexBytes as Hex;
+}
+
+pub(super) mod finding {
+    use crate::recovery::finding::Finding;
+    pub use crate::recovery::finding::StepReference as DependsOn;
+    use crate::recovery::replay::fact::Facts;
+    use crate::recovery::replay::trace::Location;
+
+    #[doc(hidden)]
+    impl Finding {
+        pub fn is_beside(&self) -> bool {
+            self.blocks_startup()
+        }
+        pub fn beside(id: &str, place: Option<Location>, facts: Facts) -> Self {
+            Self::startup_blocker(id, place, facts)
+        }
+    }
+}
+
+pub(super) mod finding_collector {
+    pub use crate::recovery::finding_collector::FindingCollector as Notes;
+}
+
+pub(super) mod lab_action {
+    pub use crate::recovery::lab_action::{
+        PowerLossRisk as AtRisk, SimulatedMessageSpec as Message, SimulatedWriteOrFault as Action,
+        SurvivingPages as Kept, UnflushedRange as Unforced, WriteStage as Until,
+        Xorshift as Chance,
+    };
+}
+
+pub(super) mod replay_fact {
+    use crate::recovery::replay::fact::{Fact, FactValue};
+    pub use crate::recovery::replay::fact::{FactValue as Told, UserDataKind as Name};
+
+    #[doc(hidden)]
+    impl Fact {
+        pub fn told(&self) -> FactValue<'_> {
+            self.value()
+        }
+        pub fn is_somebodys(&self) -> bool {
+            self.is_user_data()
+        }
+    }
+}
+
+pub(super) mod replay_map {
+    pub use crate::recovery::replay::map::{
+        EntryLogRange as Stretch, FileState as FileNow, LaneState as LaneNow,
+        RebuiltAndTruncatedCounts as Sums, StoreStateAtStep as MapNow,
+    };
+}
+
+pub(super) mod replay_reserved_names {
+    pub use crate::recovery::replay::reserved_names::{
+        NameOrigin as Whose, classify_path_components as parts, is_broker_defined_path as all_in,
+    };
+}
+
+pub(super) mod replay_rule {
+    pub use crate::recovery::replay::rule::{
+        RuleCitation as Cited, StepKind as Kind, UpstreamBug as Fault, VersionNumber as Number,
+        first_version_in_line as first_of, last_version_in_line as last_of,
+    };
+}
+
+pub(super) mod replay_scanned_ranges {
+    pub use crate::recovery::replay::scanned_ranges::ScannedRanges as LogRead;
+}
+
+pub(super) mod replay_sub_steps {
+    use crate::recovery::replay::sub_steps::SubStepRecorder;
+    pub use crate::recovery::replay::sub_steps::{
+        SubStep as Moment, SubStepRange as Stretch, SubStepRecorder as MomentRecorder,
+        SubSteps as Moments,
+    };
+    use crate::recovery::replay::trace::Change;
+
+    #[doc(hidden)]
+    impl SubStepRecorder {
+        pub fn tell(&mut self, to: i64, verified: bool, changes: Vec<Change>) {
+            self.record(to, verified, changes)
+        }
+    }
+}
+
+pub(super) mod replay_trace {
+    use crate::recovery::replay::fact::Facts;
+    use crate::recovery::replay::rule::Rule;
+    use crate::recovery::replay::trace::{
+        Change, Location, LogLevel, LogLine, RuleId, Step, StoreSnapshotPoint, Trace, TraceRecorder,
+    };
+    pub use crate::recovery::replay::trace::{
+        Location as Place, LogLevel as Level, RedactableName as Named, StoreSnapshotPoint as Image,
+        TraceRecorder as Recorder,
+    };
+
+    #[doc(hidden)]
+    impl Location {
+        pub fn in_image(self, image: StoreSnapshotPoint) -> Self {
+            self.in_snapshot(image)
+        }
+    }
+
+    #[doc(hidden)]
+    impl LogLevel {
+        pub fn word(self) -> &'static str {
+            self.as_str()
+        }
+    }
+
+    #[doc(hidden)]
+    impl Trace {
+        pub fn portions(steps: &[Step], size: usize) -> impl Iterator<Item = &[Step]> {
+            Self::split_into_chunks(steps, size)
+        }
+    }
+
+    #[doc(hidden)]
+    impl TraceRecorder {
+        pub fn run(
+            &mut self,
+            rule: &'static Rule,
+            place: Option<Location>,
+            facts: Facts,
+            changes: Vec<Change>,
+            tally: Vec<(RuleId, u64)>,
+            log: Vec<LogLine>,
+        ) {
+            self.step_with_log(rule, place, facts, changes, tally, log)
+        }
+        pub fn printed_last(&mut self, log: Vec<LogLine>) {
+            self.append_log_to_last_step(log)
+        }
+    }
+}
+
+pub(super) mod result_amount {
+    pub use crate::recovery::result::amount::BeforeAfter as Moved;
+}
+
+pub(super) mod result_check_report {
+    use crate::recovery::result::check_report::CheckReport;
+    pub use crate::recovery::result::check_report::{CheckReport as Checked, CheckTotals as Seen};
+    use crate::recovery::result::outcome::BrokerUsed;
+    use crate::store::ReadError;
+
+    #[doc(hidden)]
+    impl CheckReport {
+        pub fn of_a_part(broker: &BrokerUsed, unread: ReadError) -> Self {
+            Self::incomplete(broker, unread)
+        }
+        pub fn above_info(&self) -> usize {
+            self.problem_count()
+        }
+        pub fn met_by_start(&self) -> usize {
+            self.startup_affecting_problem_count()
+        }
+    }
+}
+
+pub(super) mod result_difference {
+    pub use crate::recovery::result::difference::{
+        AffectedMessageCount as Cost, ComparedVerdictField as Differs,
+        FileDifference as FileDiffers, OutcomeDifference as Difference, StepAlignment as Pair,
+        UNUSED_MARK as NOT_KEPT, compare_verdict_fields as compared,
+        verdict_differences as verdict,
+    };
+    use crate::recovery::result::outcome::ComparedVerdictField;
+
+    #[doc(hidden)]
+    impl ComparedVerdictField {
+        pub fn is_otherwise(&self) -> bool {
+            self.is_different()
+        }
+    }
+}
+
+pub(super) mod result_losses {
+    pub use crate::recovery::result::losses::LossEvidence as Evidence;
+    use crate::recovery::result::losses::{LossCount, LossEvidence, LossFate, Slot};
+
+    #[doc(hidden)]
+    impl Slot {
+        pub fn of(self) -> i32 {
+            self.queue_number()
+        }
+    }
+
+    #[doc(hidden)]
+    impl LossFate {
+        pub fn word(self) -> &'static str {
+            self.as_str()
+        }
+    }
+
+    #[doc(hidden)]
+    impl LossEvidence {
+        pub fn word(self) -> &'static str {
+            self.as_str()
+        }
+    }
+
+    #[doc(hidden)]
+    impl LossCount {
+        pub fn of(self, fate: LossFate) -> u64 {
+            self.count_for_fate(fate)
+        }
+    }
+}
+
+pub(super) mod result_outcome {
+    pub use crate::recovery::result::outcome::{
+        AffectedMessageCount as Cost, AlternativeReleases as Candidate, BeforeAfter as Moved,
+        BrokerInfo as Family, ComparedVerdictField as Differs, EntryCounts as Counts,
+        LARGE_LOG_BYTES as UNASKED_BYTES, LogEntryKind as Holds, SettingSource as Source,
+        StartupEnd as End,
+    };
+    use crate::recovery::result::outcome::{BrokerUsed, OptionsUsed, Outcome};
+    use crate::recovery::retention::RetentionForecast;
+    use std::collections::BTreeMap;
+
+    #[doc(hidden)]
+    impl Outcome {
+        pub fn take_clean_up(&mut self, at: i64, clean_up: RetentionForecast) {
+            self.add_retention(at, clean_up)
+        }
+    }
+
+    #[doc(hidden)]
+    impl BrokerUsed {
+        pub fn asked_as(&self, release: &str) -> String {
+            self.release_option(release)
+        }
+        pub fn named(&self, asked: &str) -> String {
+            self.display_name(asked)
+        }
+    }
+
+    #[doc(hidden)]
+    impl OptionsUsed {
+        pub fn as_asked(&self) -> BTreeMap<String, String> {
+            self.settings_as_strings()
+        }
+    }
+}
+
+pub(super) mod result_partial_log {
+    pub use crate::recovery::result::partial_log::{
+        MissingLogFilesCause as Absence, partial_log_finding as limit_of,
+    };
+}
+
+pub(super) mod result_partition {
+    use crate::recovery::result::partition::PartitionVerdict;
+    pub use crate::recovery::result::partition::{
+        PartitionVerdict as Verdict, sort_worst_first as worst_first,
+    };
+
+    #[doc(hidden)]
+    impl PartitionVerdict {
+        pub fn word(self) -> &'static str {
+            self.as_str()
+        }
+    }
+}
+
+pub(super) mod result_plan {
+    use crate::recovery::result::plan::{ExpectedPlanResult, Plan};
+    pub use crate::recovery::result::plan::{ExpectedPlanResult as Expected, Repair as Remedy};
+
+    #[doc(hidden)]
+    impl Plan {
+        pub fn is_as_it_is(&self) -> bool {
+            self.is_unrepaired()
+        }
+    }
+
+    #[doc(hidden)]
+    impl ExpectedPlanResult {
+        pub fn blocking(&self) -> u64 {
+            self.decoder_failures()
+        }
+    }
+}
+
+pub(super) mod result_preview {
+    pub use crate::recovery::result::preview::{
+        StartupPreview as Foreseen, preview_file_filter as is_glanced_at,
+    };
+}
+
+pub(super) mod retention {
+    use crate::recovery::Finding;
+    use crate::recovery::retention::RetentionForecast;
+    pub use crate::recovery::retention::{
+        DeletionReason as Because, RetentionForecast as CleanUp, ScheduledDeletion as Goes,
+    };
+
+    #[doc(hidden)]
+    impl RetentionForecast {
+        pub fn tell(&mut self, finding: Finding, is_unexpected: bool) {
+            self.add_finding(finding, is_unexpected)
+        }
+    }
+}
+
+pub(super) mod root {
+    pub use crate::recovery::{
+        Location as Place, StepKind as Kind, StepReference as DependsOn,
+        finding_collector as notes, lab_action as action, replay::fact, replay::lane, replay::map,
+        replay::reserved_names as own_words, replay::rule, replay::scanned_ranges as log_read,
+        replay::sub_steps as moments, replay::trace, result::amount,
+        result::check_report as checked, result::difference, result::losses, result::outcome,
+        result::partial_log as partial, result::partition, result::plan,
+        result::preview as foreseen, retention as clean_up, server_log as own_log,
+        versions::matrix, versions::release,
+    };
+}
+
+pub(super) mod server_log {
+    pub use crate::recovery::server_log::{
+        LineMatch as Says, LogEvent as Line, LogTemplate as Row, MatchedLine as Held,
+        PastEventLogPattern as Memory, PendingLogLines as Waiting, ServerLogCheck as HeldLog,
+        compare_server_log as hold, fill_template as fill,
+    };
+}
+
+pub(super) mod versions_matrix {
+    pub use crate::recovery::versions::matrix::{
+        ReleaseTestResult as Proof, TestedRelease as Line, parse_release_test_table as lines,
+    };
+}
+
+pub(super) mod versions_release {
+    use crate::recovery::versions::release::{
+        ActiveRules, DetectedVersion, Release, ReleaseGroups, ReleaseRuleSet, VersionHint,
+    };
+    pub use crate::recovery::versions::release::{
+        ActiveRules as InForce, DetectedVersion as Narrowed, ReleaseGroups as Courses,
+        ReleaseRuleSet as Known, RuleSetVersions as Row, VersionBound as Bound,
+        VersionHint as Sign,
+    };
+    use crate::store::{ReadError, Store};
+
+    #[doc(hidden)]
+    impl<'c> ActiveRules<'c> {
+        pub fn whole(self) -> ActiveRules<'static> {
+            self.with_all_rules_enabled()
+        }
+    }
+
+    #[doc(hidden)]
+    impl<K: ReleaseRuleSet> DetectedVersion<K> {
+        pub fn courses(&self) -> ReleaseGroups {
+            self.release_groups()
+        }
+        pub fn by(signs: Vec<VersionHint>) -> Self {
+            Self::from_hints(signs)
+        }
+    }
+
+    #[doc(hidden)]
+    impl<K: ReleaseRuleSet> Release<K> {
+        pub fn chosen(
+            requested: Option<&str>,
+            store: &Store,
+            detect: fn(&Store) -> Result<DetectedVersion<K>, ReadError>,
+        ) -> Self {
+            Self::choose_or_newest(requested, store, detect)
+        }
+    }
+}

@@ -1,0 +1,154 @@
+//! Keeps the released names in `store` working; see `docs/upgrading.md`.
+//!
+//! Each module here holds the aliases of the module whose path it is named after.
+
+pub(super) mod archive {
+    use crate::store::archive::SkipReason;
+    pub use crate::store::archive::{
+        ArchiveDamage as Damage, ArchiveError as Refused, ArchiveFormat as Kind,
+        OpenedArchive as Unpacked, SkipReason as LeftOut, SkippedEntries as Left,
+    };
+
+    #[doc(hidden)]
+    impl SkipReason {
+        pub fn word(self) -> &'static str {
+            self.as_str()
+        }
+    }
+}
+
+pub(super) mod disk {
+    pub use crate::store::disk::{contains_path as reaches, list_two_levels_of_names as outline};
+}
+
+pub(super) mod find {
+    pub use crate::store::find::{SearchResult as Sought, parse_search_term as needle};
+}
+
+pub(super) mod in_page {
+    pub use crate::store::in_page::{
+        embed_zip_in_html as put_in, extract_zip_from_html as take_out,
+    };
+}
+
+pub(super) mod overlay {
+    pub use crate::store::overlay::LastUsedFileReadBuffer as LastFile;
+    use crate::store::overlay::{FileNo, Overlay};
+    use crate::store::{ReadAt, StorePath};
+    use std::rc::Rc;
+
+    #[doc(hidden)]
+    impl Overlay {
+        pub fn keep_aside(&mut self, path: StorePath, bytes: Rc<dyn ReadAt>) -> FileNo {
+            self.add_scratch_file(path, bytes)
+        }
+        pub fn put_below(&mut self, file: FileNo, bytes: Rc<dyn ReadAt>) {
+            self.replace_file_content(file, bytes)
+        }
+    }
+}
+
+pub(super) mod partial_file {
+    pub use crate::store::partial_file::{AvailableRange as Piece, PartialFile as Pieces};
+}
+
+pub(super) mod root {
+    pub use crate::store::{
+        DirEntry as Entry, DiskUsage as Disk, MemoryFileWithMtime as Dated, ReadWindow as Window,
+        partial_file as pieces,
+    };
+    use crate::store::{DiskUsage, Store};
+    use std::any::Any;
+    use std::rc::Rc;
+
+    #[doc(hidden)]
+    impl Store {
+        pub fn lie_on(&mut self, disk: Option<DiskUsage>) {
+            self.set_disk_usage(disk)
+        }
+        pub fn tell(&mut self, results: Rc<dyn Any>) {
+            self.attach_precomputed_results(results)
+        }
+        pub fn told<T: 'static>(&self) -> Option<&T> {
+            self.precomputed_results()
+        }
+    }
+}
+
+pub(super) mod stripes {
+    use crate::store::ReadAt;
+    pub use crate::store::stripes::{
+        HEADER_BYTES as HEAD, MAX_RECORD_BYTES as LONGEST, ParallelScan as Stripes,
+        ParallelScanLookup as Offer, ScanBuffer as Sight, ScanProgress as Noted, ScanTask as Task,
+        ScanThreadPool as Threads, StripeResults as Crew, StripeScanState as Walk,
+        StripeScanner as Look, VerifiedRecordRange as Stretch,
+    };
+    use crate::store::stripes::{ParallelScan, StripeScanner};
+    use std::ops::Range;
+
+    #[doc(hidden)]
+    impl ParallelScan {
+        pub fn of(file: &dyn ReadAt, scanner: impl StripeScanner + 'static) -> Option<Self> {
+            Self::start(file, scanner)
+        }
+        pub fn of_part(
+            file: &dyn ReadAt,
+            part: Range<u64>,
+            scanner: impl StripeScanner + 'static,
+        ) -> Option<Self> {
+            Self::start_in_range(file, part, scanner)
+        }
+    }
+}
+
+mod stripes_threads {
+    use crate::store::ReadAt;
+    use crate::store::stripes::ScanThreadPool;
+    use crate::store::stripes::{ScanTask, StripeResults};
+
+    #[doc(hidden)]
+    impl ScanThreadPool {
+        pub fn crew<F>(file: &F, task: ScanTask, threads: usize) -> Option<StripeResults>
+        where
+            F: ReadAt + Clone + Send + 'static,
+        {
+            Self::start_scan(file, task, threads)
+        }
+    }
+}
+
+mod stripes_walk {
+    use crate::store::stripes::StripeScanState;
+    use crate::store::stripes::VerifiedRecordRange;
+
+    #[doc(hidden)]
+    impl StripeScanState {
+        pub fn room_for(&mut self, len: usize) -> &mut [u8] {
+            self.input_buffer(len)
+        }
+        pub fn go_on(&mut self) -> Option<&VerifiedRecordRange> {
+            self.scan_buffered_bytes()
+        }
+    }
+}
+
+mod window {
+    use crate::store::window::ReadWindow;
+    use crate::store::{ReadAt, ReadError};
+
+    #[doc(hidden)]
+    impl<'f> ReadWindow<'f> {
+        pub fn look(file: &'f dyn ReadAt) -> Self {
+            Self::for_point_reads(file)
+        }
+        pub fn from(&mut self, offset: u64, want: usize) -> Result<&[u8], ReadError> {
+            self.bytes_at(offset, want)
+        }
+        pub fn along(file: &'f dyn ReadAt, files: usize) -> Self {
+            Self::with_share_of_memory_budget(file, files)
+        }
+        pub fn over<'g>(self, file: &'g dyn ReadAt) -> ReadWindow<'g> {
+            self.reuse_for(file)
+        }
+    }
+}
