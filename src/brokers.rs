@@ -30,7 +30,7 @@ pub use operations::{
 pub use scanners::deserialize_scanner;
 pub use settings_file::NEARBY_SETTINGS;
 
-use crate::broker::{Broker, RecoveryOptions};
+use crate::broker::{BrokerModel, RecoveryOptions};
 use crate::capsule::open::Capsule;
 use crate::capsule::{self, Manifest};
 use crate::decode::num::usize_of;
@@ -46,10 +46,10 @@ use crate::store::{ReadAt, ReadError, Store, StorePath};
 
 /// A list of brokers in detection order. A store that none of them recognises is assigned to the last one.
 #[derive(Clone, Copy)]
-pub struct Brokers(pub &'static [&'static dyn Broker]);
+pub struct BrokerList<'b>(pub &'b [&'b dyn BrokerModel]);
 
 /// The brokers that storescope supports.
-pub const ALL: Brokers = Brokers(&[&Kafka, &RocketMq]);
+pub const SUPPORTED: BrokerList<'static> = BrokerList(&[&Kafka, &RocketMq]);
 
 /// A store that was found in the input files, together with the other inputs that concern it.
 pub struct OpenedStore {
@@ -85,17 +85,17 @@ impl OpenedStore {
     }
 }
 
-impl Brokers {
+impl<'b> BrokerList<'b> {
     /// Returns the broker whose version the options name, or else the one that recognises the files.
-    pub fn of(self, store: &Store, options: &RecoveryOptions) -> &'static dyn Broker {
+    pub fn of(self, store: &Store, options: &RecoveryOptions) -> &'b dyn BrokerModel {
         let family = options.release.as_deref().and_then(|release| {
             let (family, _) = release.split_once('-')?;
             let mut all = self.0.iter();
-            all.find(|broker| broker.family().name.eq_ignore_ascii_case(family))
+            all.find(|broker| broker.info().name.eq_ignore_ascii_case(family))
         });
         let of_empty = || {
             let mut all = self.0.iter();
-            all.find(|broker| broker.recognises_empty_store(store, options))
+            all.find(|broker| broker.is_empty_store(store, options))
         };
         family.or_else(of_empty).map_or_else(
             || self.detect_broker(store, &StorePath::new("")),
@@ -107,27 +107,27 @@ impl Brokers {
     /// `requested` recognises it or no broker does.
     fn detect_mismatched_broker(
         self,
-        requested: &dyn Broker,
+        requested: &dyn BrokerModel,
         store: &Store,
-    ) -> Option<&'static dyn Broker> {
+    ) -> Option<&'b dyn BrokerModel> {
         let root = StorePath::new("");
-        if requested.recognises(store, &root) {
+        if requested.is_store(store, &root) {
             return None;
         }
         let mut all = self.0.iter();
-        all.find(|broker| broker.recognises(store, &root)).copied()
+        all.find(|broker| broker.is_store(store, &root)).copied()
     }
 
     /// Returns true if any of the brokers recognises `folder` as its store.
     pub fn is_store(self, input: &Store, folder: &StorePath) -> bool {
         let mut all = self.0.iter();
-        all.any(|broker| broker.recognises(input, folder))
+        all.any(|broker| broker.is_store(input, folder))
     }
 
-    fn detect_broker(self, input: &Store, folder: &StorePath) -> &'static dyn Broker {
+    fn detect_broker(self, input: &Store, folder: &StorePath) -> &'b dyn BrokerModel {
         let mut all = self.0.iter();
         match all
-            .find(|broker| broker.recognises(input, folder))
+            .find(|broker| broker.is_store(input, folder))
             .or(self.0.last())
         {
             Some(broker) => *broker,
@@ -245,7 +245,7 @@ impl Brokers {
         let mut all = self.0.iter();
         let (main, is_joined) = match (
             &options.store,
-            all.find_map(|broker| broker.whole(input, folders)),
+            all.find_map(|broker| broker.main_folder_of_split_store(input, folders)),
         ) {
             (Some(name), _) => (StorePath::new(name), false),
             (None, Some(main)) => (main.clone(), true),
@@ -288,8 +288,14 @@ impl Brokers {
         let likeliest = folders
             .first()
             .map(|folder| self.detect_broker(input, folder));
-        let mut names: Vec<&str> = self.0.iter().map(|broker| broker.own_log()).collect();
-        names.sort_by_key(|name| likeliest.is_none_or(|broker| broker.own_log() != *name));
+        let mut names: Vec<&str> = self
+            .0
+            .iter()
+            .map(|broker| broker.server_log_file_name())
+            .collect();
+        names.sort_by_key(|name| {
+            likeliest.is_none_or(|broker| broker.server_log_file_name() != *name)
+        });
         let mut names = names.into_iter();
         names.find_map(|name| server_log::read_server_log(input, name, findings))
     }
@@ -340,7 +346,9 @@ impl Brokers {
         mut findings: Vec<Finding>,
     ) -> OpenedStore {
         let mut all = self.0.iter();
-        if let Some(folder) = all.find_map(|broker| broker.whole(&input, folders)) {
+        if let Some(folder) =
+            all.find_map(|broker| broker.main_folder_of_split_store(&input, folders))
+        {
             return self.open_multi_folder_store(&input, folder, folders, options, findings);
         }
         if let Some(folder) = folders.first() {
@@ -350,7 +358,7 @@ impl Brokers {
         if findings
             .iter()
             .all(|finding| finding.severity != Severity::Error)
-            && all.any(|broker| broker.recognises_empty_store(&input, options))
+            && all.any(|broker| broker.is_empty_store(&input, options))
         {
             // The input may be a folder above the empty directory, whose name is then not that of a partition.
             return OpenedStore::new(Store::new(input.name()), findings);
@@ -364,7 +372,10 @@ impl Brokers {
         let mut store = input;
         if !is_reported {
             let files = store.len();
-            if let Some((gathered, placed)) = self.0.iter().find_map(|broker| broker.gather(&store))
+            if let Some((gathered, placed)) = self
+                .0
+                .iter()
+                .find_map(|broker| broker.arrange_loose_files(&store))
             {
                 store = gathered;
                 findings.extend(placed);
@@ -393,7 +404,7 @@ impl Brokers {
         let broker = self.detect_broker(input, main);
         let mut opened =
             self.open_folder(input, main, std::slice::from_ref(main), options, findings);
-        if let Some((store, finding)) = broker.join(input, main, folders) {
+        if let Some((store, finding)) = broker.join_store_folders(input, main, folders) {
             let others = folders.iter().filter(|folder| *folder != main);
             let owners = others.filter_map(|folder| {
                 owners::check_file_permissions(broker, input, folder, &store, options)
@@ -406,8 +417,9 @@ impl Brokers {
             let misplaced = misplaced_folders::folder_in_place_of_a_file(broker, &store);
             history::append_new_findings(&mut opened.findings, misplaced.as_slice());
             opened.store = store;
-            let unlisted =
-                archives::unreadable_path_findings(&mut opened.store, |path| broker.is_read(path));
+            let unlisted = archives::unreadable_path_findings(&mut opened.store, |path| {
+                broker.is_read_at_startup(path)
+            });
             history::append_new_findings(&mut opened.findings, &Vec::from_iter(unlisted));
         }
         opened
@@ -422,13 +434,13 @@ impl Brokers {
         mut findings: Vec<Finding>,
     ) -> OpenedStore {
         let broker = self.detect_broker(input, folder);
-        let (mut store, open_findings) = broker.open(input, folder, options);
+        let (mut store, open_findings) = broker.open_store(input, folder, options);
         findings.extend(open_findings);
         let owners = owners::check_file_permissions(broker, input, folder, &store, options);
         findings.extend(owners);
         findings.extend(misplaced_folders::folder_in_place_of_a_file(broker, &store));
         findings.extend(archives::unreadable_path_findings(&mut store, |path| {
-            broker.is_read(path)
+            broker.is_read_at_startup(path)
         }));
         let stores: Vec<String> = folders.iter().map(display_path).collect();
         if stores.len() > 1 {
@@ -511,15 +523,15 @@ fn display_path(folder: &StorePath) -> String {
     }
 }
 
-/// Returns the broker for a store. See [`Brokers::of`].
-pub fn broker_for(store: &Store, options: &RecoveryOptions) -> &'static dyn Broker {
-    ALL.of(store, options)
+/// Returns the broker for a store. See [`BrokerList::of`].
+pub fn model_for(store: &Store, options: &RecoveryOptions) -> &'static dyn BrokerModel {
+    SUPPORTED.of(store, options)
 }
 
-/// Finds the store in the input files, with default options. See [`Brokers::open`].
+/// Finds the store in the input files, with default options. See [`BrokerList::open`].
 pub fn open(input: Store) -> OpenedStore {
     let name = input.name().to_owned();
-    let opened = ALL.open(input, &RecoveryOptions::default(), &mut |_| {});
+    let opened = SUPPORTED.open(input, &RecoveryOptions::default(), &mut |_| {});
     // Opening fails only if the options name a store, and the default options do not.
     opened.unwrap_or_else(|_| OpenedStore::new(Store::new(&name), Vec::new()))
 }
@@ -537,15 +549,18 @@ pub(crate) fn options_select_same_files(
     options: &RecoveryOptions,
     other: &RecoveryOptions,
 ) -> bool {
-    let mut settings = ALL.0.iter().flat_map(|broker| broker.opened_by());
+    let mut settings = SUPPORTED
+        .0
+        .iter()
+        .flat_map(|broker| broker.settings_that_locate_files());
     options.store == other.store
         && settings.all(|key| options.settings.get(*key) == other.settings.get(*key))
 }
 
 /// Parses the configuration file of any supported broker. Returns `None` if it is not one, or cannot be read.
 pub fn read_conf(file: &StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
-    let mut all = ALL.0.iter();
-    all.find_map(|broker| broker.read_conf(file.clone(), bytes))
+    let mut all = SUPPORTED.0.iter();
+    all.find_map(|broker| broker.parse_settings_file(file.clone(), bytes))
 }
 
 #[doc(hidden)]

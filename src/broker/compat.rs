@@ -2,6 +2,8 @@
 //!
 //! Each module here holds the aliases of the module whose path it is named after.
 
+mod released_trait;
+
 mod config {
     use crate::broker::config::BrokerConf;
     use crate::store::ReadAt;
@@ -31,6 +33,8 @@ mod options {
 }
 
 pub(super) mod root {
+    pub use super::released_trait::Broker;
+    pub(crate) use super::released_trait::BrokerAdapter;
     pub use crate::broker::{
         BrowseContext as Contents, LogRecordSpan as Record, RecoveryOptions as Asked,
         RecoveryResult as Recovered,

@@ -39,7 +39,7 @@ pub struct BrowseContext<'s> {
 }
 
 impl<'s> BrowseContext<'s> {
-    /// Bundles the arguments that the browsing methods of [`super::Broker`] share.
+    /// Bundles the arguments that the browsing methods of [`super::BrokerModel`] share.
     pub fn of(
         store: &'s Store,
         options: &'s RecoveryOptions,

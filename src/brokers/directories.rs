@@ -1,6 +1,6 @@
 //! Decides whether several directories belong to one broker.
 
-use super::ALL;
+use super::SUPPORTED;
 use crate::broker::identity::DirectoryEvidence;
 use crate::store::Store;
 
@@ -27,10 +27,9 @@ impl DirectoryIdentity {
     /// Reads the identity of a directory, whose name in messages is `shown`. Only its top two levels need to be listed.
     pub fn read(mut directory: Store, shown: &str) -> Self {
         directory.record_failed_reads();
-        let mut brokers = ALL.0.iter();
-        let found = brokers.find_map(|broker| {
-            Some((broker.family().name, broker.directory_evidence(&directory)?))
-        });
+        let mut brokers = SUPPORTED.0.iter();
+        let found = brokers
+            .find_map(|broker| Some((broker.info().name, broker.identify_directory(&directory)?)));
         if let Some((path, error)) = directory.failed_reads.by_file().first() {
             return Self::unknown(format!("{shown}/{path}: {}", error.why));
         }

@@ -1,6 +1,6 @@
 //! Reads the logs among the input files, detects which broker wrote them, and explains them.
 
-use super::{Brokers, OpenedStore, archives, server_log};
+use super::{BrokerList, OpenedStore, archives, server_log};
 use crate::broker::RecoveryOptions;
 use crate::decode::num::u64_of;
 use crate::facts;
@@ -22,7 +22,7 @@ pub struct ExplainedInput {
     pub findings: Vec<Finding>,
 }
 
-impl Brokers {
+impl BrokerList<'_> {
     /// Explains the logs in the input, which may be compressed or in archives. Of the options,
     /// only the broker counts.
     pub fn explain_logs(
@@ -74,11 +74,11 @@ impl Brokers {
             .as_deref()
             .and_then(|name| name.split_once('-'));
         let catalogs = self.0.iter().filter_map(|broker| {
-            let name = broker.family().name;
+            let name = broker.info().name;
             if family.is_some_and(|(family, _)| !family.eq_ignore_ascii_case(name)) {
                 return None;
             }
-            let catalog = broker.log_catalog()?;
+            let catalog = broker.known_log_lines()?;
             let scores = logs
                 .iter()
                 .map(|log| explain::resemblance(&catalog, &log.text));

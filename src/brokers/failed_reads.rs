@@ -1,6 +1,6 @@
 //! Turns the failed reads of a store into findings that limit the result.
 
-use super::{ALL, server_log};
+use super::{SUPPORTED, server_log};
 use crate::facts;
 use crate::recovery::result::outcome::{EndKind, StartupEnd};
 use crate::recovery::{Fact, Finding, Outcome, Severity, ids};
@@ -61,6 +61,6 @@ pub(super) fn limit_outcome(store: &Store, outcome: &mut Outcome) {
 
 /// Returns true for a file of a broker's own log, which has no effect on startup.
 fn is_server_log(path: &StorePath) -> bool {
-    let mut brokers = ALL.0.iter();
-    brokers.any(|broker| server_log::is_log_file(path.name(), broker.own_log()))
+    let mut brokers = SUPPORTED.0.iter();
+    brokers.any(|broker| server_log::is_log_file(path.name(), broker.server_log_file_name()))
 }

@@ -1,6 +1,6 @@
 //! Reports a recovery that is stopped before it can finish, and estimates how long it needs.
 
-use crate::broker::{Broker, RecoveryOptions};
+use crate::broker::{BrokerModel, RecoveryOptions};
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::numbers::format_duration;
@@ -11,14 +11,17 @@ use crate::view_model::results::startup_time::DEFAULT_DISK_SPEED;
 
 /// Returns a warning if the server log ends with interrupted recoveries.
 pub(super) fn interrupted_recovery_finding(
-    broker: &dyn Broker,
+    broker: &dyn BrokerModel,
     store: &Store,
     options: &RecoveryOptions,
     log: &str,
 ) -> Option<Finding> {
-    let found = find_interrupted_recoveries(log, broker.recovery_log_markers()?)?;
+    let found = find_interrupted_recoveries(log, broker.recovery_progress_log_lines()?)?;
     // If file names and sizes do not show what recovery reads, assume all of it. A limit that is too long does no harm.
-    let bytes = match broker.foresee(store, options).map(|preview| preview.reads) {
+    let bytes = match broker
+        .preview_startup(store, options)
+        .map(|preview| preview.reads)
+    {
         Ok(Some(bytes)) => bytes,
         Ok(None) | Err(_) => store.bytes(),
     };

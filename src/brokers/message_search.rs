@@ -75,7 +75,7 @@ impl MessageSearch {
         let (marks, rows) = (&mut self.checkpoints, &mut self.rows);
         let mut last = marks.last().map_or((0, 0), |mark| (mark.row, mark.bytes));
         let mut before = None;
-        self.read = super::broker_for(store, &self.options).search(
+        self.read = super::model_for(store, &self.options).search_messages(
             BrowseContext::of(store, &self.options, &recovered_log),
             &self.filter,
             from,
@@ -120,7 +120,7 @@ impl MessageSearch {
             _ => true,
         };
         let (mut row, mut found) = (mark.row, None);
-        super::broker_for(store, &self.options).search(
+        super::model_for(store, &self.options).search_messages(
             BrowseContext::of(store, &self.options, recovered_log),
             &self.filter,
             mark.at,
@@ -157,7 +157,7 @@ impl MessageSearch {
             return Ok(found);
         }
         let mut row = mark.row;
-        super::broker_for(store, &self.options).search(
+        super::model_for(store, &self.options).search_messages(
             BrowseContext::of(store, &self.options, recovered_log),
             &self.filter,
             mark.at,

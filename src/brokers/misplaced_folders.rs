@@ -1,15 +1,18 @@
 //! Finds folders that have the name of one of the broker's files. Docker creates one when it mounts a file that does not exist.
 
-use crate::broker::Broker;
+use crate::broker::BrokerModel;
 use crate::facts;
 use crate::recovery::{Finding, Location, Severity, ids};
 use crate::store::{Store, StorePath};
 
 /// Returns a finding if the store has a folder where the broker expects a file.
-pub(super) fn folder_in_place_of_a_file(broker: &dyn Broker, store: &Store) -> Option<Finding> {
+pub(super) fn folder_in_place_of_a_file(
+    broker: &dyn BrokerModel,
+    store: &Store,
+) -> Option<Finding> {
     let mut folders = store
         .dirs()
-        .filter(|path| is_named_like_a_file(path) && broker.is_read(path));
+        .filter(|path| is_named_like_a_file(path) && broker.is_read_at_startup(path));
     let path = folders.next()?;
     let facts = facts! { path = path, count = folders.count().saturating_add(1) };
     let place = Some(Location::whole(path, 0));

@@ -1,6 +1,6 @@
 //! Reports the parts of a store that are missing from the input, and how the verdict depends on them.
 
-use crate::broker::{BadRequest, Broker, RecoveryOptions};
+use crate::broker::{BadRequest, BrokerModel, RecoveryOptions};
 use crate::facts;
 use crate::recovery::{Fact, Finding, Outcome, Severity, ids};
 use crate::store::{Store, StorePath};
@@ -12,12 +12,12 @@ const MAX_RERUN_BYTES: u64 = 256 << 20;
 /// Adds a finding if parts of the store are missing from the input. If the shutdown marker file is missing, recovery is simulated again
 /// with that file added, and a second finding says whether the result changes.
 pub(super) fn report_missing_parts(
-    broker: &dyn Broker,
+    broker: &dyn BrokerModel,
     store: &Store,
     options: &RecoveryOptions,
     outcome: &mut Outcome,
 ) -> Result<(), BadRequest> {
-    let parts = broker.missing(store);
+    let parts = broker.missing_paths(store);
     if parts.is_empty() {
         return Ok(());
     }
@@ -26,7 +26,7 @@ pub(super) fn report_missing_parts(
     let mut findings =
         vec![Finding::new(ids::PARTS_MISSING, Severity::Warning, None, names).limiting()];
     if let Some(stop) = broker
-        .family()
+        .info()
         .stop_file
         .map(StorePath::new)
         .filter(|stop| parts.contains(stop))
@@ -48,7 +48,7 @@ pub(super) fn report_missing_parts(
                 release: Some(outcome.broker.release_option(&outcome.broker.release)),
                 ..options.clone()
             };
-            let other = broker.recover(&with_stop, &options, false, &mut |_| {})?;
+            let other = broker.simulate_startup(&with_stop, &options, false, &mut |_| {})?;
             let other = other.outcome;
             facts.insert("other".into(), cut(&other).into());
             match (other.end.kind == outcome.end.kind, cut(&other)) {

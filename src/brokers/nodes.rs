@@ -1,6 +1,6 @@
 //! Finds the stores of several nodes in one input.
 
-use super::{Brokers, OpenedStore, archives};
+use super::{BrokerList, OpenedStore, archives};
 use crate::broker::RecoveryOptions;
 use crate::recovery::Progress;
 use crate::store::{Store, StorePath};
@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 /// The maximum number of other nodes whose files are used as sources for a repair.
 const MAX_REPLICAS: usize = 8;
 
-impl Brokers {
+impl BrokerList<'_> {
     /// Opens the store of each broker node in the input, and returns it with the node's folder name. The result is empty if the input holds
     /// only one node.
     pub fn open_nodes(
@@ -23,10 +23,11 @@ impl Brokers {
             progress(Progress { bytes, of })
         });
         let folders = self.store_folders(&input);
-        let is_one_store = self
-            .0
-            .iter()
-            .any(|broker| broker.whole(&input, &folders).is_some());
+        let is_one_store = self.0.iter().any(|broker| {
+            broker
+                .main_folder_of_split_store(&input, &folders)
+                .is_some()
+        });
         let nodes = node_folders(&folders).into_iter().filter(|_| !is_one_store);
         nodes
             .filter_map(|node| Some((node.to_string(), self.open_node(&input, &node, options)?)))

@@ -1,6 +1,6 @@
 //! The top-level operations on an opened store. Each one selects the broker, or answers from a capsule that has no files.
 
-use super::{ALL, Brokers, broker_for, failed_reads, missing};
+use super::{BrokerList, SUPPORTED, failed_reads, missing, model_for};
 use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult};
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::evidence::Evidence;
@@ -28,15 +28,15 @@ pub fn recover(
     {
         return Ok(RecoveryResult::of(evidence.outcome.clone(), Vec::new()));
     }
-    let broker = broker_for(store, options);
-    let mut recovered = broker.recover(store, options, with_state, progress)?;
+    let broker = model_for(store, options);
+    let mut recovered = broker.simulate_startup(store, options, with_state, progress)?;
     let outcome = &mut recovered.outcome;
     let root = StorePath::new("");
-    if let Some(other) = ALL.detect_mismatched_broker(broker, store) {
+    if let Some(other) = SUPPORTED.detect_mismatched_broker(broker, store) {
         outcome.end = StartupEnd {
             facts: facts! {
-                asked = Fact::word(broker.family().name),
-                found = Fact::word(other.family().name),
+                asked = Fact::word(broker.info().name),
+                found = Fact::word(other.info().name),
             },
             ..StartupEnd::without_verdict("other-broker")
         };
@@ -49,7 +49,7 @@ pub fn recover(
     let has_no_log = outcome.end.kind == EndKind::Refused
         && !store.files().any(|(path, _)| has_offset_name(path));
     if (outcome.end.kind == EndKind::Started || has_no_log)
-        && !ALL.is_store(store, &root)
+        && !SUPPORTED.is_store(store, &root)
         && !is_unformatted
     {
         outcome.end = StartupEnd::without_verdict("no-store");
@@ -66,21 +66,25 @@ pub fn recover(
 pub fn preview_startup(store: &Store, options: &RecoveryOptions) -> Option<StartupPreview> {
     let is_large = store.bytes() >= MIN_PREVIEW_BYTES
         && Evidence::from_capsule_if_options_match(store, options).is_none();
-    let preview = is_large.then(|| broker_for(store, options).foresee(store, options).ok());
+    let preview = is_large.then(|| {
+        model_for(store, options)
+            .preview_startup(store, options)
+            .ok()
+    });
     preview.flatten().filter(|result| !result.steps.is_empty())
 }
 
-/// Returns an early preview of the startup from file names and sizes; see [`crate::broker::Broker::glance`]. Returns `None` if the files
+/// Returns an early preview of the startup from file names and sizes; see [`crate::broker::StartupSimulator::preview_startup_from_listing`]. Returns `None` if the files
 /// are not a store, or if the options include edits.
 pub fn preview_from_listing(input: Store, options: &RecoveryOptions) -> Option<StartupPreview> {
-    let opened = ALL.open(input, options, &mut |_| {}).ok()?;
+    let opened = SUPPORTED.open(input, options, &mut |_| {}).ok()?;
     let (listed, options) = (&opened.store, options.with_config(opened.conf.as_ref()));
-    let broker = broker_for(listed, &options);
+    let broker = model_for(listed, &options);
     let is_its_store = !opened.stores.is_empty()
         && opened.capsule.is_none()
-        && broker.recognises(listed, &StorePath::new(""));
-    let preview =
-        (is_its_store && options.has_no_store_edits()).then(|| broker.glance(listed, &options));
+        && broker.is_store(listed, &StorePath::new(""));
+    let preview = (is_its_store && options.has_no_store_edits())
+        .then(|| broker.preview_startup_from_listing(listed, &options));
     preview?.ok().filter(|result| !result.steps.is_empty())
 }
 
@@ -97,7 +101,7 @@ pub fn losses(
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Option<LossCount>, ReadError> {
-    ALL.losses(original, started, options, visit, progress)
+    SUPPORTED.losses(original, started, options, visit, progress)
 }
 
 /// Runs [`losses`] and stores the counts in the outcome. On an error, the outcome gets a finding that marks it as incomplete.
@@ -107,10 +111,10 @@ pub fn count_losses(
     options: &RecoveryOptions,
     visit: &mut dyn FnMut(Loss),
 ) -> Result<(), ReadError> {
-    ALL.count_losses(original, started, options, visit)
+    SUPPORTED.count_losses(original, started, options, visit)
 }
 
-impl Brokers {
+impl BrokerList<'_> {
     /// Like [`losses`], for this list of brokers.
     pub fn losses(
         self,
@@ -135,7 +139,7 @@ impl Brokers {
             visit(loss);
         };
         let broker = self.of(original, options);
-        let search = || broker.losses(original, started, options, visit, progress);
+        let search = || broker.for_each_lost_message(original, started, options, visit, progress);
         count.blocking = original.failed_reads.require_none_during(search)?;
         Ok(Some(count))
     }
@@ -188,7 +192,9 @@ pub fn first_hour_retention(
 ) -> Option<RetentionForecast> {
     let runs = started.outcome.end.is_loaded()
         && Evidence::from_capsule_if_options_match(original, options).is_none();
-    match runs.then(|| broker_for(original, options).clean_up(original, started, options, at))? {
+    match runs
+        .then(|| model_for(original, options).forecast_retention(original, started, options, at))?
+    {
         Err(error) if error.is_unsupported() => None,
         // On a read error, return an empty forecast, because the result of the startup itself is still valid.
         result => Some(result.unwrap_or_default()),
@@ -206,7 +212,8 @@ pub fn consumer_offsets(
     {
         return Ok(result);
     }
-    let mut positions = broker_for(original, options).positions(original, started, options)?;
+    let mut positions =
+        model_for(original, options).consumer_offsets(original, started, options)?;
     failed_reads::add_failed_read_findings(original, &mut positions.findings);
     positions.findings.sort_by_key(|finding| finding.severity);
     Ok(ConsumerOffsets {
@@ -218,10 +225,10 @@ pub fn consumer_offsets(
 
 /// Parses the consumer offset file of any supported broker. Returns `None` if `text` is not one.
 pub fn parse_consumer_offsets(file: &StorePath, text: &str) -> Option<ConsumerOffsets> {
-    ALL.0.iter().find_map(|broker| {
-        let positions = broker.read_positions(file, text)?;
+    SUPPORTED.0.iter().find_map(|broker| {
+        let positions = broker.parse_consumer_offset_file(file, text)?;
         Some(ConsumerOffsets {
-            broker: Some(BrokerUsed::new(broker.family(), "")),
+            broker: Some(BrokerUsed::new(broker.info(), "")),
             ..positions
         })
     })
@@ -255,8 +262,8 @@ pub fn check_store_with_outcome(
     {
         return Ok(result);
     }
-    let broker = broker_for(store, options);
-    let mut checked = broker.check(store, options, outcome, progress)?;
+    let broker = model_for(store, options);
+    let mut checked = broker.check_integrity(store, options, outcome, progress)?;
     // Skip the search for earlier truncations if a file cannot be read. The check has already reported that error.
     if let Some(salvager) = broker.salvager().filter(|_| checked.unread.is_none()) {
         let mut findings = salvager

@@ -3,7 +3,7 @@
 //! No file says which user runs the broker. Unless the options name one, it is taken to be the user, other than root, who owns most of
 //! the files that the broker writes.
 
-use crate::broker::{Broker, BrokerUnixUser, RecoveryOptions, RequiredFileAccess};
+use crate::broker::{BrokerModel, BrokerUnixUser, RecoveryOptions, RequiredFileAccess};
 use crate::facts;
 use crate::recovery::finding::{MIXED_OWNERS, UNSAVED_STATE};
 use crate::recovery::{Fact, Finding, Location, Severity, ids};
@@ -17,7 +17,7 @@ const ROOT: u32 = 0;
 /// Returns a finding if the broker's user lacks a file permission that the broker needs. `store` was opened from `folder` of the input. If
 /// the options name no user, an entirely read-only store is treated as a copy made for analysis, and gets only a note.
 pub(super) fn check_file_permissions(
-    broker: &dyn Broker,
+    broker: &dyn BrokerModel,
     input: &Store,
     folder: &StorePath,
     store: &Store,
@@ -38,7 +38,7 @@ pub(super) fn check_file_permissions(
         }
         _ => {}
     }
-    let use_of = broker.file_uses(store, options);
+    let use_of = broker.required_file_access(store, options);
     let inner = input.files().filter_map(|(path, _)| path.below(folder));
     let files: Vec<StorePath> = inner
         .map(StorePath::new)

@@ -3,7 +3,7 @@
 //! A path in a settings file is only compared with the paths of the stores, and is never opened.
 
 use crate::broker::identity::SettingsEvidence;
-use crate::broker::{Broker, BrokerConf};
+use crate::broker::{BrokerConf, BrokerModel};
 use crate::facts;
 use crate::recovery::{Fact, Finding, Severity, ids};
 use crate::store::surroundings::FolderAbove;
@@ -32,7 +32,7 @@ fn has_settings_extension(name: &str) -> bool {
 pub(super) struct SettingsSearch<'s> {
     pub input: &'s Store,
     /// The brokers whose files are accepted.
-    pub brokers: Vec<&'static dyn Broker>,
+    pub brokers: Vec<&'s dyn BrokerModel>,
     /// The folder at which the search starts.
     pub main: StorePath,
     /// All folders of the store.
@@ -208,10 +208,10 @@ impl SettingsSearch<'_> {
         let next = || {
             let mut brokers = self.brokers.iter();
             let (broker, conf) =
-                brokers.find_map(|broker| Some((broker, broker.find_conf(&files)?)))?;
+                brokers.find_map(|broker| Some((broker, broker.find_settings_file(&files)?)))?;
             let settings = BrokerConf::read_properties(&**files.get(&conf.file)?)?;
             files.remove(&conf.file);
-            let evidence = broker.settings_evidence(&settings, self.input, &self.main);
+            let evidence = broker.compare_settings_with_store(&settings, self.input, &self.main);
             let named = evidence.directories.iter();
             let scores: Vec<_> = named
                 .map(|path| (agreement(path, own), agreement(path, others)))

@@ -1,7 +1,7 @@
 //! Kafka support: simulates a broker's startup on one log directory, from the clean shutdown file to the last partition, and a clean
 //! shutdown afterwards.
 //!
-//! This file is the entry point and implements [`crate::broker::Broker`]. Each module may import only those above it in the table, which a
+//! This file is the entry point and implements [`crate::broker::BrokerModel`]. Each module may import only those above it in the table, which a
 //! test enforces.
 //!
 //! | module | purpose |
@@ -76,23 +76,27 @@ use open::detect_version::detect_release;
 use release::{Release, ReleaseBehavior};
 use std::collections::BTreeSet;
 
-/// The Kafka implementation of [`crate::broker::Broker`].
+/// The Kafka implementation of [`crate::broker::BrokerModel`].
 pub struct Kafka;
 
-impl broker::Broker for Kafka {
-    fn family(&self) -> &'static BrokerInfo {
+impl broker::StoreDetector for Kafka {
+    fn info(&self) -> &'static BrokerInfo {
         &release::BROKER_INFO
     }
 
-    fn recognises(&self, input: &Store, folder: &StorePath) -> bool {
+    fn is_store(&self, input: &Store, folder: &StorePath) -> bool {
         open::is_log_dir(input, folder)
     }
 
-    fn whole<'f>(&self, input: &Store, folders: &'f [StorePath]) -> Option<&'f StorePath> {
+    fn main_folder_of_split_store<'f>(
+        &self,
+        input: &Store,
+        folders: &'f [StorePath],
+    ) -> Option<&'f StorePath> {
         open::directories::main_directory_if_mergeable(input, folders)
     }
 
-    fn join(
+    fn join_store_folders(
         &self,
         input: &Store,
         main: &StorePath,
@@ -103,7 +107,7 @@ impl broker::Broker for Kafka {
         ))
     }
 
-    fn open(
+    fn open_store(
         &self,
         input: &Store,
         folder: &StorePath,
@@ -126,11 +130,11 @@ impl broker::Broker for Kafka {
         )
     }
 
-    fn is_read(&self, path: &StorePath) -> bool {
+    fn is_read_at_startup(&self, path: &StorePath) -> bool {
         format::layout::is_read_by_broker(path)
     }
 
-    fn file_uses<'s>(
+    fn required_file_access<'s>(
         &self,
         store: &'s Store,
         options: &RecoveryOptions,
@@ -140,19 +144,19 @@ impl broker::Broker for Kafka {
         open::file_use::file_access_classifier(store, &release.known.recovery_behavior())
     }
 
-    fn gather(&self, input: &Store) -> Option<(Store, Vec<Finding>)> {
+    fn arrange_loose_files(&self, input: &Store) -> Option<(Store, Vec<Finding>)> {
         open::loose::wrap_loose_segments(input)
     }
 
-    fn find_conf(&self, input: &Store) -> Option<BrokerConf> {
+    fn find_settings_file(&self, input: &Store) -> Option<BrokerConf> {
         open::server_properties::find(input)
     }
 
-    fn directory_evidence(&self, directory: &Store) -> Option<DirectoryEvidence> {
+    fn identify_directory(&self, directory: &Store) -> Option<DirectoryEvidence> {
         open::identity::of_directory(directory)
     }
 
-    fn settings_evidence(
+    fn compare_settings_with_store(
         &self,
         settings: &std::collections::BTreeMap<String, String>,
         input: &Store,
@@ -161,35 +165,37 @@ impl broker::Broker for Kafka {
         open::identity::of_settings(settings, input, folder)
     }
 
-    fn read_conf(&self, file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
+    fn parse_settings_file(&self, file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
         open::server_properties::read(file, bytes)
     }
 
-    fn missing(&self, store: &Store) -> Vec<StorePath> {
+    fn missing_paths(&self, store: &Store) -> Vec<StorePath> {
         open::missing_files::missing_top_level_files(store)
     }
 
-    fn own_log(&self) -> &'static str {
+    fn server_log_file_name(&self) -> &'static str {
         startup::server_log::NAME
     }
 
-    fn log_catalog(&self) -> Option<crate::recovery::server_log::LogCatalog> {
+    fn known_log_lines(&self) -> Option<crate::recovery::server_log::LogCatalog> {
         Some(known_lines::catalog())
     }
 
-    fn recovery_log_markers(&self) -> Option<&'static RecoveryLogMarkers> {
+    fn recovery_progress_log_lines(&self) -> Option<&'static RecoveryLogMarkers> {
         Some(&analysis::history_patterns::RECOVERY_MARKERS)
     }
 
-    fn recognises_empty_store(&self, store: &Store, options: &RecoveryOptions) -> bool {
+    fn is_empty_store(&self, store: &Store, options: &RecoveryOptions) -> bool {
         open::preflight::runs_kraft(options) && open::ids::is_empty_directory(store)
     }
 
-    fn memories(&self) -> &'static [PastEventLogPattern] {
+    fn past_data_loss_log_lines(&self) -> &'static [PastEventLogPattern] {
         analysis::history_patterns::ALL
     }
+}
 
-    fn recover(
+impl broker::StartupSimulator for Kafka {
+    fn simulate_startup(
         &self,
         store: &Store,
         options: &RecoveryOptions,
@@ -209,7 +215,7 @@ impl broker::Broker for Kafka {
         Ok(recovered)
     }
 
-    fn foresee(
+    fn preview_startup(
         &self,
         store: &Store,
         options: &RecoveryOptions,
@@ -220,7 +226,7 @@ impl broker::Broker for Kafka {
 
     /// Previews startup from file names and sizes alone, so the number of bytes to read is left unknown. File contents may point to a later
     /// release than the names do. If that is possible, only the first step, the check for the clean shutdown file, is returned.
-    fn glance(
+    fn preview_startup_from_listing(
         &self,
         listed: &Store,
         options: &RecoveryOptions,
@@ -235,18 +241,20 @@ impl broker::Broker for Kafka {
         Ok(preview)
     }
 
-    fn matrix(&self) -> Vec<matrix::TestedRelease> {
+    fn tested_releases(&self) -> Vec<matrix::TestedRelease> {
         matrix::parse_release_test_table(include_str!("../../docs/releases/kafka.tsv"))
     }
 
-    fn courses(&self, store: &Store) -> ReleaseGroups {
+    fn compatible_releases(&self, store: &Store) -> ReleaseGroups {
         detect_release(store).map_or_else(
             |_| ReleaseGroups::default(),
             |narrowed| narrowed.release_groups(),
         )
     }
+}
 
-    fn check(
+impl broker::StoreAnalyzer for Kafka {
+    fn check_integrity(
         &self,
         store: &Store,
         _options: &RecoveryOptions,
@@ -259,7 +267,7 @@ impl broker::Broker for Kafka {
         Ok(check::audit(store, outcome, progress))
     }
 
-    fn losses(
+    fn for_each_lost_message(
         &self,
         original: &Store,
         started: &RecoveryResult,
@@ -270,7 +278,7 @@ impl broker::Broker for Kafka {
         Ok(advisor::scan_losses(original, started, options, visit, progress)?.blocking)
     }
 
-    fn clean_up(
+    fn forecast_retention(
         &self,
         original: &Store,
         started: &RecoveryResult,
@@ -282,7 +290,7 @@ impl broker::Broker for Kafka {
         ))
     }
 
-    fn positions(
+    fn consumer_offsets(
         &self,
         original: &Store,
         started: &RecoveryResult,
@@ -291,18 +299,28 @@ impl broker::Broker for Kafka {
         consumer_offsets::consumer_offsets(original, started, options)
     }
 
-    fn delivered_twice(
+    fn count_redeliveries(
         &self,
         original: &Store,
         _edited: &Store,
         started: &RecoveryResult,
         options: &RecoveryOptions,
     ) -> Result<Option<u64>, ReadError> {
-        let positions = self.positions(original, started, options)?;
+        let positions = self.consumer_offsets(original, started, options)?;
         Ok((!positions.groups.is_empty()).then(|| positions.delivered_twice()))
     }
 
-    fn needed(
+    fn salvager(&self) -> Option<&dyn Salvager> {
+        Some(&salvage::KafkaSalvager)
+    }
+
+    fn impact_analyzer(&self) -> Option<&dyn StartupImpactAnalyzer> {
+        Some(&advisor::KafkaAdvisor)
+    }
+}
+
+impl broker::RepairProposer for Kafka {
+    fn required_repair(
         &self,
         store: &Store,
         options: &RecoveryOptions,
@@ -321,15 +339,7 @@ impl broker::Broker for Kafka {
         Some(repairs::keep_intact_checkpoints(store, repair?))
     }
 
-    fn salvager(&self) -> Option<&dyn Salvager> {
-        Some(&salvage::KafkaSalvager)
-    }
-
-    fn advisor(&self) -> Option<&dyn StartupImpactAnalyzer> {
-        Some(&advisor::KafkaAdvisor)
-    }
-
-    fn remedies(
+    fn repairs_that_save_messages(
         &self,
         store: &Store,
         options: &RecoveryOptions,
@@ -341,7 +351,7 @@ impl broker::Broker for Kafka {
         })
     }
 
-    fn to_put_back(
+    fn files_to_restore(
         &self,
         _store: &Store,
         _options: &RecoveryOptions,
@@ -349,12 +359,14 @@ impl broker::Broker for Kafka {
     ) -> BTreeSet<StorePath> {
         repairs::partitions_to_restore(damaged)
     }
+}
 
-    fn emptied(&self, store: &Store) -> Vec<Edit> {
+impl broker::FaultSimulator for Kafka {
+    fn edits_to_empty_store(&self, store: &Store) -> Vec<Edit> {
         writing::append::edits_to_empty(store)
     }
 
-    fn live(
+    fn simulate_writes(
         &self,
         started: &RecoveryResult,
         options: &RecoveryOptions,
@@ -364,7 +376,7 @@ impl broker::Broker for Kafka {
         writing::append::simulate_append(started, options, message, until)
     }
 
-    fn unforced(
+    fn unflushed_ranges(
         &self,
         store: &Store,
         _options: &RecoveryOptions,
@@ -372,8 +384,10 @@ impl broker::Broker for Kafka {
     ) -> Result<Vec<UnflushedRange>, ReadError> {
         writing::power::unflushed_ranges(store, place)
     }
+}
 
-    fn log_entries(
+impl broker::StoreBrowser for Kafka {
+    fn for_each_log_entry(
         &self,
         store: &Store,
         options: &RecoveryOptions,
@@ -383,7 +397,7 @@ impl broker::Broker for Kafka {
         store.is_listed()
     }
 
-    fn dump(
+    fn dump_log_as_json(
         &self,
         store: &Store,
         options: &RecoveryOptions,
@@ -393,7 +407,7 @@ impl broker::Broker for Kafka {
         store.is_listed()
     }
 
-    fn search(
+    fn search_messages(
         &self,
         contents: BrowseContext<'_>,
         filter: &Filter,
@@ -409,7 +423,7 @@ impl broker::Broker for Kafka {
         contents::records::search(store, options, known, filter, from, budget, hit)
     }
 
-    fn open_message(
+    fn message_details(
         &self,
         store: &Store,
         options: &RecoveryOptions,
@@ -418,7 +432,7 @@ impl broker::Broker for Kafka {
         contents::records::open(store, place, options)
     }
 
-    fn fields(
+    fn decode_fields_at(
         &self,
         store: &Store,
         _options: &RecoveryOptions,
@@ -427,7 +441,7 @@ impl broker::Broker for Kafka {
         contents::inspect::fields(store, place)
     }
 
-    fn records(
+    fn log_records_around(
         &self,
         store: &Store,
         outcome: &Outcome,
@@ -437,7 +451,7 @@ impl broker::Broker for Kafka {
         contents::inspect::records(store, outcome, around, bytes)
     }
 
-    fn list(
+    fn queue_or_index_layout(
         &self,
         contents: BrowseContext<'_>,
         kind: LaneKind,
@@ -447,11 +461,16 @@ impl broker::Broker for Kafka {
         contents::entries::list(contents.store, kind, name, image)
     }
 
-    fn list_of(&self, _store: &Store, kind: LaneKind, file: &StorePath) -> Option<String> {
+    fn queue_or_index_of_file(
+        &self,
+        _store: &Store,
+        kind: LaneKind,
+        file: &StorePath,
+    ) -> Option<String> {
         contents::entries::list_of(kind, file)
     }
 
-    fn each_entry(
+    fn for_each_queue_or_index_entry(
         &self,
         contents: BrowseContext<'_>,
         list: &QueueOrIndexEntryList,
@@ -465,7 +484,7 @@ impl broker::Broker for Kafka {
         contents::entries::for_each_entry(store, known, options, list, visit)
     }
 
-    fn fetch(
+    fn simulate_fetch(
         &self,
         contents: BrowseContext<'_>,
         fetch: &FetchRequest,

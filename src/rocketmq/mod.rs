@@ -1,6 +1,6 @@
 //! RocketMQ support: simulates one broker startup on a store, from `load()` until dispatch has caught up, and analyses the result.
 //!
-//! This file implements [`crate::broker::Broker`]. Each module may import only the modules above it in the table; a test enforces that.
+//! This file implements [`crate::broker::BrokerModel`]. Each module may import only the modules above it in the table; a test enforces that.
 //!
 //! | module | contents |
 //! |---|---|
@@ -90,20 +90,24 @@ use std::collections::BTreeSet;
 /// The RocketMQ implementation of the broker interface.
 pub struct RocketMq;
 
-impl broker::Broker for RocketMq {
-    fn family(&self) -> &'static BrokerInfo {
+impl broker::StoreDetector for RocketMq {
+    fn info(&self) -> &'static BrokerInfo {
         &release::BROKER_INFO
     }
 
-    fn recognises(&self, input: &Store, folder: &StorePath) -> bool {
+    fn is_store(&self, input: &Store, folder: &StorePath) -> bool {
         format::layout::is_root(input, folder)
     }
 
-    fn whole<'f>(&self, input: &Store, folders: &'f [StorePath]) -> Option<&'f StorePath> {
+    fn main_folder_of_split_store<'f>(
+        &self,
+        input: &Store,
+        folders: &'f [StorePath],
+    ) -> Option<&'f StorePath> {
         open::log_roots::pick_store_root(input, folders)
     }
 
-    fn open(
+    fn open_store(
         &self,
         input: &Store,
         folder: &StorePath,
@@ -121,15 +125,15 @@ impl broker::Broker for RocketMq {
         (store, findings)
     }
 
-    fn opened_by(&self) -> &'static [&'static str] {
+    fn settings_that_locate_files(&self) -> &'static [&'static str] {
         &[options::LOG_FOLDERS]
     }
 
-    fn is_read(&self, path: &StorePath) -> bool {
+    fn is_read_at_startup(&self, path: &StorePath) -> bool {
         format::layout::is_read(path)
     }
 
-    fn file_uses<'s>(
+    fn required_file_access<'s>(
         &self,
         store: &'s Store,
         options: &RecoveryOptions,
@@ -139,19 +143,19 @@ impl broker::Broker for RocketMq {
         Box::new(move |path| open::file_use::required_access(store, path, needs_index))
     }
 
-    fn gather(&self, input: &Store) -> Option<(Store, Vec<Finding>)> {
+    fn arrange_loose_files(&self, input: &Store) -> Option<(Store, Vec<Finding>)> {
         Some(open::loose_files::sort_files_into_store_layout(input))
     }
 
-    fn find_conf(&self, input: &Store) -> Option<BrokerConf> {
+    fn find_settings_file(&self, input: &Store) -> Option<BrokerConf> {
         open::broker_conf::find(input)
     }
 
-    fn directory_evidence(&self, directory: &Store) -> Option<DirectoryEvidence> {
+    fn identify_directory(&self, directory: &Store) -> Option<DirectoryEvidence> {
         open::identity::of_directory(directory)
     }
 
-    fn settings_evidence(
+    fn compare_settings_with_store(
         &self,
         settings: &std::collections::BTreeMap<String, String>,
         _input: &Store,
@@ -160,19 +164,19 @@ impl broker::Broker for RocketMq {
         open::identity::of_settings(settings)
     }
 
-    fn read_conf(&self, file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
+    fn parse_settings_file(&self, file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
         open::broker_conf::read(file, bytes)
     }
 
-    fn missing(&self, store: &Store) -> Vec<StorePath> {
+    fn missing_paths(&self, store: &Store) -> Vec<StorePath> {
         open::parts::paths_omitted_from_input(store)
     }
 
-    fn log_catalog(&self) -> Option<crate::recovery::server_log::LogCatalog> {
+    fn known_log_lines(&self) -> Option<crate::recovery::server_log::LogCatalog> {
         Some(known_lines::catalog())
     }
 
-    fn recovery_log_markers(&self) -> Option<&'static RecoveryLogMarkers> {
+    fn recovery_progress_log_lines(&self) -> Option<&'static RecoveryLogMarkers> {
         Some(&RecoveryLogMarkers {
             begins: &["last shutdown abnormally", "last shutdown normally"],
             advances: &[" OK", "recover ", "find check timestamp"],
@@ -190,11 +194,13 @@ impl broker::Broker for RocketMq {
         })
     }
 
-    fn own_log(&self) -> &'static str {
+    fn server_log_file_name(&self) -> &'static str {
         "store.log"
     }
+}
 
-    fn recover(
+impl broker::StartupSimulator for RocketMq {
+    fn simulate_startup(
         &self,
         store: &Store,
         options: &RecoveryOptions,
@@ -246,7 +252,7 @@ impl broker::Broker for RocketMq {
         Ok(recovered)
     }
 
-    fn foresee(
+    fn preview_startup(
         &self,
         store: &Store,
         options: &RecoveryOptions,
@@ -256,7 +262,7 @@ impl broker::Broker for RocketMq {
         Ok(analysis::preview(store, options, &release)?)
     }
 
-    fn glance(
+    fn preview_startup_from_listing(
         &self,
         listed: &Store,
         options: &RecoveryOptions,
@@ -266,7 +272,7 @@ impl broker::Broker for RocketMq {
         Ok(analysis::preview_from_listing(listed, options, &release)?)
     }
 
-    fn moments(
+    fn record_playback_steps(
         &self,
         store: &Store,
         options: &RecoveryOptions,
@@ -281,18 +287,20 @@ impl broker::Broker for RocketMq {
         )?)
     }
 
-    fn matrix(&self) -> Vec<matrix::TestedRelease> {
+    fn tested_releases(&self) -> Vec<matrix::TestedRelease> {
         matrix::parse_release_test_table(include_str!("../../docs/releases/rocketmq.tsv"))
     }
 
-    fn courses(&self, store: &Store) -> ReleaseGroups {
+    fn compatible_releases(&self, store: &Store) -> ReleaseGroups {
         detect_version(store).map_or_else(
             |_| ReleaseGroups::default(),
             |narrowed| narrowed.release_groups(),
         )
     }
+}
 
-    fn check(
+impl broker::StoreAnalyzer for RocketMq {
+    fn check_integrity(
         &self,
         store: &Store,
         options: &RecoveryOptions,
@@ -308,7 +316,7 @@ impl broker::Broker for RocketMq {
         Ok(check::validate(store, options, outcome, progress)?)
     }
 
-    fn losses(
+    fn for_each_lost_message(
         &self,
         original: &Store,
         recovered: &RecoveryResult,
@@ -322,7 +330,7 @@ impl broker::Broker for RocketMq {
         )
     }
 
-    fn clean_up(
+    fn forecast_retention(
         &self,
         original: &Store,
         recovered: &RecoveryResult,
@@ -336,7 +344,7 @@ impl broker::Broker for RocketMq {
         )
     }
 
-    fn positions(
+    fn consumer_offsets(
         &self,
         original: &Store,
         recovered: &RecoveryResult,
@@ -347,11 +355,11 @@ impl broker::Broker for RocketMq {
         consumer_offsets::analyse_offsets(original, recovered, options, &release)
     }
 
-    fn read_positions(&self, file: &StorePath, text: &str) -> Option<ConsumerOffsets> {
+    fn parse_consumer_offset_file(&self, file: &StorePath, text: &str) -> Option<ConsumerOffsets> {
         consumer_offsets::from_offsets_file(file, text)
     }
 
-    fn delivered_twice(
+    fn count_redeliveries(
         &self,
         original: &Store,
         edited: &Store,
@@ -367,11 +375,13 @@ impl broker::Broker for RocketMq {
         Some(&salvage::RocketMqSalvager)
     }
 
-    fn advisor(&self) -> Option<&dyn StartupImpactAnalyzer> {
+    fn impact_analyzer(&self) -> Option<&dyn StartupImpactAnalyzer> {
         Some(&advisor::RocketMqAdvisor)
     }
+}
 
-    fn needed(
+impl broker::RepairProposer for RocketMq {
+    fn required_repair(
         &self,
         store: &Store,
         options: &RecoveryOptions,
@@ -397,7 +407,7 @@ impl broker::Broker for RocketMq {
         Some(remedy)
     }
 
-    fn shortcuts(
+    fn repairs_that_shorten_startup(
         &self,
         store: &Store,
         options: &RecoveryOptions,
@@ -408,7 +418,7 @@ impl broker::Broker for RocketMq {
         ))
     }
 
-    fn remedies(
+    fn repairs_that_save_messages(
         &self,
         store: &Store,
         options: &RecoveryOptions,
@@ -424,7 +434,7 @@ impl broker::Broker for RocketMq {
         )
     }
 
-    fn to_put_back(
+    fn files_to_restore(
         &self,
         store: &Store,
         options: &RecoveryOptions,
@@ -432,12 +442,14 @@ impl broker::Broker for RocketMq {
     ) -> BTreeSet<StorePath> {
         repairs::files_to_restore(store, &settings_of(store, options), damaged)
     }
+}
 
-    fn emptied(&self, store: &Store) -> Vec<Edit> {
+impl broker::FaultSimulator for RocketMq {
+    fn edits_to_empty_store(&self, store: &Store) -> Vec<Edit> {
         writing::simulate_writes::empty_store_edits(store)
     }
 
-    fn live(
+    fn simulate_writes(
         &self,
         recovered: &RecoveryResult,
         options: &RecoveryOptions,
@@ -447,7 +459,7 @@ impl broker::Broker for RocketMq {
         writing::simulate_writes::simulate_writes(recovered, options, message, until)
     }
 
-    fn unforced(
+    fn unflushed_ranges(
         &self,
         store: &Store,
         options: &RecoveryOptions,
@@ -455,8 +467,10 @@ impl broker::Broker for RocketMq {
     ) -> Result<Vec<UnflushedRange>, ReadError> {
         writing::power_failure::unflushed_ranges(store, place, &settings_of(store, options))
     }
+}
 
-    fn log_entries(
+impl broker::StoreBrowser for RocketMq {
+    fn for_each_log_entry(
         &self,
         store: &Store,
         options: &RecoveryOptions,
@@ -468,7 +482,7 @@ impl broker::Broker for RocketMq {
         store.is_listed()
     }
 
-    fn dump(
+    fn dump_log_as_json(
         &self,
         store: &Store,
         options: &RecoveryOptions,
@@ -478,7 +492,7 @@ impl broker::Broker for RocketMq {
         store.is_listed()
     }
 
-    fn search(
+    fn search_messages(
         &self,
         contents: BrowseContext<'_>,
         filter: &Filter,
@@ -489,7 +503,7 @@ impl broker::Broker for RocketMq {
         contents::messages::search(contents, filter, from, budget, hit)
     }
 
-    fn open_message(
+    fn message_details(
         &self,
         store: &Store,
         options: &RecoveryOptions,
@@ -498,7 +512,7 @@ impl broker::Broker for RocketMq {
         contents::messages::read_message_details(store, place, &settings_of(store, options))
     }
 
-    fn fields(
+    fn decode_fields_at(
         &self,
         store: &Store,
         options: &RecoveryOptions,
@@ -507,7 +521,7 @@ impl broker::Broker for RocketMq {
         contents::inspect::fields(store, place, &settings_of(store, options))
     }
 
-    fn records(
+    fn log_records_around(
         &self,
         store: &Store,
         outcome: &Outcome,
@@ -517,7 +531,7 @@ impl broker::Broker for RocketMq {
         contents::inspect::records(store, outcome, around, bytes)
     }
 
-    fn list(
+    fn queue_or_index_layout(
         &self,
         contents: BrowseContext<'_>,
         kind: LaneKind,
@@ -539,12 +553,17 @@ impl broker::Broker for RocketMq {
         )
     }
 
-    fn list_of(&self, store: &Store, kind: LaneKind, file: &StorePath) -> Option<String> {
+    fn queue_or_index_of_file(
+        &self,
+        store: &Store,
+        kind: LaneKind,
+        file: &StorePath,
+    ) -> Option<String> {
         let (actual_kind, name) = contents::entries::list_of(store, file)?;
         (actual_kind == kind).then_some(name)
     }
 
-    fn each_entry(
+    fn for_each_queue_or_index_entry(
         &self,
         contents: BrowseContext<'_>,
         list: &QueueOrIndexEntryList,
@@ -558,7 +577,7 @@ impl broker::Broker for RocketMq {
         contents::entries::for_each_row(store, known, &settings_of(store, options), list, visit)
     }
 
-    fn look_up(
+    fn query_by_key(
         &self,
         contents: BrowseContext<'_>,
         key: &KeyQuery,
@@ -572,7 +591,7 @@ impl broker::Broker for RocketMq {
         contents::look_up::look_up(store, known, &settings_of(store, options), key, image)
     }
 
-    fn pull(
+    fn simulate_pull(
         &self,
         contents: BrowseContext<'_>,
         pull: &PullRequest,

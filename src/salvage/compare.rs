@@ -32,7 +32,7 @@ pub(crate) fn compare_nodes_in_input(
     options: &RecoveryOptions,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<ReplicaComparison, Explanation> {
-    let nodes = brokers::ALL
+    let nodes = brokers::SUPPORTED
         .open_nodes(input, options, progress)
         .into_iter();
     let nodes = nodes.map(|(name, opened)| Node {

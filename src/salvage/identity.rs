@@ -10,7 +10,7 @@ use crate::store::{ReadError, Store};
 
 /// Returns the names of the group whose logs a store replicates, if its files or its settings file show it.
 pub(super) fn group_of(store: &Store) -> Result<GroupIdentity, ReadError> {
-    match brokers::broker_for(store, &RecoveryOptions::default()).salvager() {
+    match brokers::model_for(store, &RecoveryOptions::default()).salvager() {
         Some(salvager) => salvager.group_identity(store),
         None => Ok(GroupIdentity::new()),
     }

@@ -41,7 +41,7 @@ pub fn copy_layout<'s>(
     plan: &Plan,
     location: Option<&str>,
 ) -> Result<CopyLayout<'s>, ReadError> {
-    match brokers::broker_for(store, options).salvager() {
+    match brokers::model_for(store, options).salvager() {
         Some(salvager) => salvager.copy_layout(store, options, plan, location),
         None => Ok(CopyLayout::of_one_directory(store, plan)),
     }
@@ -64,7 +64,7 @@ fn salvager_for(
             "this capsule holds only the analysis; use the store itself",
         ));
     }
-    brokers::broker_for(store, options)
+    brokers::model_for(store, options)
         .salvager()
         .ok_or_else(|| error("this broker's messages cannot be read"))
 }

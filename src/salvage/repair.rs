@@ -20,7 +20,7 @@ pub(crate) fn plan_repair_from_replicas(
     store: &Store,
     options: &RecoveryOptions,
 ) -> Result<Option<Repair>, ReadError> {
-    let Some(salvager) = brokers::broker_for(store, options).salvager() else {
+    let Some(salvager) = brokers::model_for(store, options).salvager() else {
         return Ok(None);
     };
     let mut repair = Repair::new(FROM_REPLICA, Vec::new());

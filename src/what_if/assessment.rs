@@ -110,7 +110,7 @@ fn files_skipped_in_loss_search(
     started: &RecoveryResult,
     options: &RecoveryOptions,
 ) -> Result<BTreeSet<StorePath>, ReadError> {
-    match brokers::broker_for(store, options).advisor() {
+    match brokers::model_for(store, options).impact_analyzer() {
         Some(advisor) if started.outcome.ledger.total.bytes > LARGE_LOG_BYTES => {
             advisor.unaffected_files(store, started)
         }
@@ -154,7 +154,7 @@ pub(crate) fn assess(
         evidence.losses.iter().flatten().cloned().for_each(visit);
         return Ok(evidence.plans.clone().unwrap_or_default());
     }
-    let (outcome, broker) = (&started.outcome, brokers::broker_for(store, options));
+    let (outcome, broker) = (&started.outcome, brokers::model_for(store, options));
     let skipped = match scope.whole_log {
         true => BTreeSet::new(),
         false => files_skipped_in_loss_search(store, started, options)?,

@@ -31,7 +31,7 @@ pub(super) struct Assessed<'a> {
 impl Assessed<'_> {
     pub fn basis(&self) -> Basis {
         let outcome = &self.started.outcome;
-        let own = match brokers::broker_for(self.store, self.options).advisor() {
+        let own = match brokers::model_for(self.store, self.options).impact_analyzer() {
             Some(advisor) => advisor.premises(self.store, self.started, self.options),
             None => BrokerPremises::unknown(),
         };

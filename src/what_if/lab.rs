@@ -4,7 +4,7 @@
 //! earlier actions damaged. If those actions are removed from the list, it yields the checksum of the intact record.
 
 use super::SimulationError;
-use crate::broker::{Broker, RecoveryOptions};
+use crate::broker::{BrokerModel, RecoveryOptions};
 use crate::brokers;
 use crate::decode::num::usize_of;
 use crate::decode::{FieldRow, Value};
@@ -32,12 +32,12 @@ pub fn apply_actions(
     actions: &[SimulatedWriteOrFault],
 ) -> Result<FaultInjectionResult, SimulationError> {
     // Detect the broker first, because an action may delete the files that identify it.
-    let broker = brokers::broker_for(store, options);
+    let broker = brokers::model_for(store, options);
     let (mut now, mut baseline) = (store.clone(), store.clone());
     for action in actions {
         match action {
             SimulatedWriteOrFault::Empty => {
-                now = apply(&now, &broker.emptied(&now))?;
+                now = apply(&now, &broker.edits_to_empty_store(&now))?;
                 baseline = now.clone();
             }
             SimulatedWriteOrFault::Live { message, until } => {
@@ -55,15 +55,15 @@ pub fn apply_actions(
 
 /// Simulates a broker that starts, appends messages and stops. If it does not start, the store stays unchanged.
 fn simulate_writes(
-    broker: &dyn Broker,
+    broker: &dyn BrokerModel,
     store: &Store,
     options: &RecoveryOptions,
     message: &SimulatedMessageSpec,
     until: WriteStage,
 ) -> Result<Store, SimulationError> {
-    let started = broker.recover(store, options, false, &mut |_| {})?;
+    let started = broker.simulate_startup(store, options, false, &mut |_| {})?;
     let left = match started.outcome.end.kind {
-        EndKind::Started => broker.live(&started, options, message, until)?,
+        EndKind::Started => broker.simulate_writes(&started, options, message, until)?,
         _ => None,
     };
     Ok(left.unwrap_or_else(|| store.clone()))
@@ -71,7 +71,7 @@ fn simulate_writes(
 
 /// Translates a simulated fault into byte-level edits. The list is empty if the fault's file or offset does not exist.
 fn action_to_edits(
-    broker: &dyn Broker,
+    broker: &dyn BrokerModel,
     store: &Store,
     options: &RecoveryOptions,
     action: &SimulatedWriteOrFault,
@@ -135,7 +135,8 @@ fn action_to_edits(
         SimulatedWriteOrFault::Set {
             at, field, value, ..
         } => {
-            let fields = broker.fields(store, options, &Location::before(path, *at, 0))?;
+            let fields =
+                broker.decode_fields_at(store, options, &Location::before(path, *at, 0))?;
             let row = fields.rows.iter().find(|row| row.name == *field);
             match row.and_then(|row| Some((row, encode_field(row, value)?))) {
                 Some((row, EncodedField::Number(bytes))) => write(row.start, bytes),
@@ -144,7 +145,8 @@ fn action_to_edits(
             }
         }
         SimulatedWriteOrFault::Checksum { at, .. } => {
-            let fields = broker.fields(store, options, &Location::before(path, *at, 0))?;
+            let fields =
+                broker.decode_fields_at(store, options, &Location::before(path, *at, 0))?;
             let right = |row: &FieldRow| match row.value {
                 Value::Differs { computed, .. } => {
                     Some(write(row.start, computed.to_be_bytes().to_vec()))
@@ -155,7 +157,7 @@ fn action_to_edits(
         }
         SimulatedWriteOrFault::PowerLoss { at, kept, .. } => {
             let place = Location::before(path, *at, 0);
-            let written = broker.unforced(store, options, &place)?;
+            let written = broker.unflushed_ranges(store, options, &place)?;
             let mut edits = Vec::new();
             let mut random = match kept {
                 SurvivingPages::Some { seed } => Xorshift::of(*seed),

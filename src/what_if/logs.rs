@@ -40,19 +40,23 @@ fn digest_logs(
 ) -> Result<BTreeMap<String, LogDigest>, ReadError> {
     let mut logs: BTreeMap<String, LogDigest> = BTreeMap::new();
     let hasher = foldhash::quality::FixedState::default();
-    brokers::broker_for(store, asked).log_entries(store, asked, &mut |log, offset, bytes| {
-        let entry = EntryDigest {
-            len: u64_of(bytes.len()),
-            hash: hasher.hash_one(bytes),
-        };
-        match logs.get_mut(log) {
-            Some(entries) => entries.insert(offset, entry),
-            None => logs
-                .entry(log.to_owned())
-                .or_default()
-                .insert(offset, entry),
-        };
-    })?;
+    brokers::model_for(store, asked).for_each_log_entry(
+        store,
+        asked,
+        &mut |log, offset, bytes| {
+            let entry = EntryDigest {
+                len: u64_of(bytes.len()),
+                hash: hasher.hash_one(bytes),
+            };
+            match logs.get_mut(log) {
+                Some(entries) => entries.insert(offset, entry),
+                None => logs
+                    .entry(log.to_owned())
+                    .or_default()
+                    .insert(offset, entry),
+            };
+        },
+    )?;
     Ok(logs)
 }
 

@@ -173,7 +173,11 @@ fn other_release_groups(
     used: &BrokerUsed,
 ) -> Vec<Vec<&'static str>> {
     let mut groups = match options.release {
-        None => brokers::broker_for(store, options).courses(store).allowed,
+        None => {
+            brokers::model_for(store, options)
+                .compatible_releases(store)
+                .allowed
+        }
         Some(_) => Vec::new(),
     };
     let own = used.rules_of.as_ref().unwrap_or(&used.release);

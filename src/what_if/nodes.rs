@@ -25,7 +25,7 @@ pub fn read_node_offsets(
     let name = Fact::path(input.name());
     let failed =
         |why: String| Explanation::new("unread", facts! { path = name.clone(), why = why });
-    let opened = brokers::ALL.open(input, options, progress);
+    let opened = brokers::SUPPORTED.open(input, options, progress);
     let opened = opened.map_err(|bad| failed(bad.to_string()))?;
     let options = options.with_config(opened.conf.as_ref());
     let started = brokers::recover(&opened.store, &options, false, progress);

@@ -7,7 +7,7 @@ use super::damage::name_damage;
 use super::ranking::{dominates, has_no_avoidable_harm, rank_plans};
 use super::trial::{PlanSimulator, SimulatedPlan, without_files};
 use super::{SimulationError, StartupsByVersion};
-use crate::broker::{Broker, RecoveryOptions, RecoveryResult};
+use crate::broker::{BrokerModel, RecoveryOptions, RecoveryResult};
 use crate::brokers;
 use crate::facts;
 use crate::recovery::edit::Edit;
@@ -43,7 +43,7 @@ pub fn available_repairs(
         &mut |_| {},
     )?;
     propose_repairs(
-        brokers::broker_for(store, options),
+        brokers::model_for(store, options),
         store,
         store,
         options,
@@ -53,14 +53,14 @@ pub fn available_repairs(
 
 /// Returns the broker's optional repairs for `store`. `examined` is that store without the log files that need not be searched.
 fn propose_repairs(
-    broker: &dyn Broker,
+    broker: &dyn BrokerModel,
     store: &Store,
     examined: &Store,
     options: &RecoveryOptions,
     damaged: &[Loss],
 ) -> Result<Vec<Repair>, SimulationError> {
-    let mut repairs = broker.remedies(examined, options, damaged)?;
-    if let Some(advisor) = broker.advisor() {
+    let mut repairs = broker.repairs_that_save_messages(examined, options, damaged)?;
+    if let Some(advisor) = broker.impact_analyzer() {
         for repair in &mut repairs {
             advisor.narrow_repair(store, options, repair)?;
         }
@@ -106,7 +106,7 @@ pub fn repair_script_directory<'s>(
         [] => {}
         [(folder, files)] => {
             (target.folder, target.files) = (Some(folder), files);
-            let advisor = brokers::broker_for(store, options).advisor();
+            let advisor = brokers::model_for(store, options).impact_analyzer();
             target.plan.paths =
                 advisor.map_or_else(Vec::new, |advisor| advisor.path_settings(files, options));
         }
@@ -221,7 +221,7 @@ impl PlanSearch<'_> {
         let files = self
             .simulator
             .broker
-            .to_put_back(original, &request, &damaged);
+            .files_to_restore(original, &request, &damaged);
         let mut notes = plans.iter().flat_map(|plan| &plan.notes);
         let replicas_help =
             !notes.any(|note| note.id == MUST_LEAD) && replicas_may_have_files(original, &files)?;
@@ -362,7 +362,11 @@ impl PlanSearch<'_> {
         let (edited, request) = self.simulator.apply_repairs(&best.remedies)?;
         let unavoidable = best.expect.permanently_lost().unwrap_or(0);
         let mut fastest: Option<Plan> = None;
-        for shortcut in self.simulator.broker.shortcuts(&edited, &request)? {
+        for shortcut in self
+            .simulator
+            .broker
+            .repairs_that_shorten_startup(&edited, &request)?
+        {
             if best.steps().any(|step| edits_same_file(step, &shortcut)) {
                 continue;
             }

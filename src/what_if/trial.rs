@@ -3,7 +3,7 @@
 use super::ranking::has_no_avoidable_harm;
 use super::{SimulationError, options_with_setting_edits};
 use crate::broker::advisor::{SimulatedStartup, StartupImpact};
-use crate::broker::{Broker, RecoveryOptions, RecoveryResult};
+use crate::broker::{BrokerModel, RecoveryOptions, RecoveryResult};
 use crate::brokers;
 use crate::recovery::Progress;
 use crate::recovery::edit::{self, Edit};
@@ -20,7 +20,7 @@ use std::collections::BTreeSet;
 pub(super) struct PlanSimulator<'s> {
     pub original: &'s Store,
     pub options: RecoveryOptions,
-    pub broker: &'static dyn Broker,
+    pub broker: &'static dyn BrokerModel,
     /// Startup time in Unix milliseconds.
     pub time_ms: Option<i64>,
     /// Log files that are not searched for losses unless a repair affects them.
@@ -116,7 +116,7 @@ impl PlanSimulator<'_> {
         visit: &mut dyn FnMut(Loss),
     ) -> Result<SimulatedPlan, SimulationError> {
         let outcome = &started.outcome;
-        let advisor = self.broker.advisor();
+        let advisor = self.broker.impact_analyzer();
         let examined = self.files_to_examine(started)?;
         let (mut impact, mut losses) = (StartupImpact::default(), None);
         let mut first_losses = Vec::new();
@@ -145,9 +145,13 @@ impl PlanSimulator<'_> {
             match advisor {
                 Some(advisor) => impact = advisor.impact(&trial, visit, self.progress)?,
                 None => {
-                    impact.blocking =
-                        self.broker
-                            .losses(&examined, started, options, visit, self.progress)?
+                    impact.blocking = self.broker.for_each_lost_message(
+                        &examined,
+                        started,
+                        options,
+                        visit,
+                        self.progress,
+                    )?
                 }
             }
             losses = Some(LossCount {
@@ -155,7 +159,7 @@ impl PlanSimulator<'_> {
                 ..count
             });
         }
-        let needs = self.broker.needed(edited, options, outcome);
+        let needs = self.broker.required_repair(edited, options, outcome);
         let never_ready = (outcome.end.kind == EndKind::Hangs).then(|| NEVER_READY.to_owned());
         let beside = outcome.end.beside.then(|| "beside".to_owned());
         let plan = Plan {
@@ -198,7 +202,11 @@ impl PlanSimulator<'_> {
 
     /// Returns the input files to search for losses. A file is left out only if it is in `skipped` and this startup does not affect it.
     fn files_to_examine(&self, started: &RecoveryResult) -> Result<Store, ReadError> {
-        match self.broker.advisor().filter(|_| !self.skipped.is_empty()) {
+        match self
+            .broker
+            .impact_analyzer()
+            .filter(|_| !self.skipped.is_empty())
+        {
             Some(advisor) => {
                 let unaffected = advisor.unaffected_files(self.original, started)?;
                 Ok(without_files(
@@ -224,7 +232,7 @@ impl PlanSimulator<'_> {
             .losses
             .is_some_and(|count| count.refetched == 0)
             || known_startup.outcome.broker.release == started.outcome.broker.release;
-        if let Some(advisor) = self.broker.advisor().filter(|_| is_comparable)
+        if let Some(advisor) = self.broker.impact_analyzer().filter(|_| is_comparable)
             && advisor.serve_the_same(known_startup, started)?
         {
             return Ok(known.expect.permanently_lost());

@@ -36,7 +36,7 @@ impl BrowseState {
     /// Answers a browsing query on `store`, which holds the files before or after recovery. Any other kind of question is an error.
     pub fn answer(&mut self, store: &Store, question: Question) -> Result<Answer, String> {
         let (recovered_log, request) = (&self.recovered_log, &self.options);
-        let broker = brokers::broker_for(store, request);
+        let broker = brokers::model_for(store, request);
         let contents = BrowseContext::of(store, request, recovered_log);
         Ok(match question {
             Question::Find { filter, budget } => {
@@ -75,26 +75,28 @@ impl BrowseState {
                 Answer::RowOf(row.unwrap_or(Ok(None)))
             }
             Question::Open { place } => {
-                Answer::Open(broker.open_message(store, request, &place).map(Box::new))
+                Answer::Open(broker.message_details(store, request, &place).map(Box::new))
             }
             Question::List { kind, name, image } => {
-                Answer::List(broker.list(contents, kind, &name, image))
+                Answer::List(broker.queue_or_index_layout(contents, kind, &name, image))
             }
             Question::ListOf { kind, place } => {
-                Answer::ListOf(broker.list_of(store, kind, &place.file))
+                Answer::ListOf(broker.queue_or_index_of_file(store, kind, &place.file))
             }
-            Question::Entries { list } => Answer::Entries(broker.entries(contents, &list)),
+            Question::Entries { list } => {
+                Answer::Entries(broker.queue_or_index_entries(contents, &list))
+            }
             Question::FirstWrong { list } => {
-                Answer::FirstWrong(broker.first_wrong(contents, &list))
+                Answer::FirstWrong(broker.first_invalid_entry(contents, &list))
             }
             Question::LookUp { key, image } => {
-                Answer::LookUp(broker.look_up(contents, &key, image).map(Box::new))
+                Answer::LookUp(broker.query_by_key(contents, &key, image).map(Box::new))
             }
             Question::Fetch { fetch, image } => {
-                Answer::Fetch(broker.fetch(contents, &fetch, image).map(Box::new))
+                Answer::Fetch(broker.simulate_fetch(contents, &fetch, image).map(Box::new))
             }
             Question::Pull { pull, image } => {
-                Answer::Pull(broker.pull(contents, &pull, image).map(Box::new))
+                Answer::Pull(broker.simulate_pull(contents, &pull, image).map(Box::new))
             }
             Question::Seek {
                 place,

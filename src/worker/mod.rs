@@ -250,7 +250,7 @@ impl<H: Host> RequestHandler<H> {
             } else {
                 &mut silent
             };
-            let (opened, cache) = brokers::ALL
+            let (opened, cache) = brokers::SUPPORTED
                 .open_with_read_cache(self.host.dropped()?, options, progress)
                 .map_err(|bad| bad.to_string())?;
             let edited =

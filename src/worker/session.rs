@@ -4,7 +4,7 @@ use super::NOTHING_OPEN;
 use super::browse::BrowseState;
 use super::verify::TrailingZerosCheckProgress;
 use crate::broker::salvage::{ExportSelection, ExportSummary};
-use crate::broker::{Broker, RecoveryOptions, RecoveryResult};
+use crate::broker::{BrokerModel, RecoveryOptions, RecoveryResult};
 use crate::capsule::pack::pack;
 use crate::contents::InspectedBytes;
 use crate::contents::loss_table::{LossFilter, LossTable, RereadLossesCallback};
@@ -166,8 +166,8 @@ impl StoreSession {
         findings
     }
 
-    fn broker(&self) -> &'static dyn Broker {
-        brokers::broker_for(self.analysis.store(), self.analysis.options())
+    fn broker(&self) -> &'static dyn BrokerModel {
+        brokers::model_for(self.analysis.store(), self.analysis.options())
     }
 
     fn snapshot(&self, image: StoreSnapshotPoint) -> Option<&Store> {
@@ -195,7 +195,7 @@ impl StoreSession {
             } => Answer::Look(self.inspect_bytes(place, from, length)),
             Question::Records { around, bytes } => {
                 let outcome = self.outcome.as_ref().ok_or(NOTHING_OPEN)?;
-                Answer::Records(self.broker().records(
+                Answer::Records(self.broker().log_records_around(
                     self.analysis.store(),
                     outcome,
                     around,
@@ -203,9 +203,11 @@ impl StoreSession {
                 ))
             }
             Question::AtRisk { place } => {
-                let unflushed =
-                    self.broker()
-                        .unforced(self.analysis.store(), self.analysis.options(), &place);
+                let unflushed = self.broker().unflushed_ranges(
+                    self.analysis.store(),
+                    self.analysis.options(),
+                    &place,
+                );
                 Answer::AtRisk(unflushed.map(|unflushed| PowerLossRisk::of(&unflushed)))
             }
             Question::Check => {
@@ -223,8 +225,9 @@ impl StoreSession {
             Question::OwnLog { pasted } => {
                 let outcome = self.outcome.as_ref().ok_or(NOTHING_OPEN)?;
                 let log = pasted.as_ref().or(self.analysis.opened().own_log.as_ref());
-                let compared =
-                    log.map(|log| compare_server_log(outcome, self.broker().memories(), log));
+                let compared = log.map(|log| {
+                    compare_server_log(outcome, self.broker().past_data_loss_log_lines(), log)
+                });
                 Answer::OwnLog(compared.map(Box::new))
             }
             Question::WhatIf(mut what_if) => {
@@ -248,7 +251,7 @@ impl StoreSession {
                 Answer::Report(report::report(evidence, &wanted))
             }
             Question::Moments { stretch } => {
-                let moments = self.broker().moments(
+                let moments = self.broker().record_playback_steps(
                     self.analysis.store(),
                     self.analysis.options(),
                     stretch,
@@ -260,13 +263,13 @@ impl StoreSession {
             Question::Courses => {
                 let groups = self
                     .broker()
-                    .courses(self.analysis.store())
+                    .compatible_releases(self.analysis.store())
                     .onward
                     .into_iter();
                 let named = |group: Vec<&str>| group.into_iter().map(str::to_owned).collect();
                 Answer::Courses(groups.map(named).collect())
             }
-            Question::Matrix => Answer::Matrix(self.broker().matrix()),
+            Question::Matrix => Answer::Matrix(self.broker().tested_releases()),
             Question::Beside(mut what_if) => {
                 what_if.asked = what_if
                     .asked
@@ -510,7 +513,7 @@ impl StoreSession {
         let file = store.get(&place.file).ok_or_else(|| missing(&place))?;
         let fields = self
             .broker()
-            .fields(store, self.analysis.options(), &place)?;
+            .decode_fields_at(store, self.analysis.options(), &place)?;
         let record = if fields.rows.is_empty() {
             place.offset
         } else {

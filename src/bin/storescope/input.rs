@@ -72,8 +72,8 @@ pub fn open_with_replicas(
 /// Opens the stores after the first one on the command line, and attaches them to `opened` as replicas.
 fn add_replicas(args: &Args, opened: &mut OpenedStore) -> Result<(), String> {
     let family = |store: &Store| {
-        brokers::broker_for(store, &RecoveryOptions::default())
-            .family()
+        brokers::model_for(store, &RecoveryOptions::default())
+            .info()
             .name
     };
     let open_replica = |paths: &Vec<PathBuf>| {
@@ -121,7 +121,7 @@ pub fn open_paths(paths: &[PathBuf], options: &mut RecoveryOptions) -> Result<Op
         [path] => read(path)?,
         several => with_listing_progress(|listed| list_input_files(several, listed))?,
     };
-    let opened = with_read_progress(|progress| brokers::ALL.open(input, options, progress));
+    let opened = with_read_progress(|progress| brokers::SUPPORTED.open(input, options, progress));
     let opened = opened.map_err(|bad| bad.to_string())?;
     failed_reads::watch(&opened.store);
     *options = options.with_config(opened.conf.as_ref());

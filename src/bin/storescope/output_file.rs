@@ -111,7 +111,7 @@ fn find_ancestor(place: &Path, is_such: impl Fn(&Path) -> bool) -> Option<PathBu
 }
 
 fn is_store(folder: &Path) -> bool {
-    brokers::ALL.is_store(&disk::list_two_levels_of_names(folder), &StorePath::new(""))
+    brokers::SUPPORTED.is_store(&disk::list_two_levels_of_names(folder), &StorePath::new(""))
 }
 
 /// Returns true if every entry of `folder` is named by a 20-digit offset, as in a RocketMQ commit log or consume queue folder.

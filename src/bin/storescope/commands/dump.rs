@@ -16,13 +16,13 @@ pub fn run(args: &Args, analysis: Analysis) -> ExitCode {
     let opened = analysis.opened();
     report_unreadable(opened);
     let mut output = args.result_writer(0);
-    let broker = brokers::broker_for(&opened.store, &args.options);
+    let broker = brokers::model_for(&opened.store, &args.options);
     let mut stops = SkippedDataReporter {
         store: &opened.store,
         segment: None,
         files: 0,
     };
-    let read = broker.dump(&opened.store, &args.options, &mut |line| {
+    let read = broker.dump_log_as_json(&opened.store, &args.options, &mut |line| {
         stops.warn_if_dump_stopped_early(&line);
         output.write_line(&line.to_string());
     });

@@ -43,7 +43,7 @@ pub fn open_nodes(args: &Args) -> Result<Vec<Node>, String> {
     if args.open.others.is_empty() {
         let files = input::read(&args.path)?;
         let nodes = with_read_progress(|progress| {
-            storescope::brokers::ALL.open_nodes(files, &args.options, progress)
+            storescope::brokers::SUPPORTED.open_nodes(files, &args.options, progress)
         })
         .into_iter()
         .inspect(|(_, opened)| crate::failed_reads::watch(&opened.store));

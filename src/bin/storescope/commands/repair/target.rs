@@ -145,7 +145,7 @@ fn folder_of_store(analysis: &Analysis) -> StorePath {
 }
 
 fn location(analysis: &Analysis, root: PathBuf, own: &[Directory<'_>]) -> Result<StoreLocation> {
-    let salvager = brokers::broker_for(analysis.store(), analysis.options()).salvager();
+    let salvager = brokers::model_for(analysis.store(), analysis.options()).salvager();
     let mut lock_files = Vec::new();
     if let Some(name) = salvager.and_then(|salvager| salvager.lock_file()) {
         for directory in own {
