@@ -1,6 +1,7 @@
 //! storescope predicts what a RocketMQ or Kafka broker will do with its store files at the next startup.
 //!
-//! An [`Analysis`] holds an opened store, and answers every question about it.
+//! An [`Analysis`] holds an opened store, and answers every question about it. Its answers are in
+//! [`types`]. To support another broker, implement the traits in [`broker`].
 //!
 //! # Example
 //!
@@ -8,59 +9,57 @@
 //! The path may name a directory or an archive.
 //!
 //! ```
-//! use storescope::broker::RecoveryOptions;
-//! use storescope::what_if::assessment::AssessmentScope;
-//! use storescope::{Analysis, brokers, store::disk};
+//! use storescope::Analysis;
 //!
 //! let path = "tests/cases/incidents/rocketmq-5.3.3-page-zeroed.tar.zst";
-//! let opened = brokers::open(disk::open(path.as_ref(), &mut |_files| {})?);
-//! let analysis = Analysis::new(opened, &RecoveryOptions::default(), AssessmentScope::default());
+//! let analysis = Analysis::open(path, &Default::default())?;
 //!
-//! let advice = analysis.outcome(&mut |_progress| {})?.advice.ok_or("no advice")?;
+//! let advice = analysis.advice()?.ok_or("no advice")?;
 //! println!("{}", advice.sentence);
 //! assert_eq!(advice.action.as_str(), "repair");
 //!
-//! let print = &mut |loss: storescope::recovery::result::losses::Loss| println!("{}: {:?}", loss.topic, loss.fate);
-//! let count = analysis.losses(print, &mut |_progress| {})?;
-//! assert!(count.is_some_and(|count| count.lost() > 0));
+//! let lost = analysis.losses(&mut |loss| println!("{loss:?}"), &mut |_progress| {})?;
+//! assert!(lost.is_some_and(|count| count.lost() > 0));
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
 //! # Guarantees
 //!
 //! - The same files and options give the same outcome, byte for byte, natively and in WebAssembly.
-//! - The library prints nothing and does not read the clock. Only [`store::disk`] opens paths. The only global state is the set of
-//!   texts that the web page loads into [`language`].
-//! - The library never writes to input files. Every write goes to a [`store::overlay::Overlay`].
-//! - Damage in a store is a result, not an error. A file that cannot be read gives a [`store::ReadError`].
+//! - The library prints nothing and does not read the clock. Only `store::disk` opens paths. The only global state is the set of
+//!   texts that the web page loads into `language`.
+//! - The library never writes to input files. Every write goes to a `store::overlay::Overlay`.
+//! - Damage in a store is a result, not an error. A file that cannot be read gives a `store::ReadError`.
 //! - The library does not panic. Lints deny unchecked indexing, arithmetic and unwrapping.
 //!
-//! # Modules
+//! # Internal modules
 //!
+//! These modules are public for the programs of this package, and are hidden from this documentation.
 //! A module may use only the modules above it in this table. `tests/architecture/direction.rs` reads the table and enforces the order.
 //!
 //! | module | responsibility |
 //! |---|---|
-//! | [`decode`] | Decodes bytes into named fields. |
-//! | [`store`] | Reads the input files from directories or archives, and keeps simulated writes in memory. |
-//! | [`rocksdb`] | Reads keys and values from RocksDB files. |
-//! | [`recovery`] | Defines the broker-independent types for a recovery: rules, steps, changes and the outcome. |
-//! | [`contents`] | Defines the broker-independent types for the contents of a store: rows and filters. |
-//! | [`broker`] | Defines the trait that every supported broker implements. |
-//! | [`language`] | Holds every text that users see, in English and Chinese. |
-//! | [`lesson`] | Parses lessons: a teacher's explanations and questions about a store. |
-//! | [`view_model`] | Turns an outcome into diagrams, rows and sentences, independently of the broker and the DOM. |
-//! | [`evidence`] | Collects all analysis results for a store, and redacts them. |
-//! | [`report`] | Renders the evidence as a document. |
-//! | [`capsule`] | Writes and reads capsules: small files with the evidence, which can be opened in place of the store. |
-//! | [`rocketmq`] | Implements RocketMQ's file formats, startup and loss analysis. |
-//! | [`kafka`] | Implements the same for Kafka, with the same module layout. |
-//! | [`brokers`] | Lists the supported brokers, detects which one wrote a store, and runs the top-level operations. |
-//! | [`salvage`] | Exports messages, compares replicas and repairs one node from another. |
-//! | [`what_if`] | Tries other versions, settings, repairs and simulated faults on a store, and compares two stores. |
-//! | [`analysis`] | Answers every question about one opened store, and computes each answer once. |
-//! | [`protocol`] | Defines the messages between the web page and its workers. |
-//! | [`worker`] | Handles the page's requests in a worker. |
+//! | `decode` | Decodes bytes into named fields. |
+//! | `store` | Reads the input files from directories or archives, and keeps simulated writes in memory. |
+//! | `rocksdb` | Reads keys and values from RocksDB files. |
+//! | `recovery` | Defines the broker-independent types for a recovery: rules, steps, changes and the outcome. |
+//! | `contents` | Defines the broker-independent types for the contents of a store: rows and filters. |
+//! | `broker` | Defines the trait that every supported broker implements. |
+//! | `language` | Holds every text that users see, in English and Chinese. |
+//! | `lesson` | Parses lessons: a teacher's explanations and questions about a store. |
+//! | `view_model` | Turns an outcome into diagrams, rows and sentences, independently of the broker and the DOM. |
+//! | `evidence` | Collects all analysis results for a store, and redacts them. |
+//! | `report` | Renders the evidence as a document. |
+//! | `capsule` | Writes and reads capsules: small files with the evidence, which can be opened in place of the store. |
+//! | `rocketmq` | Implements RocketMQ's file formats, startup and loss analysis. |
+//! | `kafka` | Implements the same for Kafka, with the same module layout. |
+//! | `brokers` | Lists the supported brokers, detects which one wrote a store, and runs the top-level operations. |
+//! | `salvage` | Exports messages, compares replicas and repairs one node from another. |
+//! | `what_if` | Tries other versions, settings, repairs and simulated faults on a store, and compares two stores. |
+//! | `analysis` | Answers every question about one opened store, and computes each answer once. |
+//! | `types` | Gathers the documented types. |
+//! | `protocol` | Defines the messages between the web page and its workers. |
+//! | `worker` | Handles the page's requests in a worker. |
 
 #![deny(
     clippy::unwrap_used,
@@ -86,29 +85,52 @@
     )
 )]
 
+#[doc(hidden)]
 pub mod analysis;
 pub mod broker;
+#[doc(hidden)]
 pub mod brokers;
+#[doc(hidden)]
 pub mod capsule;
+#[doc(hidden)]
 pub mod contents;
+#[doc(hidden)]
 pub mod decode;
+#[doc(hidden)]
 pub mod evidence;
+#[doc(hidden)]
 pub mod kafka;
+#[doc(hidden)]
 pub mod language;
+#[doc(hidden)]
 pub mod lesson;
+#[doc(hidden)]
 pub mod protocol;
+#[doc(hidden)]
 pub mod recovery;
+#[doc(hidden)]
 pub mod report;
+#[doc(hidden)]
 pub mod rocketmq;
+#[doc(hidden)]
 pub mod rocksdb;
+#[doc(hidden)]
 pub mod salvage;
+#[doc(hidden)]
 pub mod store;
+pub mod types;
+#[doc(hidden)]
 pub mod view_model;
+#[doc(hidden)]
 pub mod what_if;
+#[doc(hidden)]
 pub mod worker;
 
+#[doc(inline)]
 pub use analysis::Analysis;
+#[cfg(not(target_arch = "wasm32"))]
+#[doc(inline)]
+pub use analysis::OpenError;
 
-// Aliases for the former paths of moved items; see docs/upgrading.md.
 #[doc(hidden)]
 pub use self::worker as reader;

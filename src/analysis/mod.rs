@@ -5,22 +5,29 @@
 //! | `assessment` | Keeps the plans, and the losses in a bounded size. |
 //! | `check` | Adds the grounds of the advice to the search for damage. |
 //! | `evidence` | Collects all answers for a report or a capsule. |
+//! | `open` | Opens a store on disk. |
 //! | `repaired` | Analyses the store that a plan produces. |
 
 mod assessment;
 mod check;
 mod evidence;
+#[cfg(not(target_arch = "wasm32"))]
+mod open;
 mod repaired;
 
 pub use evidence::{collect_evidence, collect_evidence_in_scope};
+#[cfg(not(target_arch = "wasm32"))]
+pub use open::OpenError;
 
 use crate::broker::salvage::{ExportSelection, ExportSummary};
 use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult};
 use crate::brokers::{self, OpenedStore};
 use crate::contents::consumer_offsets::ConsumerOffsets;
+use crate::recovery::result::advice::Advice;
 use crate::recovery::result::check_report::CheckReport;
 use crate::recovery::result::losses::{Loss, LossCount};
 use crate::recovery::result::plan::Plan;
+use crate::recovery::result::preview::StartupPreview;
 use crate::recovery::retention::RetentionForecast;
 use crate::recovery::{Outcome, Progress};
 use crate::salvage;
@@ -196,6 +203,24 @@ impl Analysis {
         }
         text::fill_sentences(&mut outcome);
         Ok(outcome)
+    }
+
+    /// Returns what to do before the next startup. [`Self::outcome`] gives the same advice with its
+    /// findings, and reports progress.
+    pub fn advice(&self) -> Result<Option<Advice>, BadRequest> {
+        Ok(self.outcome(&mut |_| {})?.advice)
+    }
+
+    /// Returns the first steps of the startup without scanning the log. Returns `None` for a small
+    /// store, whose full result arrives almost as fast.
+    pub fn preview(&self) -> Option<StartupPreview> {
+        brokers::preview_startup(self.store(), &self.options)
+    }
+
+    /// Passes each readable message or batch to `line`, in the format of the real broker's dump.
+    pub fn dump(&self, line: &mut dyn FnMut(serde_json::Value)) -> Result<(), ReadError> {
+        let (store, options) = (self.store(), &self.options);
+        brokers::model_for(store, options).dump_log_as_json(store, options, line)
     }
 
     /// Like [`Self::outcome`], without the forecast of retention and without the sentences.

@@ -175,10 +175,9 @@ fn order_violations(table: &ModuleTable, name: &str, text: &str) -> Vec<String> 
         return Vec::new();
     };
     // An alias at a former path may point to any module.
-    let text = text
-        .split("// Aliases for the former paths")
-        .next()
-        .unwrap();
+    if module.iter().any(|part| part == "compat") {
+        return Vec::new();
+    }
     let code: Vec<&str> = code_lines(text).map(|(_, line)| line).collect();
     let named = used_paths(&code.join("\n"), &module);
     let above = named.iter().filter(|path| row_of(path) > Some(own));
@@ -208,8 +207,8 @@ fn every_module_is_in_its_table() {
             let Some([member, ..]) = module.strip_prefix(table.path.as_slice()) else {
                 continue;
             };
-            let is_head = member == "lib" || member == "bin";
-            assert!(is_head || table.modules.contains(member), "{name}");
+            let is_unlisted = ["lib", "bin", "compat"].contains(&member.as_str());
+            assert!(is_unlisted || table.modules.contains(member), "{name}");
         }
     }
 }
@@ -259,6 +258,7 @@ fn a_broker_is_named_only_by_the_list_of_brokers() {
         "src/rocketmq/",
         "src/kafka/",
         "src/brokers.rs",
+        "src/brokers/compat.rs",
         "src/brokers/scanners.rs",
     ];
     assert_absent(&["src"], &brokers, &["rocketmq::", "kafka::"]);
@@ -277,8 +277,10 @@ fn only_one_module_of_the_library_opens_a_path() {
     assert_absent(
         &["src"],
         &["src/store/disk", "src/bin/"],
-        &["std::fs", "File::open", "std::path"],
+        &["std::fs", "File::open"],
     );
+    let with_paths = ["src/store/disk", "src/analysis/open.rs", "src/bin/"];
+    assert_absent(&["src"], &with_paths, &["std::path"]);
     assert_absent(
         &["src"],
         &["src/bin/"],
@@ -300,5 +302,19 @@ fn every_module_says_what_it_is_for() {
     {
         let first = text.lines().next().unwrap_or_default();
         assert!(first.starts_with("//! "), "{name} begins with {first:?}");
+    }
+}
+
+#[test]
+fn released_names_are_defined_only_in_compat_files() {
+    for (name, text) in sources("src") {
+        if name.contains("/compat") || name == "src/lib.rs" {
+            continue;
+        }
+        let hidden = text.split("#[doc(hidden)]\n").skip(1);
+        for line in hidden.filter_map(|rest| rest.lines().next()) {
+            let is_alias = line.starts_with("pub use") || line.starts_with("impl");
+            assert!(!is_alias || line.contains("compat::"), "{name}: {line}");
+        }
     }
 }

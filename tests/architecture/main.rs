@@ -9,6 +9,7 @@ mod docs;
 mod former_paths;
 mod ids;
 mod language;
+mod open;
 mod released_paths;
 mod releases;
 mod sentences;

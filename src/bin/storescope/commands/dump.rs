@@ -6,23 +6,22 @@ use crate::input::report_unreadable;
 use crate::terminal::{EXIT_FAILED, queue_note};
 use serde_json::Value;
 use std::process::ExitCode;
+use storescope::Analysis;
 use storescope::recovery::{Finding, Severity};
 use storescope::store::find::end_of_data;
 use storescope::store::{Store, StorePath};
-use storescope::{Analysis, brokers};
 
 /// Prints every message of the store as one line of JSON.
 pub fn run(args: &Args, analysis: Analysis) -> ExitCode {
     let opened = analysis.opened();
     report_unreadable(opened);
     let mut output = args.result_writer(0);
-    let broker = brokers::model_for(&opened.store, &args.options);
     let mut stops = SkippedDataReporter {
         store: &opened.store,
         segment: None,
         files: 0,
     };
-    let read = broker.dump_log_as_json(&opened.store, &args.options, &mut |line| {
+    let read = analysis.dump(&mut |line| {
         stops.warn_if_dump_stopped_early(&line);
         output.write_line(&line.to_string());
     });

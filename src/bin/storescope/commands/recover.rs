@@ -7,16 +7,14 @@ use crate::input::note_ignored_input;
 use crate::progress::with_read_progress;
 use crate::terminal::{self, EXIT_FAILED, print_error};
 use std::process::ExitCode;
+use storescope::Analysis;
 use storescope::view_model::results::preview;
 use storescope::view_model::text;
-use storescope::{Analysis, brokers};
 
 /// Simulates the next startup and prints its summary, or the full outcome with `--verbose` or `--json`.
 pub fn run(args: &Args, analysis: Analysis) -> ExitCode {
     // Scanning a large log is slow, so first print the preview, which needs no scan.
-    let preview = args
-        .verbose
-        .then(|| brokers::preview_startup(analysis.store(), analysis.options()));
+    let preview = args.verbose.then(|| analysis.preview());
     for sentence in preview
         .flatten()
         .iter()
