@@ -258,13 +258,14 @@ impl StartupContext<'_> {
         }
         // 5.5 checks the RocksDB copy of the queues before the index, and 5.4 after it. The order matters, because each file that the copy
         // rejects counts towards `combineCQMaxExtraSearchCommitLogFiles`.
-        Ok(if self.matches_start_file_by_time() {
-            self.index_needs_earlier_file(first, mode)
-                || self.rocksdb_copy_needs_earlier_file(first.path, first.physical_offset)?
-        } else {
-            self.rocksdb_copy_needs_earlier_file(first.path, first.physical_offset)?
-                || self.index_needs_earlier_file(first, mode)
-        })
+        let checks_index_first = self.matches_start_file_by_time();
+        if checks_index_first && self.index_needs_earlier_file(first, mode) {
+            return Ok(true);
+        }
+        if self.rocksdb_copy_needs_earlier_file(first.path, first.physical_offset)? {
+            return Ok(true);
+        }
+        Ok(!checks_index_first && self.index_needs_earlier_file(first, mode))
     }
 
     fn matches_start_file_by_time(&self) -> bool {
