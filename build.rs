@@ -1,6 +1,8 @@
-//! Generates the text tables, records the version, and with the feature `page` builds the web page that the program embeds.
+//! Generates the text tables, records the version, and with the feature `page` builds the web page
+//! that the program embeds.
 //!
-//! The modules are in `build/` and not in `xtask/`, because `cargo package` leaves out the other packages of a workspace.
+//! The modules are in `build/` and not in `xtask/`, because `cargo package` leaves out the other
+//! packages of a workspace.
 
 #[cfg(feature = "page")]
 #[path = "build/embedded_page.rs"]
@@ -30,7 +32,8 @@ use texts::Sentences;
 type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
 
 fn main() {
-    // Cargo prints this as one line. A returned error would be followed by all the output of this script.
+    // Cargo prints this as one line. A returned error would be followed by all the output of this
+    // script.
     if let Err(error) = run() {
         println!("cargo::error={}", error.to_string().replace('\n', " "));
     }

@@ -1,4 +1,5 @@
-//! Builds the single-file page for the feature `page`, so that an installed program needs no checkout.
+//! Builds the single-file page for the feature `page`, so that an installed program needs no
+//! checkout.
 
 use crate::Result;
 use crate::site::{self, Profile, wasm};
@@ -18,7 +19,8 @@ const SOURCES: [&str; 6] = [
     "docs/releases",
 ];
 
-/// Writes the single-file page into `out`, where `src/bin/storescope/commands/capsule.rs` includes it.
+/// Writes the single-file page into `out`, where `src/bin/storescope/commands/capsule.rs` includes
+/// it.
 pub fn write(root: &Path, out: &Path) -> Result<()> {
     println!("cargo::rerun-if-env-changed={PREBUILT_VARIABLE}");
     let page = match env::var_os(PREBUILT_VARIABLE) {

@@ -1,5 +1,6 @@
-//! Reads the TOML files in `src/language/texts/`, in which each key has an English and a Chinese text. `build.rs` compiles the texts into
-//! the library, and the site build writes those that the page fetches. No program opens the TOML files at run time.
+//! Reads the TOML files in `src/language/texts/`, in which each key has an English and a Chinese
+//! text. `build.rs` compiles the texts into the library, and the site build writes those that the
+//! page fetches. No program opens the TOML files at run time.
 
 use serde::Deserialize;
 use std::collections::BTreeMap;
@@ -7,7 +8,8 @@ use std::error::Error;
 use std::fs;
 use std::path::Path;
 
-/// The file with the texts that the page shows before a store is open. The page embeds their English and fetches all other texts.
+/// The file with the texts that the page shows before a store is open. The page embeds their
+/// English and fetches all other texts.
 const EMBEDDED_TEXTS_FILE: &str = "page";
 
 #[derive(Deserialize)]

@@ -2,8 +2,9 @@
 //!
 //! [`BrokerModel`] joins the six traits, one for each job.
 //!
-//! Views, reports and programs never branch on the kind of broker. Whatever they need to know about it is in the outcome: see
-//! [`crate::recovery::result::outcome::BrokerUsed`] and the rules that the steps cite.
+//! Views, reports and programs never branch on the kind of broker. Whatever they need to know about
+//! it is in the outcome: see [`crate::recovery::result::outcome::BrokerUsed`] and the rules that
+//! the steps cite.
 
 pub mod advisor;
 mod compat;

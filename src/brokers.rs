@@ -1,6 +1,7 @@
 //! Lists the supported brokers, finds the store in the input files and runs operations on it.
 //!
-//! Call [`open`], and pass its result to [`crate::Analysis`], which runs the operations and keeps their results.
+//! Call [`open`], and pass its result to [`crate::Analysis`], which runs the operations and keeps
+//! their results.
 
 mod archives;
 mod compat;
@@ -44,7 +45,8 @@ use crate::rocketmq::RocketMq;
 use crate::store::cache::Cache;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 
-/// A list of brokers in detection order. A store that none of them recognises is assigned to the last one.
+/// A list of brokers in detection order. A store that none of them recognises is assigned to the
+/// last one.
 #[derive(Clone, Copy)]
 pub struct BrokerList<'b>(pub &'b [&'b dyn BrokerModel]);
 
@@ -57,7 +59,8 @@ pub struct OpenedStore {
     pub findings: Vec<Finding>,
     /// The input folders that are stores, the most likely first. `.` is the input folder itself.
     pub stores: Vec<String>,
-    /// The broker's configuration file, if it was provided. [`RecoveryOptions::with_config`] applies it.
+    /// The broker's configuration file, if it was provided. [`RecoveryOptions::with_config`]
+    /// applies it.
     pub conf: Option<BrokerConf>,
     /// The end of the broker's server log, if it was provided.
     pub own_log: Option<String>,
@@ -86,7 +89,8 @@ impl OpenedStore {
 }
 
 impl<'b> BrokerList<'b> {
-    /// Returns the broker whose version the options name, or else the one that recognises the files.
+    /// Returns the broker whose version the options name, or else the one that recognises the
+    /// files.
     pub fn of(self, store: &Store, options: &RecoveryOptions) -> &'b dyn BrokerModel {
         let family = options.release.as_deref().and_then(|release| {
             let (family, _) = release.split_once('-')?;
@@ -103,8 +107,8 @@ impl<'b> BrokerList<'b> {
         )
     }
 
-    /// Detects a mismatch between the requested broker and the store's files. Returns the broker that recognises the store, or `None` if
-    /// `requested` recognises it or no broker does.
+    /// Detects a mismatch between the requested broker and the store's files. Returns the broker
+    /// that recognises the store, or `None` if `requested` recognises it or no broker does.
     fn detect_mismatched_broker(
         self,
         requested: &dyn BrokerModel,
@@ -135,8 +139,9 @@ impl<'b> BrokerList<'b> {
         }
     }
 
-    /// Finds and opens the store in the input, which may be the store's folder, a folder above it, an archive or loose files. If there are
-    /// several stores, it opens the one named in the options, or else the first. `progress` reports how much of an archive has been read.
+    /// Finds and opens the store in the input, which may be the store's folder, a folder above it,
+    /// an archive or loose files. If there are several stores, it opens the one named in the
+    /// options, or else the first. `progress` reports how much of an archive has been read.
     pub fn open(
         self,
         input: Store,
@@ -184,7 +189,8 @@ impl<'b> BrokerList<'b> {
                 None => ids::CONF_USED,
             };
             findings.push(Finding::new(id, Severity::Info, None, facts));
-            // Remove the configuration file from the input, so that it is not treated as a file of the store.
+            // Remove the configuration file from the input, so that it is not treated as a file of
+            // the store.
             input.remove(&conf.file);
         }
         let server_log = self.read_server_log(&input, &folders, &mut findings);
@@ -235,7 +241,8 @@ impl<'b> BrokerList<'b> {
         Ok((opened, cache))
     }
 
-    /// Finds the settings file of the store that will be opened. If the input has several nodes, each gets its own file.
+    /// Finds the settings file of the store that will be opened. If the input has several nodes,
+    /// each gets its own file.
     fn find_settings_file(
         self,
         input: &Store,
@@ -277,8 +284,8 @@ impl<'b> BrokerList<'b> {
         (conf, findings)
     }
 
-    /// Returns the text of the server log among the input files. The log file name of the first store's broker is tried first, then those
-    /// of the other brokers.
+    /// Returns the text of the server log among the input files. The log file name of the first
+    /// store's broker is tried first, then those of the other brokers.
     fn read_server_log(
         self,
         input: &Store,
@@ -312,8 +319,8 @@ impl<'b> BrokerList<'b> {
         folders
     }
 
-    /// Returns true if a folder only looks like a store: it is the metadata that macOS adds to a zip file, or it holds the folders that a
-    /// store links to.
+    /// Returns true if a folder only looks like a store: it is the metadata that macOS adds to a
+    /// zip file, or it holds the folders that a store links to.
     fn only_mirrors_a_store(self, input: &Store, folder: &StorePath) -> bool {
         if folder.as_str().split('/').any(|name| name == "__MACOSX") {
             return true;
@@ -360,14 +367,16 @@ impl<'b> BrokerList<'b> {
             .all(|finding| finding.severity != Severity::Error)
             && all.any(|broker| broker.is_empty_store(&input, options))
         {
-            // The input may be a folder above the empty directory, whose name is then not that of a partition.
+            // The input may be a folder above the empty directory, whose name is then not that of a
+            // partition.
             return OpenedStore::new(Store::new(input.name()), findings);
         }
         if input.is_empty() && findings.is_empty() {
             findings.push(Finding::new(ids::EMPTY, Severity::Error, None, facts! {}));
         }
         let is_error = |finding: &Finding| finding.severity == Severity::Error;
-        // If the only file is an archive that could not be opened, its error is the only useful finding.
+        // If the only file is an archive that could not be opened, its error is the only useful
+        // finding.
         let is_reported = input.is_empty() || input.len() == 1 && findings.iter().any(is_error);
         let mut store = input;
         if !is_reported {
@@ -468,7 +477,8 @@ impl<'b> BrokerList<'b> {
     }
 }
 
-/// Returns the store in a saved analysis (capsule), with the findings that were recorded when the original store was opened.
+/// Returns the store in a saved analysis (capsule), with the findings that were recorded when the
+/// original store was opened.
 fn opened_store_from_capsule(
     capsule: Result<Capsule, ReadError>,
     input: &Store,
@@ -496,7 +506,8 @@ fn opened_store_from_capsule(
     }
 }
 
-/// Parses the tutorial (lesson file) among the input files. The file is removed from the input, because it is not part of the store.
+/// Parses the tutorial (lesson file) among the input files. The file is removed from the input,
+/// because it is not part of the store.
 fn extract_lesson_file(input: &mut Store) -> Option<Result<Lesson, String>> {
     let (path, file) = input
         .files()
@@ -536,7 +547,8 @@ pub fn open(input: Store) -> OpenedStore {
     opened.unwrap_or_else(|_| OpenedStore::new(Store::new(&name), Vec::new()))
 }
 
-/// Returns true if both sets of options select the same files and apply the same edits. An opened store can then be reused.
+/// Returns true if both sets of options select the same files and apply the same edits. An opened
+/// store can then be reused.
 pub fn options_open_same_store(options: &RecoveryOptions, other: &RecoveryOptions) -> bool {
     options_select_same_files(options, other)
         && options.user == other.user
@@ -557,7 +569,8 @@ pub(crate) fn options_select_same_files(
         && settings.all(|key| options.settings.get(*key) == other.settings.get(*key))
 }
 
-/// Parses the configuration file of any supported broker. Returns `None` if it is not one, or cannot be read.
+/// Parses the configuration file of any supported broker. Returns `None` if it is not one, or
+/// cannot be read.
 pub fn read_conf(file: &StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
     let mut all = SUPPORTED.0.iter();
     all.find_map(|broker| broker.parse_settings_file(file.clone(), bytes))

@@ -1,7 +1,9 @@
-//! The format of a lesson: a TOML file in a store's folder, with a story and a multiple-choice question about that store.
+//! The format of a lesson: a TOML file in a store's folder, with a story and a multiple-choice
+//! question about that store.
 //!
-//! The file does not contain the correct answer. Instead it points to a value that the simulated recovery computes for the store's files
-//! and the broker release. A lesson therefore cannot teach something that the broker does not do.
+//! The file does not contain the correct answer. Instead it points to a value that the simulated
+//! recovery computes for the store's files and the broker release. A lesson therefore cannot teach
+//! something that the broker does not do.
 
 mod compat;
 
@@ -26,9 +28,10 @@ pub struct Lesson {
     /// What happened to the store, with everything that is needed to predict the answer.
     pub happened: LocalizedText,
     pub ask: LocalizedText,
-    /// A JSON pointer to the answer in the output of `storescope recover --json`, such as `/losses/cut`. A pointer that starts with
-    /// [`CONSUMER_OFFSETS_PREFIX`] refers to the output of `storescope offsets --json`. Pointers that are joined by ` + ` give
-    /// the sum of their numbers.
+    /// A JSON pointer to the answer in the output of `storescope recover --json`, such as
+    /// `/losses/cut`. A pointer that starts with [`CONSUMER_OFFSETS_PREFIX`] refers to the output
+    /// of `storescope offsets --json`. Pointers that are joined by ` + ` give the sum of their
+    /// numbers.
     pub answer: String,
     pub choices: Vec<AnswerChoice>,
     /// The explanation of the answer.
@@ -42,7 +45,8 @@ pub struct Lesson {
     pub tries: Vec<SuggestedStoreEdits>,
 }
 
-/// One choice of the multiple-choice question. The choice is correct if the computed answer equals `is`, and `says` is its label.
+/// One choice of the multiple-choice question. The choice is correct if the computed answer equals
+/// `is`, and `says` is its label.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct AnswerChoice {
@@ -77,7 +81,8 @@ impl LocalizedText {
     }
 }
 
-/// A lesson's `answer` is a JSON pointer. With this prefix, it points into the consumer offsets report instead of the recovery result.
+/// A lesson's `answer` is a JSON pointer. With this prefix, it points into the consumer offsets
+/// report instead of the recovery result.
 pub const CONSUMER_OFFSETS_PREFIX: &str = "/positions";
 
 impl Lesson {
@@ -91,7 +96,8 @@ impl Lesson {
         (self.answer.split(" + ")).any(|part| part.starts_with(CONSUMER_OFFSETS_PREFIX))
     }
 
-    /// Looks up an answer that is a single pointer, in the JSON of the outcome or of the consumer offsets.
+    /// Looks up an answer that is a single pointer, in the JSON of the outcome or of the consumer
+    /// offsets.
     pub fn answer<'v>(&self, outcome: &'v Value, positions: &'v Value) -> Option<&'v Value> {
         look_up(&self.answer, outcome, positions)
     }

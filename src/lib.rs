@@ -1,12 +1,13 @@
-//! storescope predicts what a RocketMQ or Kafka broker will do with its store files at the next startup.
+//! storescope predicts what a RocketMQ or Kafka broker will do with its store files at the next
+//! startup.
 //!
 //! An [`Analysis`] holds an opened store, and answers every question about it. Its answers are in
 //! [`types`]. To support another broker, implement the traits in [`broker`].
 //!
 //! # Example
 //!
-//! This opens a RocketMQ store in which one page of the commit log was zeroed, and prints the advice and the messages that will be lost.
-//! The path may name a directory or an archive.
+//! This opens a RocketMQ store in which one page of the commit log was zeroed, and prints the
+//! advice and the messages that will be lost. The path may name a directory or an archive.
 //!
 //! ```
 //! use storescope::Analysis;
@@ -26,16 +27,18 @@
 //! # Guarantees
 //!
 //! - The same files and options give the same outcome, byte for byte, natively and in WebAssembly.
-//! - The library prints nothing and does not read the clock. Only `store::disk` opens paths. The only global state is the set of
-//!   texts that the web page loads into `language`.
+//! - The library prints nothing and does not read the clock. Only `store::disk` opens paths. The
+//!   only global state is the set of texts that the web page loads into `language`.
 //! - The library never writes to input files. Every write goes to a `store::overlay::Overlay`.
-//! - Damage in a store is a result, not an error. A file that cannot be read gives a `store::ReadError`.
+//! - Damage in a store is a result, not an error. A file that cannot be read gives a
+//!   `store::ReadError`.
 //! - The library does not panic. Lints deny unchecked indexing, arithmetic and unwrapping.
 //!
 //! # Internal modules
 //!
-//! These modules are public for the programs of this package, and are hidden from this documentation.
-//! A module may use only the modules above it in this table. `tests/architecture/direction.rs` reads the table and enforces the order.
+//! These modules are public for the programs of this package, and are hidden from this
+//! documentation. A module may use only the modules above it in this table.
+//! `tests/architecture/direction.rs` reads the table and enforces the order.
 //!
 //! | module | responsibility |
 //! |---|---|

@@ -1,8 +1,9 @@
-//! The types that [`Analysis`](crate::Analysis) and the traits in [`broker`](crate::broker) take and
-//! return.
+//! The types that [`Analysis`](crate::Analysis) and the traits in [`broker`](crate::broker) take
+//! and return.
 //!
 //! Begin with [`Outcome`], which has the result of a startup, its [`Advice`] and each [`Finding`].
-//! A [`Plan`] is one way to start the broker, and a [`Loss`] is a message that it would not deliver.
+//! A [`Plan`] is one way to start the broker, and a [`Loss`] is a message that it would not
+//! deliver.
 
 #[doc(inline)]
 pub use crate::brokers::OpenedStore;

@@ -1,4 +1,5 @@
-//! The samples that real brokers wrote with default settings. Each is the archive of a test case, which the page opens like any archive.
+//! The samples that real brokers wrote with default settings. Each is the archive of a test case,
+//! which the page opens like any archive.
 
 use super::sample_file;
 use crate::{Result, cases::case::StoreFiles};

@@ -1,7 +1,8 @@
-//! Packs each lesson in `lessons/*.toml` with its store, and packs the stores on which the page compares RocketMQ with Kafka.
+//! Packs each lesson in `lessons/*.toml` with its store, and packs the stores on which the page
+//! compares RocketMQ with Kafka.
 //!
-//! The index of samples lists the lessons after the sample stores, sorted by file name. The packed files are not committed, because
-//! their stores are test cases that real brokers wrote.
+//! The index of samples lists the lessons after the sample stores, sorted by file name. The packed
+//! files are not committed, because their stores are test cases that real brokers wrote.
 
 use super::sample_file;
 use crate::{
@@ -15,7 +16,8 @@ use std::{fs, path::Path};
 
 #[derive(Deserialize)]
 struct Lesson {
-    /// The path of the test case that supplies the store, such as `rocketmq/4.9.3/crash-torn-tail-body`.
+    /// The path of the test case that supplies the store, such as
+    /// `rocketmq/4.9.3/crash-torn-tail-body`.
     case: String,
     at: Option<i64>,
     title: Title,
@@ -27,7 +29,8 @@ struct Title {
     zh: String,
 }
 
-/// The test cases in which both brokers stored the same messages and had the same faults. Their samples are named like `designs-torn-kafka`.
+/// The test cases in which both brokers stored the same messages and had the same faults. Their
+/// samples are named like `designs-torn-kafka`.
 const DESIGN_CASES: [&str; 4] = [
     "rocketmq/4.9.3/designs-torn",
     "kafka/3.9.2/designs-torn",
@@ -35,7 +38,8 @@ const DESIGN_CASES: [&str; 4] = [
     "kafka/3.9.2/designs-flipped",
 ];
 
-/// Writes the lessons and the comparison stores into the samples folder of a built page, and adds the lessons to its index.
+/// Writes the lessons and the comparison stores into the samples folder of a built page, and adds
+/// the lessons to its index.
 pub fn write(root: &Path, samples: &Path) -> Result<()> {
     let index = samples.join("index.json");
     let mut rows: Vec<Value> = serde_json::from_slice(&fs::read(&index)?)?;

@@ -1,4 +1,5 @@
-//! Builds the static site from its sources. Both `cargo xtask` and `build.rs` (with the feature `page`) use this module.
+//! Builds the static site from its sources. Both `cargo xtask` and `build.rs` (with the feature
+//! `page`) use this module.
 
 pub mod default_stores;
 mod lessons;

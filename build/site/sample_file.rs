@@ -1,5 +1,5 @@
-//! The `.store` file of a sample: the length of a JSON header (four bytes, big-endian), the header with every path and size, and then
-//! the contents of the files in that order.
+//! The `.store` file of a sample: the length of a JSON header (four bytes, big-endian), the header
+//! with every path and size, and then the contents of the files in that order.
 
 use crate::{Result, cases::case::StoreFiles};
 use serde_json::json;

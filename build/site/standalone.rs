@@ -1,8 +1,8 @@
-//! Builds the single-file page, `alone.html`, which opens from disk and makes no requests. It contains an empty element into which the
-//! library can put a capsule (`src/store/in_page.rs`).
+//! Builds the single-file page, `alone.html`, which opens from disk and makes no requests. It
+//! contains an empty element into which the library can put a capsule (`src/store/in_page.rs`).
 //!
-//! A browser does not let a page on disk fetch anything, not even files in the same folder. So every file of the site is embedded as
-//! text, and `alone.js` gives each of them a URL at run time.
+//! A browser does not let a page on disk fetch anything, not even files in the same folder. So
+//! every file of the site is embedded as text, and `alone.js` gives each of them a URL at run time.
 
 use super::content_type;
 use crate::Result;
@@ -38,7 +38,8 @@ pub fn write(root: &Path, dist: &Path, packing: Compression) -> Result<()> {
     Ok(())
 }
 
-/// Removes the lines of the HTML head that load a file from the server, and the comments about them.
+/// Removes the lines of the HTML head that load a file from the server, and the comments about
+/// them.
 fn without_fetches(head: &str) -> String {
     let is_about = |line: &str| line.starts_with("<!--") || line.contains("data-trunk");
     let is_kept = |line: &&str| !line.contains("=\"./") && !is_about(line);
@@ -46,8 +47,8 @@ fn without_fetches(head: &str) -> String {
     lines.flat_map(|line| [line, "\n"]).collect()
 }
 
-/// Returns a Content Security Policy as strict as the server's (`xtask/src/serve.rs`). It allows this script, this style and the embedded
-/// files, and no connection to any host.
+/// Returns a Content Security Policy as strict as the server's (`xtask/src/serve.rs`). It allows
+/// this script, this style and the embedded files, and no connection to any host.
 fn content_security_policy(script: &str, style: &str) -> String {
     let hash = |text: &str| BASE64_STANDARD.encode(Sha256::digest(text));
     format!(
@@ -58,7 +59,8 @@ fn content_security_policy(script: &str, style: &str) -> String {
     )
 }
 
-/// Returns one `script` element for each file below `folder`, compressed and base64-encoded, sorted by name.
+/// Returns one `script` element for each file below `folder`, compressed and base64-encoded, sorted
+/// by name.
 fn embedded_files(dist: &Path, folder: &Path, packing: Compression) -> Result<String> {
     let mut entries: Vec<_> = fs::read_dir(dist.join(folder))?.collect::<std::io::Result<_>>()?;
     entries.sort_by_key(fs::DirEntry::file_name);

@@ -1,7 +1,8 @@
 //! Compiles the site's three WebAssembly modules and generates their JavaScript bindings.
 //!
-//! wasm-bindgen runs as a library, so its version is the one in `Cargo.lock` and there is no tool to install. wasm-opt is not used: the
-//! newest version saves less than 1% of the download, and the versions in Linux distributions cannot read what rustc writes.
+//! wasm-bindgen runs as a library, so its version is the one in `Cargo.lock` and there is no tool
+//! to install. wasm-opt is not used: the newest version saves less than 1% of the download, and the
+//! versions in Linux distributions cannot read what rustc writes.
 
 use super::Profile;
 use crate::Result;
@@ -15,7 +16,8 @@ pub const TARGET: &str = "wasm32-unknown-unknown";
 /// The binaries of the landing screen, the application and the web workers.
 const BINARIES: [&str; 3] = ["first", "web", "reader"];
 
-/// Returns true if the standard library for `target` is installed. This asks rustc, because Rust may not come from rustup.
+/// Returns true if the standard library for `target` is installed. This asks rustc, because Rust
+/// may not come from rustup.
 pub fn has_target(root: &Path, target: &str) -> bool {
     let mut rustc = Command::new(env::var_os("RUSTC").unwrap_or_else(|| "rustc".into()));
     rustc

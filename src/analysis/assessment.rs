@@ -1,4 +1,5 @@
-//! The plans for a store with the losses that their search found, in a size that is bounded however many messages are lost.
+//! The plans for a store with the losses that their search found, in a size that is bounded however
+//! many messages are lost.
 
 use super::Analysis;
 use crate::broker::RecoveryResult;
@@ -11,10 +12,11 @@ use crate::what_if::assessment::assess;
 use crate::what_if::{self, SimulationError};
 use std::collections::BTreeMap;
 
-/// The number of lost messages that are kept individually. Further ones are merged into ranges of consecutive offsets per queue.
+/// The number of lost messages that are kept individually. Further ones are merged into ranges of
+/// consecutive offsets per queue.
 const MAX_INDIVIDUAL_LOSSES: usize = 10_000;
-/// The number of further destroyed messages that are kept individually beyond [`MAX_INDIVIDUAL_LOSSES`], so that a report shows where the
-/// damage is.
+/// The number of further destroyed messages that are kept individually beyond
+/// [`MAX_INDIVIDUAL_LOSSES`], so that a report shows where the damage is.
 const MAX_EXTRA_DESTROYED: usize = 1000;
 
 /// The plans for a store, and the losses of starting it as it is.
@@ -64,15 +66,17 @@ impl Assessment {
     }
 }
 
-/// Collects lost messages in bounded memory: the first ones individually, and the rest as ranges of consecutive offsets per queue.
+/// Collects lost messages in bounded memory: the first ones individually, and the rest as ranges of
+/// consecutive offsets per queue.
 #[derive(Default)]
 pub(super) struct LossRunCollector {
-    /// The totals of lost user messages per topic. They are counted before losses are merged into offset ranges, because merging drops the
-    /// timestamps.
+    /// The totals of lost user messages per topic. They are counted before losses are merged into
+    /// offset ranges, because merging drops the timestamps.
     topics: LostTopics,
     clock: Vec<(i64, i64)>,
     first: Vec<Loss>,
-    /// The most recent loss. It is kept separately, so that its position and time show where the losses end.
+    /// The most recent loss. It is kept separately, so that its position and time show where the
+    /// losses end.
     last: Option<Loss>,
     /// The losses that were merged into ranges of consecutive offsets, by topic and queue.
     others: BTreeMap<(String, i32), Vec<Loss>>,
@@ -140,7 +144,8 @@ impl LossRunCollector {
     }
 }
 
-/// Returns true if `next` directly follows the lost messages of `run` in their queue, and is lost in the same way.
+/// Returns true if `next` directly follows the lost messages of `run` in their queue, and is lost
+/// in the same way.
 fn extends_loss_range(run: &Loss, next: &Loss) -> bool {
     let run_length = run.more.saturating_add(1);
     let alike = |loss: &Loss| {

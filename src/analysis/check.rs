@@ -12,7 +12,8 @@ use crate::recovery::{Finding, Outcome, Progress, Severity, ids};
 use crate::view_model::text;
 
 impl Analysis {
-    /// Reads the entire store and reports all damage, including damage that startup does not look for.
+    /// Reads the entire store and reports all damage, including damage that startup does not look
+    /// for.
     pub fn damage(&self, progress: &mut dyn FnMut(Progress)) -> Result<&CheckReport, BadRequest> {
         let outcome = &self.startup(progress)?.outcome;
         let search =
@@ -24,7 +25,8 @@ impl Analysis {
             .map_err(Clone::clone)
     }
 
-    /// Returns the [`Self::damage`] with the advice. Unless the advice is to start the broker, there is at least one warning or error.
+    /// Returns the [`Self::damage`] with the advice. Unless the advice is to start the broker,
+    /// there is at least one warning or error.
     pub fn check(&self, progress: &mut dyn FnMut(Progress)) -> Result<CheckReport, BadRequest> {
         let mut report = self.damage(progress)?.clone();
         let outcome = self.outcome(progress)?;
@@ -55,7 +57,8 @@ impl Analysis {
     }
 }
 
-/// Returns the findings that limit the advice, stop the startup or call for a step before it, and one for each decisive premise.
+/// Returns the findings that limit the advice, stop the startup or call for a step before it, and
+/// one for each decisive premise.
 fn grounds_of_advice(outcome: &Outcome, plans: &[Plan]) -> Vec<Finding> {
     let findings = outcome.findings.iter();
     let decisive = findings.filter(|finding| {
@@ -86,7 +89,8 @@ fn grounds_of_advice(outcome: &Outcome, plans: &[Plan]) -> Vec<Finding> {
 
 /// Says why the store should not be started as it is, for a store in which no file fails a check.
 fn consequence_of_startup(outcome: &Outcome, plans: &[Plan]) -> Option<Finding> {
-    // Without advice, a limiting finding is already there, unless an earlier version of storescope saved the plans.
+    // Without advice, a limiting finding is already there, unless an earlier version of storescope
+    // saved the plans.
     if let AdvisedAction::Start | AdvisedAction::Unknown = AdvisedAction::of(outcome, Some(plans)) {
         return None;
     }

@@ -13,7 +13,8 @@ use crate::what_if::SimulationError;
 use crate::what_if::assessment::AssessmentScope;
 
 impl Analysis {
-    /// Returns all answers. For a large log, the search for damage and the checksums of the files are left out.
+    /// Returns all answers. For a large log, the search for damage and the checksums of the files
+    /// are left out.
     pub fn evidence(
         &mut self,
         progress: &mut dyn FnMut(Progress),
@@ -25,7 +26,8 @@ impl Analysis {
         let started = self.startup(progress)?.clone();
         self.set_scope(self.scope.for_report_or_capsule(&started.outcome));
         let assessment = self.assessment(progress)?;
-        // An answer that a failed read prevents is left out. The outcome is completed last, so that its findings name every such read.
+        // An answer that a failed read prevents is left out. The outcome is completed last, so that
+        // its findings name every such read.
         let is_read = assessment.plans.is_ok();
         let has_verdict = started.outcome.end.kind != EndKind::Unreadable;
         let is_small =
@@ -45,13 +47,15 @@ impl Analysis {
         let mut first_hour = retention.unwrap_or_default().findings;
         first_hour.retain(|finding| finding.hazard.is_some());
 
-        // The findings from opening are stored apart, and the advice is derived again from them and the plans.
+        // The findings from opening are stored apart, and the advice is derived again from them and
+        // the plans.
         let mut outcome = started.outcome.clone();
         outcome.findings.drain(..self.opened.findings.len());
         self.record_assessment(&mut outcome, progress)?;
         outcome.advice = None;
         let mut evidence = Evidence {
-            // Edits and lab actions are already applied to the files, so the stored options must not repeat them.
+            // Edits and lab actions are already applied to the files, so the stored options must
+            // not repeat them.
             asked: RecoveryOptions {
                 store: None,
                 edits: Vec::new(),
@@ -81,7 +85,8 @@ impl Analysis {
     }
 }
 
-/// Like [`collect_evidence_in_scope`] with the default scope, which does not use the current time and does not read all of a large log.
+/// Like [`collect_evidence_in_scope`] with the default scope, which does not use the current time
+/// and does not read all of a large log.
 #[doc(hidden)]
 pub fn collect_evidence(
     store: &Store,

@@ -1,4 +1,5 @@
-//! [`Analysis`] holds an opened store with its options, and answers every question about its next startup.
+//! [`Analysis`] holds an opened store with its options, and answers every question about its next
+//! startup.
 //!
 //! | module | responsibility |
 //! |---|---|
@@ -39,13 +40,15 @@ use assessment::Assessment;
 use std::cell::OnceCell;
 use std::rc::Rc;
 
-/// How long plans stay valid. They expire because the files that retention deletes depend on the current time.
+/// How long plans stay valid. They expire because the files that retention deletes depend on the
+/// current time.
 const ASSESSMENT_LIFETIME_MS: u64 = 10 * 60 * 1000;
 
 /// One store under one set of options.
 ///
-/// Each answer is computed on first use and then kept, so that all callers see the same figures. The exceptions are [`Self::losses`] and
-/// [`Self::export`], whose rows may not fit into memory. Every `progress` argument receives the number of bytes read.
+/// Each answer is computed on first use and then kept, so that all callers see the same figures.
+/// The exceptions are [`Self::losses`] and [`Self::export`], whose rows may not fit into memory.
+/// Every `progress` argument receives the number of bytes read.
 pub struct Analysis {
     opened: Rc<OpenedStore>,
     /// The store before the user's edits, if there are any. Losses are counted against it.
@@ -66,7 +69,8 @@ struct Answers {
 }
 
 impl Analysis {
-    /// Prepares the analysis of a store. The settings of its configuration file apply where `options` has none.
+    /// Prepares the analysis of a store. The settings of its configuration file apply where
+    /// `options` has none.
     pub fn new(opened: OpenedStore, options: &RecoveryOptions, scope: AssessmentScope) -> Self {
         Self {
             options: options.with_config(opened.conf.as_ref()),
@@ -83,7 +87,8 @@ impl Analysis {
         Self { with_state, ..self }
     }
 
-    /// Counts losses against `unedited`, the store before the user edited it. They then include the messages that the edits destroyed.
+    /// Counts losses against `unedited`, the store before the user edited it. They then include the
+    /// messages that the edits destroyed.
     pub(crate) fn with_unedited_store(self, unedited: Store) -> Self {
         Self {
             unedited: Some(Rc::new(unedited)),
@@ -97,7 +102,8 @@ impl Analysis {
         self.answers = Answers::default();
     }
 
-    /// Changes the scope. The plans are kept if they are recent, and if the new scope asks for nothing more.
+    /// Changes the scope. The plans are kept if they are recent, and if the new scope asks for
+    /// nothing more.
     pub(crate) fn set_scope(&mut self, scope: AssessmentScope) {
         let is_recent = match (self.scope.now_ms, scope.now_ms) {
             _ if self.options.at.is_some() => true,
@@ -113,8 +119,8 @@ impl Analysis {
         }
     }
 
-    /// Returns the analysis with the scope's current time as its startup time, unless the options give one. The plans are shared, because
-    /// they already assume that time.
+    /// Returns the analysis with the scope's current time as its startup time, unless the options
+    /// give one. The plans are shared, because they already assume that time.
     pub(crate) fn starting_now(&self) -> Self {
         Self {
             opened: self.opened.clone(),
@@ -184,7 +190,8 @@ impl Analysis {
         Ok(self.answers.assessment.get_or_init(assess))
     }
 
-    /// Returns the ways to start the broker, best first. There are none if the startup could not be simulated.
+    /// Returns the ways to start the broker, best first. There are none if the startup could not be
+    /// simulated.
     pub fn plans(&self, progress: &mut dyn FnMut(Progress)) -> Result<&[Plan], SimulationError> {
         self.assessment(progress)?
             .plans
@@ -192,8 +199,9 @@ impl Analysis {
             .map_err(Clone::clone)
     }
 
-    /// Returns the startup with its counts of losses, its advice and the results under other versions. If a file could not be read for the
-    /// plans, the advice is "unknown" and a finding says why.
+    /// Returns the startup with its counts of losses, its advice and the results under other
+    /// versions. If a file could not be read for the plans, the advice is "unknown" and a finding
+    /// says why.
     pub fn outcome(&self, progress: &mut dyn FnMut(Progress)) -> Result<Outcome, BadRequest> {
         let mut outcome = self.outcome_without_retention(progress)?;
         if let Some(at) = self.options.at
@@ -245,7 +253,8 @@ impl Analysis {
         Ok(())
     }
 
-    /// Predicts what retention deletes in the first hour after a startup at `at`. Returns `None` before the startup was simulated.
+    /// Predicts what retention deletes in the first hour after a startup at `at`. Returns `None`
+    /// before the startup was simulated.
     pub(crate) fn retention(&self, at: i64) -> Option<RetentionForecast> {
         brokers::first_hour_retention(self.baseline(), self.known_startup()?, &self.options, at)
     }
@@ -262,7 +271,8 @@ impl Analysis {
         Ok(offsets.as_ref().map_err(Clone::clone)?)
     }
 
-    /// Reads the entire log, and passes every lost message to `visit`. Returns the counts, or `None` if the broker does not start.
+    /// Reads the entire log, and passes every lost message to `visit`. Returns the counts, or
+    /// `None` if the broker does not start.
     pub fn losses(
         &self,
         visit: &mut dyn FnMut(Loss),

@@ -17,7 +17,8 @@ use std::rc::Rc;
 const OBSOLETE_SUFFIXES: [&str; 2] = [".deleted", ".cleaned"];
 
 impl Analysis {
-    /// Returns the options for a startup under `plan`. They name the version, because a repair can delete the files that showed it.
+    /// Returns the options for a startup under `plan`. They name the version, because a repair can
+    /// delete the files that showed it.
     pub fn options_with_plan(&self, plan: &Plan) -> Result<RecoveryOptions, BadRequest> {
         let broker = &self.startup(&mut drop)?.outcome.broker;
         let steps: Vec<Edit> = plan.steps().cloned().collect();
@@ -27,7 +28,8 @@ impl Analysis {
         })
     }
 
-    /// Returns the analysis of the store that `plan` produces. It shares the scans of all unchanged bytes.
+    /// Returns the analysis of the store that `plan` produces. It shares the scans of all unchanged
+    /// bytes.
     pub fn with_plan(&self, plan: &Plan) -> Result<Self, SimulationError> {
         let steps: Vec<Edit> = plan.steps().cloned().collect();
         let repaired = edit::apply(self.store(), &steps)?;
@@ -40,7 +42,8 @@ impl Analysis {
         })
     }
 
-    /// Returns the ranges of log files that the startup truncates or deletes, without their trailing zeros.
+    /// Returns the ranges of log files that the startup truncates or deletes, without their
+    /// trailing zeros.
     pub fn discarded_log_ranges(
         &self,
         progress: &mut dyn FnMut(Progress),

@@ -9,16 +9,19 @@ use crate::recovery::{Finding, Progress};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeSet;
 
-/// Predicts what applications will receive after a startup. For a broker without an advisor, the recommended action is "unknown".
+/// Predicts what applications will receive after a startup. For a broker without an advisor, the
+/// recommended action is "unknown".
 pub trait StartupImpactAnalyzer {
-    /// Returns the log files that this startup leaves unchanged and still serves. The search for lost messages can skip them.
+    /// Returns the log files that this startup leaves unchanged and still serves. The search for
+    /// lost messages can skip them.
     fn unaffected_files(
         &self,
         original: &Store,
         started: &RecoveryResult,
     ) -> Result<BTreeSet<StorePath>, ReadError>;
 
-    /// Returns true if two startups certainly serve the same messages, so that the losses of one need not be searched again for the other.
+    /// Returns true if two startups certainly serve the same messages, so that the losses of one
+    /// need not be searched again for the other.
     fn serve_the_same(
         &self,
         _one: &RecoveryResult,
@@ -27,7 +30,8 @@ pub trait StartupImpactAnalyzer {
         Ok(false)
     }
 
-    /// Passes every lost message to `visit`, and returns the startup's other effects on applications, such as redeliveries.
+    /// Passes every lost message to `visit`, and returns the startup's other effects on
+    /// applications, such as redeliveries.
     fn impact(
         &self,
         trial: &SimulatedStartup<'_>,
@@ -45,8 +49,9 @@ pub trait StartupImpactAnalyzer {
         BrokerPremises::unknown()
     }
 
-    /// Makes a proposed repair smaller where it would delete something that the broker cannot rebuild. Repairs of a large log are
-    /// proposed without its old files, but `store` has all of them.
+    /// Makes a proposed repair smaller where it would delete something that the broker cannot
+    /// rebuild. Repairs of a large log are proposed without its old files, but `store` has all of
+    /// them.
     fn narrow_repair(
         &self,
         _store: &Store,
@@ -61,17 +66,19 @@ pub trait StartupImpactAnalyzer {
         started.outcome.ledger.read_bytes()
     }
 
-    /// Returns the broker's path settings, such as `log.dirs`, that must be changed to start it on a copy of the store. Each setting comes
-    /// with its path relative to the copy's root.
+    /// Returns the broker's path settings, such as `log.dirs`, that must be changed to start it on
+    /// a copy of the store. Each setting comes with its path relative to the copy's root.
     fn path_settings(&self, store: &Store, options: &RecoveryOptions) -> Vec<(String, StorePath)>;
 }
 
-/// The part of a [`Basis`](crate::recovery::result::basis::Basis) that differs from broker to broker.
+/// The part of a [`Basis`](crate::recovery::result::basis::Basis) that differs from broker to
+/// broker.
 pub struct BrokerPremises {
     pub role: Premise,
     /// Whether files are absent that the advice can do without.
     pub files: Premise,
-    /// The time of the last message that startup keeps, if later ones may have been acknowledged without reaching the disk.
+    /// The time of the last message that startup keeps, if later ones may have been acknowledged
+    /// without reaching the disk.
     pub unflushed_after: Option<i64>,
 }
 
@@ -90,7 +97,8 @@ impl BrokerPremises {
 pub struct SimulatedStartup<'t> {
     /// The input files.
     pub found: &'t Store,
-    /// The input files that are searched for losses. For a large log, the files that startup does not affect are left out.
+    /// The input files that are searched for losses. For a large log, the files that startup does
+    /// not affect are left out.
     pub examined: &'t Store,
     /// The files that the broker starts on.
     pub edited: &'t Store,
@@ -112,9 +120,10 @@ pub struct StartupImpact {
     pub prerequisite: Option<ManualPrerequisite>,
     /// Settings that keep retention from deleting files soon after startup.
     pub retention: Vec<(String, String)>,
-    /// True if restoring files from another replica is the better advice. That replica probably has the lost messages, but will not send
-    /// them to this node automatically.
+    /// True if restoring files from another replica is the better advice. That replica probably has
+    /// the lost messages, but will not send them to this node automatically.
     pub prefers_restore: bool,
-    /// Damage that a repair can remove, and that has no row among the losses because the files do not show which messages it held.
+    /// Damage that a repair can remove, and that has no row among the losses because the files do
+    /// not show which messages it held.
     pub unlisted_damage: Vec<Loss>,
 }

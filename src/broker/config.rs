@@ -12,15 +12,17 @@ pub struct BrokerConf {
     pub file: StorePath,
     /// The settings that affect the simulation, under the broker's own names.
     pub settings: BTreeMap<String, String>,
-    /// Topic-level settings. Like `release` and `at`, they come only from a saved analysis and never from a broker's configuration file.
+    /// Topic-level settings. Like `release` and `at`, they come only from a saved analysis and
+    /// never from a broker's configuration file.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub topics: BTreeMap<String, BTreeMap<String, String>>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub release: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at: Option<i64>,
-    /// The keys of `settings` that come from the broker's file; see [`super::RecoveryOptions::file_settings`]. In a capsule (a saved
-    /// analysis), the other settings were given by the user.
+    /// The keys of `settings` that come from the broker's file; see
+    /// [`super::RecoveryOptions::file_settings`]. In a capsule (a saved analysis), the other
+    /// settings were given by the user.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub file_settings: Option<BTreeSet<String>>,
     /// See [`super::RecoveryOptions::host_settings`].
@@ -29,7 +31,8 @@ pub struct BrokerConf {
 }
 
 impl BrokerConf {
-    /// Parses all properties of a possible configuration file. Returns `None` if it is larger than 1 MiB or cannot be read.
+    /// Parses all properties of a possible configuration file. Returns `None` if it is larger than
+    /// 1 MiB or cannot be read.
     pub fn read_properties(file: &dyn ReadAt) -> Option<BTreeMap<String, String>> {
         const MAX_FILE_BYTES: u64 = 1 << 20;
         if file.size() > MAX_FILE_BYTES {

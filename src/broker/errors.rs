@@ -27,7 +27,8 @@ impl From<BadSetting> for BadRequest {
     }
 }
 
-/// The options name an unknown version, an invalid setting value or a store that is not in the input.
+/// The options name an unknown version, an invalid setting value or a store that is not in the
+/// input.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum BadRequest {
     Release {

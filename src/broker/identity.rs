@@ -8,7 +8,8 @@ pub struct DirectoryEvidence {
     /// The broker's ID, if its files have one.
     pub node: Option<String>,
     pub cluster: Option<String>,
-    /// The partitions or files that a broker has in only one of its directories, as a message names them.
+    /// The partitions or files that a broker has in only one of its directories, as a message names
+    /// them.
     pub parts: BTreeSet<String>,
 }
 
@@ -19,7 +20,8 @@ pub struct SettingsEvidence {
     pub directories: Vec<String>,
     /// True if the file and the store have different node IDs.
     pub names_other_node: bool,
-    /// True if the file is for a mode that did not write the store, such as ZooKeeper for a KRaft directory.
+    /// True if the file is for a mode that did not write the store, such as ZooKeeper for a KRaft
+    /// directory.
     pub is_for_other_mode: bool,
     /// True if the file is that of a node which copies its log from another.
     pub is_slave: bool,

@@ -9,7 +9,8 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The options for one simulated recovery. Every field is optional.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RecoveryOptions {
-    /// The broker version, such as `rocketmq-4.9.3`. Without it, the version is inferred from the files.
+    /// The broker version, such as `rocketmq-4.9.3`. Without it, the version is inferred from the
+    /// files.
     pub release: Option<String>,
     /// Broker settings under the broker's own names, such as `checkCRCOnRecover` → `false`.
     pub settings: BTreeMap<String, String>,
@@ -22,29 +23,33 @@ pub struct RecoveryOptions {
     /// The startup time in Unix milliseconds. Retention and timers depend on it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at: Option<i64>,
-    /// Edits to make on a copy before startup. The caller applies them with [`crate::recovery::edit::apply`].
+    /// Edits to make on a copy before startup. The caller applies them with
+    /// [`crate::recovery::edit::apply`].
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub edits: Vec<Edit>,
-    /// Simulated writes and faults to apply after `edits`. The caller applies them with [`crate::what_if::lab::apply_actions`].
+    /// Simulated writes and faults to apply after `edits`. The caller applies them with
+    /// [`crate::what_if::lab::apply_actions`].
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub actions: Vec<SimulatedWriteOrFault>,
-    /// The keys of `settings` that come from the broker's settings file, or `None` without such a file. An invalid value from the file is
-    /// handled as the broker would handle it, whereas an invalid value from the user is an error.
+    /// The keys of `settings` that come from the broker's settings file, or `None` without such a
+    /// file. An invalid value from the file is handled as the broker would handle it, whereas an
+    /// invalid value from the user is an error.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub file_settings: Option<BTreeSet<String>>,
-    /// The user that runs the broker. Without it, the user is inferred from the owners of the files.
+    /// The user that runs the broker. Without it, the user is inferred from the owners of the
+    /// files.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub user: Option<BrokerUnixUser>,
-    /// The settings of the broker's file that name its directories or the broker, such as `log.dirs` and `brokerName`. They identify the
-    /// host, so they are never saved.
+    /// The settings of the broker's file that name its directories or the broker, such as
+    /// `log.dirs` and `brokerName`. They identify the host, so they are never saved.
     #[serde(skip)]
     pub host_settings: BTreeMap<String, String>,
-    /// The number of copies of the data, this node included. It applies where the files and settings do not show the node's role, and 1
-    /// always means that this node has the only copy.
+    /// The number of copies of the data, this node included. It applies where the files and
+    /// settings do not show the node's role, and 1 always means that this node has the only copy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub replicas: Option<u32>,
-    /// True if only the verdict, the counts and the served messages of this recovery are used. The contents of a rebuilt key index are
-    /// then not worked out.
+    /// True if only the verdict, the counts and the served messages of this recovery are used. The
+    /// contents of a rebuilt key index are then not worked out.
     #[doc(hidden)]
     #[serde(skip)]
     pub is_trial: bool,
@@ -64,15 +69,17 @@ impl RecoveryOptions {
         }
     }
 
-    /// Returns true if the setting `key` comes from the broker's configuration file and not from the user.
+    /// Returns true if the setting `key` comes from the broker's configuration file and not from
+    /// the user.
     pub(crate) fn is_set_by_config_file(&self, key: &str) -> bool {
         self.file_settings
             .as_ref()
             .is_some_and(|keys| keys.contains(key))
     }
 
-    /// Returns these options plus the settings from the broker's configuration file. Settings that are already set keep their values. If a
-    /// configuration file was applied before, the settings of this one are ignored, because a broker reads only one file.
+    /// Returns these options plus the settings from the broker's configuration file. Settings that
+    /// are already set keep their values. If a configuration file was applied before, the settings
+    /// of this one are ignored, because a broker reads only one file.
     pub fn with_config(&self, conf: Option<&BrokerConf>) -> Self {
         let mut options = self.clone();
         let Some(conf) = conf else {

@@ -14,8 +14,9 @@ pub struct RecoveryResult {
     pub outcome: Outcome,
     /// The stages that were reached, in order.
     pub stages: Vec<Stage>,
-    /// The simulated broker's in-memory state after startup, kept for finding lost messages. It includes information that is not in the
-    /// files, such as how much of a preallocated index is in use.
+    /// The simulated broker's in-memory state after startup, kept for finding lost messages. It
+    /// includes information that is not in the files, such as how much of a preallocated index is
+    /// in use.
     pub memory: Rc<dyn Any>,
 }
 
@@ -53,7 +54,8 @@ impl<'s> BrowseContext<'s> {
     }
 }
 
-/// A record, padding or other byte range of a log file, for the view that zooms in on individual records.
+/// A record, padding or other byte range of a log file, for the view that zooms in on individual
+/// records.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct LogRecordSpan {

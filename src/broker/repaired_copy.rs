@@ -1,10 +1,12 @@
-//! Describes how a plan is applied to a copy on disk: which directories are copied, and which settings point the broker at the copies.
+//! Describes how a plan is applied to a copy on disk: which directories are copied, and which
+//! settings point the broker at the copies.
 
 use crate::recovery::edit::Edit;
 use crate::recovery::result::plan::Plan;
 use crate::store::{Store, StorePath};
 
-/// The directories of a store, each with its part of a plan, and the path settings for starting the broker on the result.
+/// The directories of a store, each with its part of a plan, and the path settings for starting the
+/// broker on the result.
 #[derive(Clone)]
 pub struct CopyLayout<'s> {
     pub directories: Vec<PlannedDirectory<'s>>,
@@ -19,21 +21,25 @@ pub struct PlannedDirectory<'s> {
     pub files: &'s Store,
     /// The edits of this directory's files.
     pub steps: Vec<Edit>,
-    /// False if the broker can keep using the original, because the plan changes only other directories.
+    /// False if the broker can keep using the original, because the plan changes only other
+    /// directories.
     pub is_copied: bool,
 }
 
-/// A change to a setting that names directories. A `directory` is an index into [`CopyLayout::directories`].
+/// A change to a setting that names directories. A `directory` is an index into
+/// [`CopyLayout::directories`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum PathSetting {
     /// The complete new value of a setting.
     Value {
         name: String,
         entries: Vec<PathEntry>,
-        /// True if the old value was not read, and the files only suggest that it has no other entries.
+        /// True if the old value was not read, and the files only suggest that it has no other
+        /// entries.
         is_inferred: bool,
     },
-    /// The old list is unknown, so the operator must replace the directory's entry, if there is one, and keep the others.
+    /// The old list is unknown, so the operator must replace the directory's entry, if there is
+    /// one, and keep the others.
     ReplaceEntry { name: String, directory: usize },
 }
 

@@ -1,4 +1,5 @@
-//! The interface through which messages are exported, earlier truncations are found, and replicas are compared.
+//! The interface through which messages are exported, earlier truncations are found, and replicas
+//! are compared.
 
 use super::repaired_copy::CopyLayout;
 use super::{RecoveryOptions, RecoveryResult};
@@ -11,9 +12,11 @@ use crate::store::{ReadError, Store, StorePath};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// The broker-specific operations for getting data back: exporting messages, finding earlier truncations and reading replicas.
+/// The broker-specific operations for getting data back: exporting messages, finding earlier
+/// truncations and reading replicas.
 pub trait Salvager {
-    /// Passes each selected intact message to `line` as one JSON object, in log order. `started` is the simulated startup on `store`.
+    /// Passes each selected intact message to `line` as one JSON object, in log order. `started` is
+    /// the simulated startup on `store`.
     fn export(
         &self,
         store: &Store,
@@ -24,7 +27,8 @@ pub trait Salvager {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<ExportSummary, ReadError>;
 
-    /// Returns findings about the truncations that earlier startups made, as far as the store's files show them.
+    /// Returns findings about the truncations that earlier startups made, as far as the store's
+    /// files show them.
     fn earlier_truncations(
         &self,
         store: &Store,
@@ -42,7 +46,8 @@ pub trait Salvager {
     /// Returns this node's copy of each replicated log, by the log's name.
     fn log_copies(&self, store: &Store, options: &RecoveryOptions) -> Result<LogCopies, ReadError>;
 
-    /// Returns the group of nodes that a store belongs to, if its files or its settings file show it.
+    /// Returns the group of nodes that a store belongs to, if its files or its settings file show
+    /// it.
     fn group_identity(&self, _store: &Store) -> Result<GroupIdentity, ReadError> {
         Ok(GroupIdentity::new())
     }
@@ -90,10 +95,12 @@ pub struct ExportSummary {
     /// Selected messages that have a valid checksum, but could not be decompressed or decoded.
     #[serde(default)]
     pub undecoded: u64,
-    /// Damaged parts of the log that were skipped. They are counted only if all messages are selected.
+    /// Damaged parts of the log that were skipped. They are counted only if all messages are
+    /// selected.
     #[serde(default)]
     pub damaged_ranges: u64,
-    /// Exported messages that replace a destroyed one, and come from its delayed or transactional original.
+    /// Exported messages that replace a destroyed one, and come from its delayed or transactional
+    /// original.
     #[serde(default)]
     pub rescued: u64,
 }
@@ -110,8 +117,8 @@ impl ExportSummary {
     }
 }
 
-/// The names that all nodes of one RocketMQ broker group or one Kafka cluster share, by the broker's term for each, such as `brokerName`.
-/// It is empty if the group is unknown.
+/// The names that all nodes of one RocketMQ broker group or one Kafka cluster share, by the
+/// broker's term for each, such as `brokerName`. It is empty if the group is unknown.
 pub type GroupIdentity = BTreeMap<&'static str, String>;
 
 /// The logs of one node, by name: `commitlog`, or a partition such as `orders-2`.
@@ -122,10 +129,12 @@ pub type LogEntryIterator<'l> = Box<dyn Iterator<Item = Result<LogEntryOrDamage,
 
 /// One node's copy of a replicated log.
 pub trait LogCopy {
-    /// Returns the start offset and the replication properties of this copy of the log, without reading its entries.
+    /// Returns the start offset and the replication properties of this copy of the log, without
+    /// reading its entries.
     fn info(&self) -> LogReplicationInfo;
 
-    /// Returns the id that tells this log from an earlier one of the same name, if the broker assigns one.
+    /// Returns the id that tells this log from an earlier one of the same name, if the broker
+    /// assigns one.
     fn id(&self) -> Option<&str> {
         None
     }
@@ -133,8 +142,9 @@ pub trait LogCopy {
     /// Reads the copy from its start, past any damage.
     fn items(&self) -> Result<LogEntryIterator<'_>, ReadError>;
 
-    /// Returns the edits that write the missing entries of `gap` into this copy of the log, or `None` if they do not fit. `source` is the
-    /// other node's store, from which the entries are read.
+    /// Returns the edits that write the missing entries of `gap` into this copy of the log, or
+    /// `None` if they do not fit. `source` is the other node's store, from which the entries are
+    /// read.
     fn fill(&self, gap: &LogGap, source: &Store) -> Result<Option<Vec<Edit>>, ReadError>;
 }
 
@@ -143,15 +153,19 @@ pub trait LogCopy {
 pub struct LogReplicationInfo {
     /// The offset at which the first file starts.
     pub start: i64,
-    /// The offset up to which the log may be compacted. Each node compacts independently, so healthy copies may differ before this offset.
+    /// The offset up to which the log may be compacted. Each node compacts independently, so
+    /// healthy copies may differ before this offset.
     pub compacted_to: i64,
-    /// True if the nodes elect the leader of this log. A follower then truncates its entries from any epoch that the leader does not share.
+    /// True if the nodes elect the leader of this log. A follower then truncates its entries from
+    /// any epoch that the leader does not share.
     pub is_elected: bool,
-    /// True if a follower can replicate only while the leader's log still contains the follower's end offset.
+    /// True if a follower can replicate only while the leader's log still contains the follower's
+    /// end offset.
     pub needs_overlap: bool,
     /// True if this node is configured as the master.
     pub is_master: bool,
-    /// True if this node is a follower, which fetches the entries after the end of its log from another node.
+    /// True if this node is a follower, which fetches the entries after the end of its log from
+    /// another node.
     pub is_follower: bool,
     /// The log holds the broker's own metadata, which a quorum replicates.
     pub is_metadata: bool,
@@ -161,7 +175,8 @@ pub struct LogReplicationInfo {
 #[derive(Clone, Debug)]
 pub enum LogEntryOrDamage {
     Entry(LogEntry),
-    /// Bytes that are not a valid entry, or a missing range. Consecutive `Damage` items count as one damaged range.
+    /// Bytes that are not a valid entry, or a missing range. Consecutive `Damage` items count as
+    /// one damaged range.
     Damage,
 }
 
@@ -176,7 +191,8 @@ pub struct LogEntry {
     pub messages: u64,
     /// A hash that identifies the entry: copies that differ in it hold different messages.
     pub hash: u64,
-    /// A hash that covers the bytes that no checksum protects. Copies that differ only in this hash hold one message, and one is damaged.
+    /// A hash that covers the bytes that no checksum protects. Copies that differ only in this hash
+    /// hold one message, and one is damaged.
     pub unprotected_hash: u64,
     /// The leader epoch or term in which the entry was written, or 0 if the log has no epochs.
     pub epoch: i64,

@@ -9,7 +9,8 @@ use std::str::FromStr;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BrokerUnixUser {
     pub uid: u32,
-    /// The group id. If it is `None`, the group of the files that this user owns is assumed. If the user owns no files, `uid` is used.
+    /// The group id. If it is `None`, the group of the files that this user owns is assumed. If the
+    /// user owns no files, `uid` is used.
     pub gid: Option<u32>,
 }
 

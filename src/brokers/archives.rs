@@ -9,18 +9,20 @@ use std::rc::Rc;
 /// The maximum nesting depth of archives, such as a .tar.gz inside a support ticket's .zip.
 const MAX_DEPTH: usize = 4;
 
-/// The maximum number of archives in subfolders to expand. An input with more is unlikely to come from one incident, so none is expanded.
+/// The maximum number of archives in subfolders to expand. An input with more is unlikely to come
+/// from one incident, so none is expanded.
 const MAX_NESTED: usize = 8;
 
-/// The size limit for reading a saved copy of storescope's HTML page. The page takes a few MiB, and its embedded analysis a few more.
+/// The size limit for reading a saved copy of storescope's HTML page. The page takes a few MiB, and
+/// its embedded analysis a few more.
 const MAX_PAGE_BYTES: u64 = 64 << 20;
 
 /// Returns the folders of an input that are stores.
 type StoreFinder<'f> = &'f dyn Fn(&Store) -> Vec<StorePath>;
 
-/// Expands the archives at the top level of the input. If an archive is the only file, its contents replace it; otherwise each archive
-/// becomes a folder. Archives in subfolders are expanded only if `find_stores` finds no store without them. `progress` reports progress in
-/// bytes.
+/// Expands the archives at the top level of the input. If an archive is the only file, its contents
+/// replace it; otherwise each archive becomes a folder. Archives in subfolders are expanded only if
+/// `find_stores` finds no store without them. `progress` reports progress in bytes.
 pub(super) fn expand_archives(
     input: Store,
     find_stores: StoreFinder<'_>,
@@ -51,7 +53,8 @@ pub(super) fn expand_archives(
     (alone, findings)
 }
 
-/// Replaces each HTML file that embeds a saved analysis (capsule) with the .zip file of that analysis.
+/// Replaces each HTML file that embeds a saved analysis (capsule) with the .zip file of that
+/// analysis.
 fn extract_embedded_capsules(mut opened: Store) -> Store {
     let is_page =
         |path: &StorePath| path.parent().as_str().is_empty() && path.as_str().ends_with(".html");
@@ -97,7 +100,8 @@ fn expand_into_folders(
     let mut unpack = |store: &mut Store, archives: Vec<(StorePath, Rc<dyn ReadAt>)>| {
         let mut contents = Vec::new();
         for (path, file) in archives {
-            // An archive that cannot be opened has a finding, and stays in the store as an ordinary file.
+            // An archive that cannot be opened has a finding, and stays in the store as an ordinary
+            // file.
             if let Ok(inner) = open_archive(&path, &file, progress, &mut findings) {
                 store.remove(&path);
                 contents.push((path.parent(), inner));
@@ -112,7 +116,8 @@ fn expand_into_folders(
     };
     let mut opened = input;
     if !(at_top.is_empty() && nested.is_empty() || has_store(&opened)) {
-        // Forget the recorded file owners and permissions. They describe the archives, and not the store's files inside them.
+        // Forget the recorded file owners and permissions. They describe the archives, and not the
+        // store's files inside them.
         opened.accesses = Default::default();
     }
     unpack(&mut opened, at_top);
@@ -168,14 +173,15 @@ fn insert_as_subfolder(store: &mut Store, parent: &StorePath, inner: &Store) {
     insert_at(store, parent.join(&folder), inner);
 }
 
-/// Unpacks all archives in place, if they are the folders of one store that were packed one by one. `archives` are their contents, each
-/// with the folder that the archive was in.
+/// Unpacks all archives in place, if they are the folders of one store that were packed one by one.
+/// `archives` are their contents, each with the folder that the archive was in.
 fn assemble_store(
     loose: &Store,
     archives: &[(StorePath, Store)],
     find_stores: StoreFinder<'_>,
 ) -> Option<Store> {
-    // An archive beside a store that is already unpacked is more likely a backup of one of its folders than a part of it.
+    // An archive beside a store that is already unpacked is more likely a backup of one of its
+    // folders than a part of it.
     let is_unpacked = || {
         find_stores(loose)
             .iter()
@@ -291,13 +297,14 @@ fn archive_error_finding(path: &StorePath, size: u64, refused: &ArchiveError) ->
     )
 }
 
-/// Returns findings for the paths that could not be listed or opened. Paths that the broker does not read are only informational, because
-/// most disks have an unreadable `lost+found`.
+/// Returns findings for the paths that could not be listed or opened. Paths that the broker does
+/// not read are only informational, because most disks have an unreadable `lost+found`.
 pub(super) fn unreadable_path_findings(
     store: &mut Store,
     is_read: impl Fn(&StorePath) -> bool,
 ) -> Vec<Finding> {
-    // Skip the root path. It counts as unlisted when an archive is truncated, and another finding already reports that truncation.
+    // Skip the root path. It counts as unlisted when an archive is truncated, and another finding
+    // already reports that truncation.
     let places = store
         .unlisted()
         .filter(|(path, _)| !path.as_str().is_empty());

@@ -4,7 +4,8 @@ use super::SUPPORTED;
 use crate::broker::identity::DirectoryEvidence;
 use crate::store::Store;
 
-/// The kind of broker that a directory belongs to, with what it shows about that broker, or else the reason why that is unknown.
+/// The kind of broker that a directory belongs to, with what it shows about that broker, or else
+/// the reason why that is unknown.
 pub struct DirectoryIdentity(Result<(&'static str, DirectoryEvidence), String>);
 
 /// How two directories are related.
@@ -24,7 +25,8 @@ impl DirectoryIdentity {
         Self(Err(why))
     }
 
-    /// Reads the identity of a directory, whose name in messages is `shown`. Only its top two levels need to be listed.
+    /// Reads the identity of a directory, whose name in messages is `shown`. Only its top two
+    /// levels need to be listed.
     pub fn read(mut directory: Store, shown: &str) -> Self {
         directory.record_failed_reads();
         let mut brokers = SUPPORTED.0.iter();

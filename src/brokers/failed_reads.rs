@@ -11,8 +11,9 @@ const OTHER_FILES: &str = ids::READ_FAILED_MORE;
 /// A failed disk can make thousands of files unreadable, so only this many further files are named.
 const MAX_OTHER_NAMES: usize = 10;
 
-/// Returns limiting findings for all reads of the store and its replicas that have failed since they were opened. The first finding gives
-/// one file with the offset and the cause. A second one names any other files.
+/// Returns limiting findings for all reads of the store and its replicas that have failed since
+/// they were opened. The first finding gives one file with the offset and the cause. A second one
+/// names any other files.
 pub fn failed_read_findings(store: &Store) -> Vec<Finding> {
     let stores = std::iter::once(store).chain(store.replicas.iter());
     let failures: Vec<_> = stores
@@ -33,7 +34,8 @@ pub fn failed_read_findings(store: &Store) -> Vec<Finding> {
     findings
 }
 
-/// Puts the store's current [`failed_read_findings`] at the front of `findings`, in place of any earlier ones.
+/// Puts the store's current [`failed_read_findings`] at the front of `findings`, in place of any
+/// earlier ones.
 pub(crate) fn add_failed_read_findings(store: &Store, findings: &mut Vec<Finding>) {
     let current = failed_read_findings(store);
     if !current.is_empty() {
@@ -42,8 +44,9 @@ pub(crate) fn add_failed_read_findings(store: &Store, findings: &mut Vec<Finding
     }
 }
 
-/// Limits the outcome of a startup if a read has failed. A prediction that the broker fails is withdrawn, because the simulation may have
-/// taken the unreadable file for an absent or corrupt one.
+/// Limits the outcome of a startup if a read has failed. A prediction that the broker fails is
+/// withdrawn, because the simulation may have taken the unreadable file for an absent or corrupt
+/// one.
 pub(super) fn limit_outcome(store: &Store, outcome: &mut Outcome) {
     add_failed_read_findings(store, &mut outcome.findings);
     let mut failures = store.failed_reads.by_file().into_iter();

@@ -17,7 +17,8 @@ pub(super) fn interrupted_recovery_finding(
     log: &str,
 ) -> Option<Finding> {
     let found = find_interrupted_recoveries(log, broker.recovery_progress_log_lines()?)?;
-    // If file names and sizes do not show what recovery reads, assume all of it. A limit that is too long does no harm.
+    // If file names and sizes do not show what recovery reads, assume all of it. A limit that is
+    // too long does no harm.
     let bytes = match broker
         .preview_startup(store, options)
         .map(|preview| preview.reads)

@@ -1,6 +1,8 @@
-//! An incremental message search with random access to its results, for a table over a store of any size.
+//! An incremental message search with random access to its results, for a table over a store of any
+//! size.
 //!
-//! The search keeps checkpoints instead of rows. To return a row, it scans again from the nearest checkpoint.
+//! The search keeps checkpoints instead of rows. To return a row, it scans again from the nearest
+//! checkpoint.
 
 use crate::broker::{BrowseContext, RecoveryOptions};
 use crate::contents::filter::{Filter, RowCategory};
@@ -8,11 +10,13 @@ use crate::contents::rows::{LogScanProgress, MessageRow, RecoveredLogState, Scan
 use crate::recovery::Location;
 use crate::store::{ReadError, Store, StorePath};
 
-/// A checkpoint is kept after this many rows or after [`CHECKPOINT_BYTES`] bytes, whichever comes first.
+/// A checkpoint is kept after this many rows or after [`CHECKPOINT_BYTES`] bytes, whichever comes
+/// first.
 const CHECKPOINT_ROWS: u64 = 64;
 const CHECKPOINT_BYTES: u64 = 1 << 20;
 
-/// A position in the log from which the search can be repeated, with the number of rows and bytes before it.
+/// A position in the log from which the search can be repeated, with the number of rows and bytes
+/// before it.
 struct SearchCheckpoint {
     row: u64,
     at: ScanPosition,
@@ -70,7 +74,8 @@ impl MessageSearch {
         let Some(from) = self.read.next else {
             return Ok(());
         };
-        // Verifying a checksum reads the entire message body, so do it only if the filter selects invalid messages.
+        // Verifying a checksum reads the entire message body, so do it only if the filter selects
+        // invalid messages.
         let recovered_log = recovered_log.with_sums(self.filter.only == Some(RowCategory::Wrong));
         let (marks, rows) = (&mut self.checkpoints, &mut self.rows);
         let mut last = marks.last().map_or((0, 0), |mark| (mark.row, mark.bytes));
@@ -83,7 +88,8 @@ impl MessageSearch {
             &mut |at, bytes, hit| {
                 let far = rows.saturating_sub(last.0) >= CHECKPOINT_ROWS
                     || bytes.saturating_sub(last.1) >= CHECKPOINT_BYTES;
-                // The records of a batch share one position, so only the first of them can be a checkpoint.
+                // The records of a batch share one position, so only the first of them can be a
+                // checkpoint.
                 let begins = before.replace(at) != Some(at);
                 if begins && (far || marks.is_empty()) {
                     last = (*rows, bytes);
@@ -101,7 +107,8 @@ impl MessageSearch {
         Ok(())
     }
 
-    /// Returns the row number of the search result that contains the byte at `place`, or `None` if the search has not found such a row.
+    /// Returns the row number of the search result that contains the byte at `place`, or `None` if
+    /// the search has not found such a row.
     pub fn row_of(
         &self,
         store: &Store,

@@ -1,4 +1,5 @@
-//! Finds folders that have the name of one of the broker's files. Docker creates one when it mounts a file that does not exist.
+//! Finds folders that have the name of one of the broker's files. Docker creates one when it mounts
+//! a file that does not exist.
 
 use crate::broker::BrokerModel;
 use crate::facts;

@@ -1,4 +1,5 @@
-//! Reports the parts of a store that are missing from the input, and how the verdict depends on them.
+//! Reports the parts of a store that are missing from the input, and how the verdict depends on
+//! them.
 
 use crate::broker::{BadRequest, BrokerModel, RecoveryOptions};
 use crate::facts;
@@ -6,11 +7,13 @@ use crate::recovery::{Fact, Finding, Outcome, Severity, ids};
 use crate::store::{Store, StorePath};
 use std::rc::Rc;
 
-/// The size limit of a log for which recovery is simulated a second time, to see how a missing shutdown marker file changes the result.
+/// The size limit of a log for which recovery is simulated a second time, to see how a missing
+/// shutdown marker file changes the result.
 const MAX_RERUN_BYTES: u64 = 256 << 20;
 
-/// Adds a finding if parts of the store are missing from the input. If the shutdown marker file is missing, recovery is simulated again
-/// with that file added, and a second finding says whether the result changes.
+/// Adds a finding if parts of the store are missing from the input. If the shutdown marker file is
+/// missing, recovery is simulated again with that file added, and a second finding says whether the
+/// result changes.
 pub(super) fn report_missing_parts(
     broker: &dyn BrokerModel,
     store: &Store,
@@ -43,7 +46,8 @@ pub(super) fn report_missing_parts(
         } else {
             let mut with_stop = store.clone();
             with_stop.insert(stop.clone(), Rc::new(Vec::new()));
-            // Pin the broker version, because the added marker file could change the version that is inferred from the files.
+            // Pin the broker version, because the added marker file could change the version that
+            // is inferred from the files.
             let options = RecoveryOptions {
                 release: Some(outcome.broker.release_option(&outcome.broker.release)),
                 ..options.clone()

@@ -10,8 +10,8 @@ use std::collections::BTreeSet;
 const MAX_REPLICAS: usize = 8;
 
 impl BrokerList<'_> {
-    /// Opens the store of each broker node in the input, and returns it with the node's folder name. The result is empty if the input holds
-    /// only one node.
+    /// Opens the store of each broker node in the input, and returns it with the node's folder
+    /// name. The result is empty if the input holds only one node.
     pub fn open_nodes(
         self,
         input: Store,
@@ -34,7 +34,8 @@ impl BrokerList<'_> {
             .collect()
     }
 
-    /// Returns the stores of the other nodes in an input. `folders` are all its stores, and `chosen` is the one that is analysed.
+    /// Returns the stores of the other nodes in an input. `folders` are all its stores, and
+    /// `chosen` is the one that is analysed.
     pub(super) fn open_other_node_stores(
         self,
         input: &Store,
@@ -65,7 +66,8 @@ impl BrokerList<'_> {
     }
 }
 
-/// Returns one folder for each broker node. These are the direct subfolders of the stores' deepest common ancestor.
+/// Returns one folder for each broker node. These are the direct subfolders of the stores' deepest
+/// common ancestor.
 fn node_folders(stores: &[StorePath]) -> BTreeSet<StorePath> {
     let Some(first) = stores.first().filter(|_| stores.len() > 1) else {
         return BTreeSet::new();

@@ -1,4 +1,5 @@
-//! The top-level operations on an opened store. Each one selects the broker, or answers from a capsule that has no files.
+//! The top-level operations on an opened store. Each one selects the broker, or answers from a
+//! capsule that has no files.
 
 use super::{BrokerList, SUPPORTED, failed_reads, missing, model_for};
 use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult};
@@ -14,9 +15,11 @@ use crate::recovery::retention::RetentionForecast;
 use crate::recovery::{Fact, Finding, Outcome, Progress, Severity, ids};
 use crate::store::{ReadError, Store, StorePath};
 
-/// Simulates the broker's startup on a store. With `with_state`, the outcome also includes the broker's state after each stage.
+/// Simulates the broker's startup on a store. With `with_state`, the outcome also includes the
+/// broker's state after each stage.
 ///
-/// A real broker starts on any directory, so the outcome has no verdict if the files are not a store of that broker.
+/// A real broker starts on any directory, so the outcome has no verdict if the files are not a
+/// store of that broker.
 pub fn recover(
     store: &Store,
     options: &RecoveryOptions,
@@ -44,7 +47,8 @@ pub fn recover(
     }
     missing::report_missing_parts(broker, store, options, outcome)?;
     let is_unformatted = outcome.hazards().any(|hazard| hazard.id == NOT_FORMATTED);
-    // Kafka refuses any foreign folder, which says nothing about a store if no file is named after an offset.
+    // Kafka refuses any foreign folder, which says nothing about a store if no file is named after
+    // an offset.
     let has_offset_name = |path: &StorePath| path.name().starts_with("00000");
     let has_no_log = outcome.end.kind == EndKind::Refused
         && !store.files().any(|(path, _)| has_offset_name(path));
@@ -62,7 +66,8 @@ pub fn recover(
     Ok(recovered)
 }
 
-/// Returns a preview to show while the log of a large store is scanned. Returns `None` for a small store, or if no step is known yet.
+/// Returns a preview to show while the log of a large store is scanned. Returns `None` for a small
+/// store, or if no step is known yet.
 pub fn preview_startup(store: &Store, options: &RecoveryOptions) -> Option<StartupPreview> {
     let is_large = store.bytes() >= MIN_PREVIEW_BYTES
         && Evidence::from_capsule_if_options_match(store, options).is_none();
@@ -74,7 +79,8 @@ pub fn preview_startup(store: &Store, options: &RecoveryOptions) -> Option<Start
     preview.flatten().filter(|result| !result.steps.is_empty())
 }
 
-/// Returns an early preview of the startup from file names and sizes; see [`crate::broker::StartupSimulator::preview_startup_from_listing`]. Returns `None` if the files
+/// Returns an early preview of the startup from file names and sizes; see
+/// [`crate::broker::StartupSimulator::preview_startup_from_listing`]. Returns `None` if the files
 /// are not a store, or if the options include edits.
 pub fn preview_from_listing(input: Store, options: &RecoveryOptions) -> Option<StartupPreview> {
     let opened = SUPPORTED.open(input, options, &mut |_| {}).ok()?;
@@ -88,12 +94,15 @@ pub fn preview_from_listing(input: Store, options: &RecoveryOptions) -> Option<S
     preview?.ok().filter(|result| !result.steps.is_empty())
 }
 
-/// The smallest store that gets a preview. For a smaller one, the full result arrives almost as fast.
+/// The smallest store that gets a preview. For a smaller one, the full result arrives almost as
+/// fast.
 const MIN_PREVIEW_BYTES: u64 = 256 << 20;
 
-/// Reads the entire log, passes every lost message to `visit` and returns the counts. All reported loss counts are based on this.
+/// Reads the entire log, passes every lost message to `visit` and returns the counts. All reported
+/// loss counts are based on this.
 ///
-/// `original` is the unmodified store. Returns `None` if the broker does not start, because nothing is lost yet in that case.
+/// `original` is the unmodified store. Returns `None` if the broker does not start, because nothing
+/// is lost yet in that case.
 pub fn losses(
     original: &Store,
     started: &RecoveryResult,
@@ -104,7 +113,8 @@ pub fn losses(
     SUPPORTED.losses(original, started, options, visit, progress)
 }
 
-/// Runs [`losses`] and stores the counts in the outcome. On an error, the outcome gets a finding that marks it as incomplete.
+/// Runs [`losses`] and stores the counts in the outcome. On an error, the outcome gets a finding
+/// that marks it as incomplete.
 pub fn count_losses(
     original: &Store,
     started: &mut RecoveryResult,
@@ -167,7 +177,8 @@ impl BrokerList<'_> {
     }
 }
 
-/// Adds the effect of retention in the first hour to the outcome. Does nothing unless the options give a startup time.
+/// Adds the effect of retention in the first hour to the outcome. Does nothing unless the options
+/// give a startup time.
 pub fn add_retention_forecast(
     original: &Store,
     started: &mut RecoveryResult,
@@ -182,8 +193,8 @@ pub fn add_retention_forecast(
 
 /// Predicts what retention deletes in the first hour after a startup at `at`, in Unix milliseconds.
 ///
-/// Returns `None` if the broker does not start, if its retention is not simulated, or if the input is a saved analysis without the store's
-/// files.
+/// Returns `None` if the broker does not start, if its retention is not simulated, or if the input
+/// is a saved analysis without the store's files.
 pub fn first_hour_retention(
     original: &Store,
     started: &RecoveryResult,
@@ -196,7 +207,8 @@ pub fn first_hour_retention(
         .then(|| model_for(original, options).forecast_retention(original, started, options, at))?
     {
         Err(error) if error.is_unsupported() => None,
-        // On a read error, return an empty forecast, because the result of the startup itself is still valid.
+        // On a read error, return an empty forecast, because the result of the startup itself is
+        // still valid.
         result => Some(result.unwrap_or_default()),
     }
 }
@@ -234,8 +246,8 @@ pub fn parse_consumer_offsets(file: &StorePath, text: &str) -> Option<ConsumerOf
     })
 }
 
-/// Reads the entire store and reports all damage. A startup is simulated first, to flag the findings that affect startup and to count the
-/// lost messages.
+/// Reads the entire store and reports all damage. A startup is simulated first, to flag the
+/// findings that affect startup and to count the lost messages.
 pub fn check(
     store: &Store,
     options: &RecoveryOptions,
@@ -264,7 +276,8 @@ pub fn check_store_with_outcome(
     }
     let broker = model_for(store, options);
     let mut checked = broker.check_integrity(store, options, outcome, progress)?;
-    // Skip the search for earlier truncations if a file cannot be read. The check has already reported that error.
+    // Skip the search for earlier truncations if a file cannot be read. The check has already
+    // reported that error.
     if let Some(salvager) = broker.salvager().filter(|_| checked.unread.is_none()) {
         let mut findings = salvager
             .earlier_truncations(store, options)

@@ -1,7 +1,7 @@
 //! Finds files and folders that the broker needs and that its user may not read or write.
 //!
-//! No file says which user runs the broker. Unless the options name one, it is taken to be the user, other than root, who owns most of
-//! the files that the broker writes.
+//! No file says which user runs the broker. Unless the options name one, it is taken to be the
+//! user, other than root, who owns most of the files that the broker writes.
 
 use crate::broker::{BrokerModel, BrokerUnixUser, RecoveryOptions, RequiredFileAccess};
 use crate::facts;
@@ -14,8 +14,9 @@ use std::iter::successors;
 
 const ROOT: u32 = 0;
 
-/// Returns a finding if the broker's user lacks a file permission that the broker needs. `store` was opened from `folder` of the input. If
-/// the options name no user, an entirely read-only store is treated as a copy made for analysis, and gets only a note.
+/// Returns a finding if the broker's user lacks a file permission that the broker needs. `store`
+/// was opened from `folder` of the input. If the options name no user, an entirely read-only store
+/// is treated as a copy made for analysis, and gets only a note.
 pub(super) fn check_file_permissions(
     broker: &dyn BrokerModel,
     input: &Store,
@@ -98,7 +99,8 @@ struct Permissions<'s> {
 impl Permissions<'_> {
     fn has_permission(&self, path: &StorePath, allows: fn(Ownership, u32, u32) -> bool) -> bool {
         match (self.access)(path) {
-            // If the broker's user appears to be root, the real user is unknown. Check each path against its own owner instead.
+            // If the broker's user appears to be root, the real user is unknown. Check each path
+            // against its own owner instead.
             own if self.uid == ROOT => allows(own, own.uid, own.gid),
             own => allows(own, self.uid, self.gid),
         }
@@ -112,7 +114,8 @@ impl Permissions<'_> {
         self.has_permission(path, Ownership::allows_read_and_write)
     }
 
-    /// Returns true if the broker does not see `path`. That happens when it may not list a parent folder and treats that folder as empty.
+    /// Returns true if the broker does not see `path`. That happens when it may not list a parent
+    /// folder and treats that folder as empty.
     fn is_in_unlistable_folder(&self, path: &StorePath) -> bool {
         let hides = |(depth, folder): (usize, StorePath)| {
             let is_open = match depth {
@@ -135,8 +138,8 @@ impl Permissions<'_> {
                 !(self.may_write(path) && self.may_read(&path.parent())
                     || self.is_in_unlistable_folder(path))
             }
-            // The broker reads the `.bak` file if the main file is unreadable, and fails if both are. Files in an unreadable folder just
-            // count as missing.
+            // The broker reads the `.bak` file if the main file is unreadable, and fails if both
+            // are. Files in an unreadable folder just count as missing.
             RequiredFileAccess::Saved => {
                 let backup = StorePath::new(&format!("{}.bak", path.as_str()));
                 let has_bad_backup = self.store.get(&backup).is_some() && !self.may_read(&backup);

@@ -7,7 +7,8 @@ use crate::store::find::DataEndScanner;
 use crate::store::stripes::StripeScanner;
 use std::sync::Arc;
 
-/// Rebuilds the scanner with which a worker validates its part of a file, from the text that [`StripeScanner::in_words`] produced.
+/// Rebuilds the scanner with which a worker validates its part of a file, from the text that
+/// [`StripeScanner::in_words`] produced.
 pub fn deserialize_scanner(serialized: &str) -> Option<Arc<dyn StripeScanner>> {
     let plain: [Arc<dyn StripeScanner>; 4] = [
         Arc::new(IntactRecordScanner),

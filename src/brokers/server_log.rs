@@ -9,11 +9,12 @@ use crate::store::{ReadAt, Store, StorePath};
 use std::cmp::Reverse;
 use std::rc::Rc;
 
-/// The maximum number of bytes to read from the end of the server log. The last startup is near the end, so older lines are not needed.
+/// The maximum number of bytes to read from the end of the server log. The last startup is near the
+/// end, so older lines are not needed.
 pub(super) const MAX_BYTES: u64 = 32 << 20;
 
-/// Returns the end of the log, oldest lines first. `name` is the name of the current file, such as `server.log`. A compressed file that
-/// is damaged adds a finding.
+/// Returns the end of the log, oldest lines first. `name` is the name of the current file, such as
+/// `server.log`. A compressed file that is damaged adds a finding.
 pub(super) fn read_server_log(
     input: &Store,
     name: &str,
@@ -24,7 +25,8 @@ pub(super) fn read_server_log(
         .filter_map(|(path, file)| Some((rotation_age(path.name(), name)?, path, file)))
         .collect();
     files.sort_by_key(|(age, ..)| age.clone());
-    // Keep only one broker's logs, because the input may hold several. RocketMQ moves its rotated logs into the subdirectory `otherdays`.
+    // Keep only one broker's logs, because the input may hold several. RocketMQ moves its rotated
+    // logs into the subdirectory `otherdays`.
     let folder = files.first()?.1.parent();
     files.retain(|(_, path, _)| {
         path.parent() == folder || path.parent() == folder.join("otherdays")
@@ -35,7 +37,8 @@ pub(super) fn read_server_log(
         if left == 0 {
             break;
         }
-        // Skip a file that cannot be read, because the server log is optional. The store records the failure.
+        // Skip a file that cannot be read, because the server log is optional. The store records
+        // the failure.
         if let Some(file) = decompress_if_gzip(path, file, findings) {
             texts.extend(read_tail(&*file, left));
             left = left.saturating_sub(file.size());
@@ -45,7 +48,8 @@ pub(super) fn read_server_log(
     (!texts.is_empty()).then(|| texts.join("\n"))
 }
 
-/// Returns true if `file` is the name of the log file `name`, or of one of its rotated predecessors.
+/// Returns true if `file` is the name of the log file `name`, or of one of its rotated
+/// predecessors.
 pub(super) fn is_log_file(file: &str, name: &str) -> bool {
     rotation_age(file, name).is_some()
 }

@@ -1,4 +1,5 @@
-//! Chooses the broker's settings file: the best one in the store's folder, or else in the nearest folder above it.
+//! Chooses the broker's settings file: the best one in the store's folder, or else in the nearest
+//! folder above it.
 //!
 //! A path in a settings file is only compared with the paths of the stores, and is never opened.
 
@@ -10,7 +11,8 @@ use crate::store::surroundings::FolderAbove;
 use crate::store::{NearbyFiles, Store, StorePath};
 use std::cmp::Reverse;
 
-/// The settings files that are looked for outside the input. The subfolders are those of the brokers' distributions.
+/// The settings files that are looked for outside the input. The subfolders are those of the
+/// brokers' distributions.
 pub const NEARBY_SETTINGS: NearbyFiles = NearbyFiles {
     subfolders: &["conf", "config", "config/kraft", "etc/kafka"],
     is_wanted: has_usual_name,
@@ -18,7 +20,8 @@ pub const NEARBY_SETTINGS: NearbyFiles = NearbyFiles {
 /// The maximum number of settings files that are compared in one folder.
 const MAX_CANDIDATES: usize = 16;
 
-/// Returns true if a file outside the input is worth reading. Other files there may be private, and are left alone.
+/// Returns true if a file outside the input is worth reading. Other files there may be private, and
+/// are left alone.
 fn has_usual_name(name: &str) -> bool {
     let words = ["broker", "server", "controller", "kafka", "rocketmq"];
     has_settings_extension(name) && words.iter().any(|word| name.contains(word))
@@ -46,7 +49,8 @@ pub(super) struct SettingsSearch<'s> {
 /// A settings file, with the evidence for and against it.
 struct Candidate {
     conf: BrokerConf,
-    /// The number of trailing path components in which a directory in the file agrees with the store's.
+    /// The number of trailing path components in which a directory in the file agrees with the
+    /// store's.
     agreement: usize,
     names_other_store: bool,
     evidence: SettingsEvidence,
@@ -116,7 +120,8 @@ impl SettingsSearch<'_> {
         let folders = std::iter::successors(Some(self.main.clone()), above);
         for folder in folders.chain(self.own.iter().filter(|own| **own != self.main).cloned()) {
             self.record_unopened(self.input, &folder, "");
-            // The only node in the input is meant to start with the file that was provided, and fails if the IDs differ.
+            // The only node in the input is meant to start with the file that was provided, and
+            // fails if the IDs differ.
             let is_foreign = |file: &Candidate| {
                 folder != self.main
                     && (file.names_other_store
@@ -133,8 +138,9 @@ impl SettingsSearch<'_> {
         Vec::new()
     }
 
-    /// Returns the files that could apply in the nearest folder above the input that has any. The user did not provide these files, so the
-    /// farther away one is, the more it must show that it is this store's.
+    /// Returns the files that could apply in the nearest folder above the input that has any. The
+    /// user did not provide these files, so the farther away one is, the more it must show that it
+    /// is this store's.
     fn search_outside(&self, passed_over: &mut Vec<Candidate>) -> Vec<Candidate> {
         let surroundings = &self.input.surroundings;
         let on_host =
@@ -180,7 +186,8 @@ impl SettingsSearch<'_> {
         Vec::new()
     }
 
-    /// Records the settings files of `folder` that could not be opened as failed reads. The paths of `files` are relative to `base`.
+    /// Records the settings files of `folder` that could not be opened as failed reads. The paths
+    /// of `files` are relative to `base`.
     fn record_unopened(&self, files: &Store, folder: &StorePath, base: &str) {
         for (path, error) in files
             .unlisted()
@@ -198,7 +205,8 @@ impl SettingsSearch<'_> {
         }
     }
 
-    /// Returns the settings files among `files`, in the order that their broker prefers. `files` are relative to `folder`.
+    /// Returns the settings files among `files`, in the order that their broker prefers. `files`
+    /// are relative to `folder`.
     fn candidates(
         &self,
         mut files: Store,
@@ -233,8 +241,8 @@ impl SettingsSearch<'_> {
     }
 }
 
-/// Returns the paths at which other stores could be in `folder`: its other subfolders, and the store's own path with such a subfolder in
-/// place of its own.
+/// Returns the paths at which other stores could be in `folder`: its other subfolders, and the
+/// store's own path with such a subfolder in place of its own.
 fn neighbours(folder: &FolderAbove, own: &[String]) -> Vec<String> {
     let depth = components(&folder.path).count();
     let mut paths = Vec::new();

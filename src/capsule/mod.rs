@@ -1,4 +1,5 @@
-//! A capsule is a small .zip file with the analysis of a store. Opening it shows the same results as the store, however large that was.
+//! A capsule is a small .zip file with the analysis of a store. Opening it shows the same results
+//! as the store, however large that was.
 //!
 //! | member of the .zip | contents |
 //! |---|---|
@@ -6,8 +7,9 @@
 //! | `evidence` | the results of the analysis in MessagePack, which preserves the types of facts |
 //! | `bytes` | the included byte ranges, concatenated |
 //!
-//! An opened capsule acts as a store. If it includes every byte, the analysis runs again. Otherwise the results come from the stored
-//! [`Evidence`], and reading a byte that was left out fails with an error that says so.
+//! An opened capsule acts as a store. If it includes every byte, the analysis runs again. Otherwise
+//! the results come from the stored [`Evidence`], and reading a byte that was left out fails with
+//! an error that says so.
 //!
 //! | module | job |
 //! |---|---|
@@ -16,8 +18,9 @@
 //! | `stored` | the versions of the evidence, and their migrations |
 //! | `names` | the names file, and which capsule it belongs to |
 //!
-//! A redacted capsule contains no bytes of the store's files. Only valid records could be masked field by field, and the bytes that decide
-//! a recovery are usually not valid. Even a checksum would reveal a short text to a brute-force search.
+//! A redacted capsule contains no bytes of the store's files. Only valid records could be masked
+//! field by field, and the bytes that decide a recovery are usually not valid. Even a checksum
+//! would reveal a short text to a brute-force search.
 //!
 //! [`crate::what_if::evidence`] computes the evidence.
 //!
@@ -38,23 +41,27 @@ use crate::store::{ReadAt, ReadError, StorePath};
 use serde::{Deserialize, Serialize};
 use std::rc::Rc;
 
-/// The file name of the manifest. A .zip that contains this file is a capsule (a saved analysis of a store).
+/// The file name of the manifest. A .zip that contains this file is a capsule (a saved analysis of
+/// a store).
 pub const MANIFEST_FILE: &str = "capsule.json";
 const EVIDENCE_FILE: &str = "evidence";
 const BYTES_FILE: &str = "bytes";
 
-/// The suffix of the file that maps the placeholders in a redacted capsule (a saved analysis) to the real names: `case.names.json`.
+/// The suffix of the file that maps the placeholders in a redacted capsule (a saved analysis) to
+/// the real names: `case.names.json`.
 pub const NAMES_FILE_SUFFIX: &str = ".names.json";
 
-/// The version of the file format for saved analyses. Raise it for any change that older programs cannot read.
+/// The version of the file format for saved analyses. Raise it for any change that older programs
+/// cannot read.
 const SCHEMA: &str = "storescope-capsule/2";
 
-/// The reason that a read error gives when the requested bytes were left out of the capsule (a saved analysis).
+/// The reason that a read error gives when the requested bytes were left out of the capsule (a
+/// saved analysis).
 const REASON_NOT_INCLUDED: &str = "not in the capsule";
 const REASON_REDACTED: &str = "not in the capsule, which was made without names";
 
-/// Describes a read error for the user. If a capsule (a saved analysis) left the bytes out, the file is not damaged, so the text says what
-/// to do instead.
+/// Describes a read error for the user. If a capsule (a saved analysis) left the bytes out, the
+/// file is not damaged, so the text says what to do instead.
 pub fn describe_read_error(error: &ReadError, language: Language) -> String {
     match error.why.as_str() {
         REASON_NOT_INCLUDED => language.text("capsule.not-kept").to_owned(),
@@ -63,11 +70,13 @@ pub fn describe_read_error(error: &ReadError, language: Language) -> String {
     }
 }
 
-/// The contents of `capsule.json`, which describes a capsule (a saved analysis) to users and to other programs.
+/// The contents of `capsule.json`, which describes a capsule (a saved analysis) to users and to
+/// other programs.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Manifest {
-    /// A notice that the store was edited before the analysis. `None` if the store was analysed unchanged.
+    /// A notice that the store was edited before the analysis. `None` if the store was analysed
+    /// unchanged.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edited: Option<String>,
     pub schema: String,
@@ -90,18 +99,21 @@ pub struct Manifest {
     pub files: Vec<ManifestFile>,
 }
 
-/// Returns the format version to assume for stored analysis results without one. The first release of storescope did not record it.
+/// Returns the format version to assume for stored analysis results without one. The first release
+/// of storescope did not record it.
 fn first_version() -> usize {
     1
 }
 
 impl Manifest {
-    /// Returns true if the saved analysis includes every byte of the store, so that any analysis can run again.
+    /// Returns true if the saved analysis includes every byte of the store, so that any analysis
+    /// can run again.
     pub fn includes_all_store_bytes(&self) -> bool {
         self.files.iter().all(ManifestFile::is_complete)
     }
 
-    /// Replaces the real names in all paths with placeholders such as `topic-1`, or restores the real names, depending on `aliases`.
+    /// Replaces the real names in all paths with placeholders such as `topic-1`, or restores the
+    /// real names, depending on `aliases`.
     fn apply_aliases(&mut self, aliases: &mut Aliases) {
         aliases.replace_in_path(&mut self.name);
         for dir in &mut self.dirs {
@@ -112,13 +124,15 @@ impl Manifest {
         }
     }
 
-    /// Returns the broker, creation time and tool version, as arguments for the message template `capsule.of`.
+    /// Returns the broker, creation time and tool version, as arguments for the message template
+    /// `capsule.of`.
     pub fn facts(&self) -> Facts {
         facts! { broker = Fact::word(self.broker.clone()), made = self.made, tool = Fact::word(self.tool.clone()) }
     }
 }
 
-/// A file of the store, and which of its byte ranges are included in the capsule (a saved analysis).
+/// A file of the store, and which of its byte ranges are included in the capsule (a saved
+/// analysis).
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ManifestFile {
     pub path: StorePath,
@@ -137,7 +151,8 @@ impl ManifestFile {
     }
 }
 
-/// The size limit for reading one file of the .zip into memory. The .zip is untrusted input, and storescope never writes a file this large.
+/// The size limit for reading one file of the .zip into memory. The .zip is untrusted input, and
+/// storescope never writes a file this large.
 const MAX_MEMBER_BYTES: u64 = 256 << 20;
 
 /// Reads one file of the .zip into memory, up to the size limit.

@@ -1,7 +1,9 @@
-//! Finds the names file of a redacted capsule (a saved analysis). That file maps each alias, such as `topic-1`, to the real name.
+//! Finds the names file of a redacted capsule (a saved analysis). That file maps each alias, such
+//! as `topic-1`, to the real name.
 //!
-//! The file is one JSON object from alias to name. Its key [`FINGERPRINT_KEY`] holds the fingerprint of its capsule. Files from the first
-//! release of storescope have no fingerprint, so they are matched by comparing their aliases with those in the capsule.
+//! The file is one JSON object from alias to name. Its key [`FINGERPRINT_KEY`] holds the
+//! fingerprint of its capsule. Files from the first release of storescope have no fingerprint, so
+//! they are matched by comparing their aliases with those in the capsule.
 
 use super::{Manifest, read_member};
 use crate::decode::hex;
@@ -13,11 +15,12 @@ use crate::store::{Store, StorePath};
 use sha2::{Digest, Sha256};
 use std::collections::BTreeSet;
 
-/// The JSON key for the hash that ties a file of real names to its redacted analysis. The other keys are placeholders such as `topic-1`,
-/// which never start with `$`.
+/// The JSON key for the hash that ties a file of real names to its redacted analysis. The other
+/// keys are placeholders such as `topic-1`, which never start with `$`.
 pub(super) const FINGERPRINT_KEY: &str = "$capsule";
 
-/// Returns a hash that identifies a saved analysis by its contents. The contents are redacted, so the hash reveals no name.
+/// Returns a hash that identifies a saved analysis by its contents. The contents are redacted, so
+/// the hash reveals no name.
 pub(super) fn fingerprint(made: i64, evidence: &[u8]) -> String {
     hex(&Sha256::new()
         .chain_update(made.to_be_bytes())
@@ -25,13 +28,14 @@ pub(super) fn fingerprint(made: i64, evidence: &[u8]) -> String {
         .finalize())
 }
 
-/// Returns true for `case.names.json`, and also for `case.names (1).json`, which is how browsers name a second download.
+/// Returns true for `case.names.json`, and also for `case.names (1).json`, which is how browsers
+/// name a second download.
 fn is_names_file(path: &StorePath) -> bool {
     path.name().contains(".names") && path.name().ends_with(".json")
 }
 
-/// Finds the input file that lists the real names for this redacted analysis, and returns its table. If no file matches, returns a warning
-/// for each rejected file.
+/// Finds the input file that lists the real names for this redacted analysis, and returns its
+/// table. If no file matches, returns a warning for each rejected file.
 pub(super) fn find_alias_table(
     input_files: &Store,
     manifest: &Manifest,
@@ -81,8 +85,8 @@ pub(super) fn find_alias_table(
         .ok_or(warnings)
 }
 
-/// Returns true if `table` fits the redacted analysis: both have the same `topic-N` and `group-N` placeholders, and the table has every
-/// `name-N` that the analysis uses.
+/// Returns true if `table` fits the redacted analysis: both have the same `topic-N` and `group-N`
+/// placeholders, and the table has every `name-N` that the analysis uses.
 fn matches_capsule_aliases(table: &AliasTable, manifest: &Manifest, evidence: &Evidence) -> bool {
     // Redact a copy of the analysis again, only to collect the placeholder names that occur in it.
     let mut collector = Aliases::default();

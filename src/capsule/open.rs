@@ -1,4 +1,5 @@
-//! Finds a capsule (a saved analysis in a .zip file) among the input files, and opens it as a store.
+//! Finds a capsule (a saved analysis in a .zip file) among the input files, and opens it as a
+//! store.
 
 use super::{
     BYTES_FILE, EVIDENCE_FILE, MANIFEST_FILE, Manifest, REASON_NOT_INCLUDED, REASON_REDACTED,
@@ -11,7 +12,8 @@ use crate::store::partial_file::{AvailableRange, PartialFile};
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 use std::rc::Rc;
 
-/// A saved analysis that has been opened: its manifest, its results, and a store that serves the included bytes.
+/// A saved analysis that has been opened: its manifest, its results, and a store that serves the
+/// included bytes.
 pub struct Capsule {
     pub about: Manifest,
     pub evidence: Rc<Evidence>,
@@ -19,7 +21,8 @@ pub struct Capsule {
 }
 
 impl Capsule {
-    /// Returns the recovery options with which the saved analysis was computed. They apply unless the user overrides them.
+    /// Returns the recovery options with which the saved analysis was computed. They apply unless
+    /// the user overrides them.
     pub fn conf(&self) -> BrokerConf {
         let options = &self.evidence.asked;
         BrokerConf {
@@ -32,8 +35,8 @@ impl Capsule {
     }
 }
 
-/// Opens the saved analysis among the input files, or returns `None` if there is none. Redacted names are restored if the input also has
-/// the matching `.names.json` file.
+/// Opens the saved analysis among the input files, or returns `None` if there is none. Redacted
+/// names are restored if the input also has the matching `.names.json` file.
 pub fn open(input_files: &Store) -> Option<Result<Capsule, ReadError>> {
     let mut files = input_files.files();
     let (path, file) = files.find(|(path, _)| path.name() == MANIFEST_FILE)?;

@@ -1,4 +1,5 @@
-//! Creates a capsule (a saved analysis): chooses the byte ranges to include, redacts the names, and writes the .zip.
+//! Creates a capsule (a saved analysis): chooses the byte ranges to include, redacts the names, and
+//! writes the .zip.
 
 use super::{
     BYTES_FILE, EVIDENCE_FILE, MANIFEST_FILE, Manifest, ManifestFile, SCHEMA, names, stored,
@@ -17,9 +18,11 @@ use std::collections::BTreeMap;
 use std::io::Write;
 use std::ops::Range;
 
-/// The maximum number of store bytes to save with an analysis. A smaller store is included completely, so every analysis can run again.
+/// The maximum number of store bytes to save with an analysis. A smaller store is included
+/// completely, so every analysis can run again.
 const MAX_INCLUDED_BYTES: u64 = 4 << 20;
-/// The number of bytes to include around each file position that a recovery step or finding refers to, and at each end of a file.
+/// The number of bytes to include around each file position that a recovery step or finding refers
+/// to, and at each end of a file.
 const CONTEXT_BYTES: u64 = 4 << 10;
 /// Files up to this size, such as checkpoints, flags and configuration, are included completely.
 const SMALL_FILE_BYTES: u64 = 64 << 10;
@@ -29,12 +32,13 @@ pub struct PackedCapsule {
     manifest: Manifest,
     evidence: Evidence,
     bytes: Vec<u8>,
-    /// The real name for each placeholder such as `topic-1`. The table is not written into the .zip, because only the store's owner should
-    /// have it.
+    /// The real name for each placeholder such as `topic-1`. The table is not written into the
+    /// .zip, because only the store's owner should have it.
     pub table: AliasTable,
 }
 
-/// Packs a store and its analysis into a capsule (a file for sharing). `made` is the current time in Unix milliseconds.
+/// Packs a store and its analysis into a capsule (a file for sharing). `made` is the current time
+/// in Unix milliseconds.
 pub fn pack(
     store: &Store,
     mut evidence: Evidence,
@@ -107,7 +111,8 @@ pub fn pack(
 }
 
 impl PackedCapsule {
-    /// Returns the contents of the `.names.json` file: the real name for each placeholder, and a hash that identifies this saved analysis.
+    /// Returns the contents of the `.names.json` file: the real name for each placeholder, and a
+    /// hash that identifies this saved analysis.
     pub fn table_as_json(&self) -> String {
         let evidence = stored::encode(&self.evidence).unwrap_or_default();
         let mut table = self.table.clone();
@@ -131,7 +136,8 @@ impl PackedCapsule {
         write_zip(&files, to).map_err(|error| error.to_string())
     }
 
-    /// Writes the single-file HTML build of storescope (`page`) with this analysis embedded. Opening the file then shows the analysis.
+    /// Writes the single-file HTML build of storescope (`page`) with this analysis embedded.
+    /// Opening the file then shows the analysis.
     pub fn write_page(&self, page: &str, mut to: impl Write) -> Result<(), String> {
         let mut zip = Vec::new();
         self.write(&mut zip)?;
@@ -143,8 +149,9 @@ impl PackedCapsule {
 
 type RangesByFile = BTreeMap<StorePath, Vec<Range<u64>>>;
 
-/// Chooses the byte ranges to save with an analysis. A small store is included completely. For a large store, the order of priority is:
-/// small files, the positions of recovery steps, findings and lost messages, and both ends of each file.
+/// Chooses the byte ranges to save with an analysis. A small store is included completely. For a
+/// large store, the order of priority is: small files, the positions of recovery steps, findings
+/// and lost messages, and both ends of each file.
 fn choose_included_byte_ranges(store: &Store, evidence: &Evidence) -> RangesByFile {
     let mut kept = RangesByFile::new();
     if store.bytes() <= MAX_INCLUDED_BYTES {

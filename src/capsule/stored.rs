@@ -1,8 +1,10 @@
-//! Serializes the evidence (the analysis results) for a capsule, and migrates evidence from older capsules to the current version.
+//! Serializes the evidence (the analysis results) for a capsule, and migrates evidence from older
+//! capsules to the current version.
 //!
-//! The evidence is MessagePack with named fields. `tests/page/evidence-schema.txt` lists every field of the current version with
-//! its type, and a test fails if one of them is no longer written. A new field needs only `#[serde(default)]`. Any other change needs a
-//! migration at the end of [`MIGRATIONS`], which also raises [`VERSION`].
+//! The evidence is MessagePack with named fields. `tests/page/evidence-schema.txt` lists every
+//! field of the current version with its type, and a test fails if one of them is no longer
+//! written. A new field needs only `#[serde(default)]`. Any other change needs a migration at the
+//! end of [`MIGRATIONS`], which also raises [`VERSION`].
 
 use crate::evidence::Evidence;
 use rmpv::Value;
@@ -17,7 +19,8 @@ pub(super) fn encode(evidence: &Evidence) -> Result<Vec<u8>, String> {
     rmp_serde::to_vec_named(evidence).map_err(|error| error.to_string())
 }
 
-/// Deserializes analysis results that were stored in format `version`, and migrates them if that version is an older one.
+/// Deserializes analysis results that were stored in format `version`, and migrates them if that
+/// version is an older one.
 pub(super) fn decode(mut bytes: &[u8], version: usize) -> Result<Evidence, String> {
     let damaged = |error: &dyn std::fmt::Display| format!("the capsule is damaged: {error}");
     let Some(migrations) = version
@@ -39,7 +42,8 @@ pub(super) fn decode(mut bytes: &[u8], version: usize) -> Result<Evidence, Strin
     rmp_serde::from_slice(&migrated).map_err(|error| damaged(&error))
 }
 
-/// The nesting limit for decoding MessagePack, so that a hostile file cannot exhaust the stack. Real analysis results are far less nested.
+/// The nesting limit for decoding MessagePack, so that a hostile file cannot exhaust the stack.
+/// Real analysis results are far less nested.
 const MAX_DEPTH: usize = 128;
 
 fn field_of_map<'v>(map: &'v Value, name: &str) -> Option<&'v Value> {
@@ -47,8 +51,8 @@ fn field_of_map<'v>(map: &'v Value, name: &str) -> Option<&'v Value> {
     fields.find_map(|(key, value)| (key.as_str() == Some(name)).then_some(value))
 }
 
-/// Removes the repair plans that fake a clean shutdown of Kafka. Format version 1 could contain them. They are unsafe, because retention
-/// deletes live data after such a repair.
+/// Removes the repair plans that fake a clean shutdown of Kafka. Format version 1 could contain
+/// them. They are unsafe, because retention deletes live data after such a repair.
 fn drop_fake_clean_shutdown_plans(evidence: &mut Value) {
     let is_withdrawn = |remedy: &Value| {
         let id = field_of_map(remedy, "id").and_then(Value::as_str);

@@ -1,7 +1,9 @@
-//! Where consumers resume after startup: the offset range of every queue, each group's committed offset, and what it receives next.
+//! Where consumers resume after startup: the offset range of every queue, each group's committed
+//! offset, and what it receives next.
 //!
-//! Three offsets are easily confused: a message's byte offset in the log, its sequence number in its queue (the queue offset), and a
-//! group's committed offset. The committed offset is stored separately, and is compared here with the queue offsets.
+//! Three offsets are easily confused: a message's byte offset in the log, its sequence number in
+//! its queue (the queue offset), and a group's committed offset. The committed offset is stored
+//! separately, and is compared here with the queue offsets.
 //!
 //! Each broker fills in these types by reading its offset files as its next startup would.
 
@@ -12,7 +14,8 @@ use crate::recovery::result::outcome::BrokerUsed;
 use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
 
-/// The queues and consumer groups once the broker is ready. Unknown values are omitted, because a missing offset is not 0.
+/// The queues and consumer groups once the broker is ready. Unknown values are omitted, because a
+/// missing offset is not 0.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ConsumerOffsets {
@@ -46,13 +49,14 @@ impl ConsumerOffsets {
         serde_json::to_string(self).unwrap_or_default()
     }
 
-    /// Returns true if the offset ranges of the queues are known. They are unknown if only a consumer offset file was read, without a
-    /// store.
+    /// Returns true if the offset ranges of the queues are known. They are unknown if only a
+    /// consumer offset file was read, without a store.
     pub fn knows_queues(&self) -> bool {
         self.commit_log.is_some() || !self.topics.is_empty()
     }
 
-    /// Returns the number of redeliveries. A message counts once for each group that receives it again.
+    /// Returns the number of redeliveries. A message counts once for each group that receives it
+    /// again.
     pub fn delivered_twice(&self) -> u64 {
         let again = self.groups.iter().filter_map(|row| row.next.again);
         again.fold(0, |sum, span| sum.saturating_add(span.messages))
@@ -72,7 +76,8 @@ pub struct QueueEnds {
     /// The store time of the last message, in Unix milliseconds.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_update: Option<i64>,
-    /// The high watermark, if it is below the end. Consumers get the later records once enough replicas have them.
+    /// The high watermark, if it is below the end. Consumers get the later records once enough
+    /// replicas have them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub high_watermark: Option<i64>,
     /// The offset at which an open transaction blocks `read_committed` consumers.
@@ -97,18 +102,21 @@ pub struct LogEnds {
 pub struct ReplicaEpochState {
     /// The epochs as startup loads them.
     pub epochs: Epochs,
-    /// The offset up to which the node knew the log to be replicated, limited to the end of the log.
+    /// The offset up to which the node knew the log to be replicated, limited to the end of the
+    /// log.
     pub confirmed: i64,
     /// The end of the log at startup. It may be lower once the node becomes master.
     pub end: i64,
 }
 
 impl ReplicaEpochState {
-    /// Returns the epochs that this node sends to its slaves once it is master. The new `epoch` is appended, unless its number or its start
-    /// (`log_end`) is not higher than the previous epoch's.
+    /// Returns the epochs that this node sends to its slaves once it is master. The new `epoch` is
+    /// appended, unless its number or its start (`log_end`) is not higher than the previous
+    /// epoch's.
     pub fn as_master(&self, log_end: i64, epoch: i32) -> Epochs {
         let mut epochs = self.epochs.clone();
-        // A new master first dispatches its unconfirmed messages, and in doing so removes the epochs that start at the end of the log.
+        // A new master first dispatches its unconfirmed messages, and in doing so removes the
+        // epochs that start at the end of the log.
         if self.confirmed < self.end {
             epochs.truncate_suffix(log_end);
         }
@@ -126,12 +134,14 @@ pub struct DispatchLag {
     /// The log offset that the consume queues reached in the input files.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub queues_to: Option<i64>,
-    /// The log offset that the index reached in the input files. Messages without a key are not indexed.
+    /// The log offset that the index reached in the input files. Messages without a key are not
+    /// indexed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub index_to: Option<i64>,
 }
 
-/// A group's progress on one queue, as `mqadmin consumerProgress` or `kafka-consumer-groups --describe` prints it.
+/// A group's progress on one queue, as `mqadmin consumerProgress` or
+/// `kafka-consumer-groups --describe` prints it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct GroupProgress {
@@ -146,7 +156,8 @@ pub struct GroupProgress {
     pub consumer_offset: Option<i64>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub diff: Option<i64>,
-    /// The store time of the last consumed message in Unix milliseconds, as the broker's own tool reports it.
+    /// The store time of the last consumed message in Unix milliseconds, as the broker's own tool
+    /// reports it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_time: Option<i64>,
     /// The offset belongs to a broadcasting client, which stores it locally. No broker reads it.
@@ -155,8 +166,9 @@ pub struct GroupProgress {
     /// The log offset of the next message that the group receives.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub log_offset: Option<i64>,
-    /// How long retention keeps the group's unread messages. It is `None` if the group has no unread messages, if they are in the log file
-    /// that is still being written, or if no startup time was given.
+    /// How long retention keeps the group's unread messages. It is `None` if the group has no
+    /// unread messages, if they are in the log file that is still being written, or if no startup
+    /// time was given.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kept: Option<RetentionDeadline>,
     pub next: NextDelivery,
@@ -168,7 +180,8 @@ pub struct GroupProgress {
 pub struct RetentionDeadline {
     /// The earliest time at which the message expires, in Unix milliseconds.
     pub until: i64,
-    /// The milliseconds from startup to `until`. It is zero or negative if the message has already expired.
+    /// The milliseconds from startup to `until`. It is zero or negative if the message has already
+    /// expired.
     pub left: i64,
     /// The number of log files that are deleted before the message's file if the disk fills up.
     pub files_before: u64,
@@ -178,8 +191,8 @@ pub struct RetentionDeadline {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct NextDelivery {
-    /// The queue offset of the first message that the group receives. If the files do not determine the offset, it is `None` and `why` says
-    /// what it depends on.
+    /// The queue offset of the first message that the group receives. If the files do not determine
+    /// the offset, it is `None` and `why` says what it depends on.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub offset: Option<i64>,
     /// Why the group resumes at that offset. Its text key is `next.<id>`.

@@ -1,8 +1,9 @@
-//! The epochs of a replicated log. Each master that the controller elects begins an epoch at the end of its log, so comparing the epochs
-//! of two nodes shows how far their logs agree.
+//! The epochs of a replicated log. Each master that the controller elects begins an epoch at the
+//! end of its log, so comparing the epochs of two nodes shows how far their logs agree.
 //!
-//! The comparison uses the recorded epochs and not the messages. If a master failed to record its epoch, the logs may differ before the
-//! offset that both take to be common. Source: RocketMQ's `EpochFileCache` and `AutoSwitchHAClient#doTruncate`.
+//! The comparison uses the recorded epochs and not the messages. If a master failed to record its
+//! epoch, the logs may differ before the offset that both take to be common. Source: RocketMQ's
+//! `EpochFileCache` and `AutoSwitchHAClient#doTruncate`.
 
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -40,8 +41,8 @@ impl Epochs {
         self.0.retain(|_, start| *start < offset);
     }
 
-    /// Records a new epoch (`appendEntry`). Returns false and records nothing unless its number and start are both higher than the last
-    /// epoch's.
+    /// Records a new epoch (`appendEntry`). Returns false and records nothing unless its number and
+    /// start are both higher than the last epoch's.
     pub fn begin(&mut self, epoch: i32, start: i64) -> bool {
         let is_next = self
             .last()
@@ -52,8 +53,9 @@ impl Epochs {
         is_next
     }
 
-    /// Returns the offset up to which this node's log agrees with the master's log (`findConsistentPoint`). The logs end at `end` and
-    /// `master_end`. Returns `None` if no epoch starts at the same offset in both logs.
+    /// Returns the offset up to which this node's log agrees with the master's log
+    /// (`findConsistentPoint`). The logs end at `end` and `master_end`. Returns `None` if no epoch
+    /// starts at the same offset in both logs.
     pub fn consistent_point(&self, end: i64, master: &Self, master_end: i64) -> Option<i64> {
         let mut newest_first = self.0.iter().rev();
         newest_first.find_map(|(epoch, start)| {
@@ -65,7 +67,8 @@ impl Epochs {
         })
     }
 
-    /// Returns the end offset of an epoch. The last epoch ends at `log_end`, or at `i64::MAX` if the epoch starts after `log_end`.
+    /// Returns the end offset of an epoch. The last epoch ends at `log_end`, or at `i64::MAX` if
+    /// the epoch starts after `log_end`.
     fn end_offset_of_epoch(&self, epoch: i32, log_end: i64) -> i64 {
         let mut later = self.0.range(epoch..);
         let start = later.next().map_or(i64::MAX, |(_, start)| *start);
@@ -92,7 +95,8 @@ mod tests {
         assert_eq!(other.consistent_point(1500, &new, 2000), None);
     }
 
-    /// Two epochs have the same start offset when there are two elections with no message between them.
+    /// Two epochs have the same start offset when there are two elections with no message between
+    /// them.
     #[test]
     fn an_epoch_with_the_same_start_as_the_last_is_not_recorded() {
         let mut epochs: Epochs = [(1, 0), (2, 1000)].into_iter().collect();

@@ -1,4 +1,5 @@
-//! Filters for the table of messages. [`crate::view_model::browse::message_filter`] parses them from the user's input.
+//! Filters for the table of messages. [`crate::view_model::browse::message_filter`] parses them
+//! from the user's input.
 
 use super::rows::{BatchRecord, Message, MessageRow, RowContent, RowFate};
 use crate::decode::Value;
@@ -46,7 +47,8 @@ pub struct Filter {
     pub queue_offset: Option<RangeInclusive<i64>>,
     /// The log offset that is stored in the message.
     pub log_offset: Option<RangeInclusive<i64>>,
-    /// The log offset at which the message actually starts. A single offset selects the message that contains that byte.
+    /// The log offset at which the message actually starts. A single offset selects the message
+    /// that contains that byte.
     pub stands_at: Option<RangeInclusive<i64>>,
     /// Matches if any of the message's keys does.
     pub key: Option<TextPattern>,
@@ -61,8 +63,8 @@ pub struct Filter {
     pub codec: Option<TextPattern>,
     /// The producer id of a record.
     pub producer: Option<RangeInclusive<i64>>,
-    /// Patterns that must each match the topic, the tag, a key or the unique key. For a record, they may also occur in its key, headers
-    /// or value.
+    /// Patterns that must each match the topic, the tag, a key or the unique key. For a record,
+    /// they may also occur in its key, headers or value.
     pub any: Vec<TextPattern>,
     pub only: Option<RowCategory>,
 }
@@ -82,7 +84,8 @@ pub enum RowCategory {
     Control,
 }
 
-/// The complete key, value and headers of a Kafka record, for filtering. The record's table row holds only their first bytes.
+/// The complete key, value and headers of a Kafka record, for filtering. The record's table row
+/// holds only their first bytes.
 #[derive(Clone, Copy)]
 pub struct RecordBytes<'r> {
     pub key: Option<&'r [u8]>,
@@ -91,8 +94,8 @@ pub struct RecordBytes<'r> {
 }
 
 impl Filter {
-    /// Returns true if the table row of a RocketMQ message or an end marker matches the filter. `property` looks up a property of the
-    /// message by name.
+    /// Returns true if the table row of a RocketMQ message or an end marker matches the filter.
+    /// `property` looks up a property of the message by name.
     pub fn matches_row<'p>(
         &self,
         row: &MessageRow,
@@ -221,7 +224,8 @@ impl Filter {
             })
     }
 
-    /// Returns the positions in a log file at which matching rows can be, or `None` if the file has none. `start` is the file's log offset.
+    /// Returns the positions in a log file at which matching rows can be, or `None` if the file has
+    /// none. `start` is the file's log offset.
     pub(crate) fn positions_in_file(
         &self,
         start: Option<i64>,
@@ -249,7 +253,8 @@ impl Filter {
         }
     }
 
-    /// Returns true if a row without a message, such as the end of a file, matches. Any condition on a message field excludes such rows.
+    /// Returns true if a row without a message, such as the end of a file, matches. Any condition
+    /// on a message field excludes such rows.
     fn matches_end_marker(&self, row: &MessageRow) -> bool {
         let is_in_range = self.stands_at.as_ref().is_none_or(|range| {
             // Of these rows, only damage has an extent that an offset can refer to.

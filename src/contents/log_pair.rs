@@ -10,7 +10,8 @@ pub struct LogComparison {
     pub log: String,
     pub left: EntryTotals,
     pub right: EntryTotals,
-    /// The first offset at which the entries differ or only one side has an entry. It is `None` if the logs are identical.
+    /// The first offset at which the entries differ or only one side has an entry. It is `None` if
+    /// the logs are identical.
     pub first_difference: Option<i64>,
     pub only_left: EntryTotals,
     pub only_right: EntryTotals,

@@ -7,7 +7,8 @@ use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-/// The categories of lost messages that a diagram distinguishes. Later variants are drawn on top of earlier ones.
+/// The categories of lost messages that a diagram distinguishes. Later variants are drawn on top of
+/// earlier ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum LossClass {
     Undelivered,
@@ -61,7 +62,8 @@ impl LossRanges {
         }
     }
 
-    /// Returns the ranges in order. Where there are too many, those with the smallest gaps between them are merged.
+    /// Returns the ranges in order. Where there are too many, those with the smallest gaps between
+    /// them are merged.
     pub(crate) fn ranges(&self) -> Vec<LossRange> {
         let mut ranges = self.ranges.clone();
         ranges.sort_unstable();
@@ -115,15 +117,17 @@ impl DiagramRowLosses {
 pub struct LossMap {
     /// The key is a topic for queues (`Orders`), and a directory name for partitions (`orders-3`).
     pub rows: BTreeMap<String, DiagramRowLosses>,
-    /// The losses of all queues together, by commit log offset. Kafka partitions have no common offsets, so they are not counted here.
+    /// The losses of all queues together, by commit log offset. Kafka partitions have no common
+    /// offsets, so they are not counted here.
     pub log: DiagramRowLosses,
-    /// The log offset and store time of the last lost message. The diagram's time axis needs this sample, because recovery reads no
-    /// timestamps after the truncation point.
+    /// The log offset and store time of the last lost message. The diagram's time axis needs this
+    /// sample, because recovery reads no timestamps after the truncation point.
     pub last_time: Option<(i64, i64)>,
 }
 
 impl LossMap {
-    /// Adds a lost message to the diagram row of its topic or partition. Messages that retention deleted are ignored.
+    /// Adds a lost message to the diagram row of its topic or partition. Messages that retention
+    /// deleted are ignored.
     pub fn add(&mut self, loss: &Loss) {
         let Some(class) = LossClass::from_loss(loss) else {
             return;

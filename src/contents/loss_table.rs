@@ -18,17 +18,20 @@ use std::ops::Range;
 pub struct LossFilter {
     /// The conditions on topic, queue, offset, keys, tag and time.
     pub message: Filter,
-    /// Selects only the messages that are lost for this reason. `None` selects every reason except deletion by retention.
+    /// Selects only the messages that are lost for this reason. `None` selects every reason except
+    /// deletion by retention.
     pub fate: Option<LossFate>,
     /// Selects only messages that are intact in the input files.
     pub readable: bool,
-    /// Selects only the user messages if it is true, and only the internal and aborted records if it is false.
+    /// Selects only the user messages if it is true, and only the internal and aborted records if
+    /// it is false.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub user: Option<bool>,
 }
 
 impl LossFilter {
-    /// Narrows a range of consecutive lost messages to those that match the filter. Returns `None` if none matches.
+    /// Narrows a range of consecutive lost messages to those that match the filter. Returns `None`
+    /// if none matches.
     fn matching_part(&self, run: Loss) -> Option<Loss> {
         let run = match &self.message.queue_offset {
             Some(offsets) => {
@@ -46,7 +49,8 @@ impl LossFilter {
         self.matches(&run).then_some(run)
     }
 
-    /// Returns true if the loss matches the filter. If the loss covers several consecutive messages, only the first is tested.
+    /// Returns true if the loss matches the filter. If the loss covers several consecutive
+    /// messages, only the first is tested.
     pub fn matches(&self, loss: &Loss) -> bool {
         let fate = self
             .fate
@@ -74,15 +78,18 @@ pub struct LostTopic {
     /// The lost offsets of each queue or partition.
     #[serde(default)]
     pub queues: BTreeMap<i32, LostOffsets>,
-    /// Counts by hour, keyed by the hour's start in Unix milliseconds. Messages whose hour is unknown are not included.
+    /// Counts by hour, keyed by the hour's start in Unix milliseconds. Messages whose hour is
+    /// unknown are not included.
     pub hours: BTreeMap<i64, u64>,
-    /// The time range of the messages whose hour is unknown, estimated from the store times of their neighbours in the log.
+    /// The time range of the messages whose hour is unknown, estimated from the store times of
+    /// their neighbours in the log.
     #[serde(default)]
     pub between: Option<(i64, i64)>,
     /// The number of messages for which not even a time range is known.
     #[serde(default)]
     pub timeless: u64,
-    /// The earliest and the latest store time of the topic's lost messages, as far as times are known.
+    /// The earliest and the latest store time of the topic's lost messages, as far as times are
+    /// known.
     #[serde(default)]
     pub stored: Option<(i64, i64)>,
 }
@@ -95,8 +102,9 @@ pub struct LostOffsets {
     pub lost: u64,
 }
 
-/// Returns the time range in which a lost message was stored. A message without a timestamp is dated by the samples before and after it in
-/// `clock`, a list of log offsets with their store times.
+/// Returns the time range in which a lost message was stored. A message without a timestamp is
+/// dated by the samples before and after it in `clock`, a list of log offsets with their store
+/// times.
 fn store_time_range(loss: &Loss, clock: &[(i64, i64)]) -> Option<(i64, i64)> {
     if let Some(time) = loss.store_timestamp {
         return Some((time, time));
@@ -113,7 +121,8 @@ fn store_time_range(loss: &Loss, clock: &[(i64, i64)]) -> Option<(i64, i64)> {
 pub struct LostTopics(BTreeMap<String, LostTopic>);
 
 impl LostTopics {
-    /// Counts a loss. `clock` is [`crate::recovery::replay::map::StoreMap::clock`], which dates messages that have no timestamp.
+    /// Counts a loss. `clock` is [`crate::recovery::replay::map::StoreMap::clock`], which dates
+    /// messages that have no timestamp.
     pub fn add(&mut self, loss: &Loss, clock: &[(i64, i64)]) {
         match self.0.get_mut(&loss.topic) {
             _ if !loss.fate.is_loss() => {}
@@ -179,8 +188,8 @@ impl LostTopic {
 pub type RereadLossesCallback<'a> =
     &'a mut dyn FnMut(&mut dyn FnMut(Loss)) -> Result<(), ReadError>;
 
-/// The lost messages of a store, in bounded memory. The rows near the last requested page are buffered, and the log is read again for
-/// any others.
+/// The lost messages of a store, in bounded memory. The rows near the last requested page are
+/// buffered, and the log is read again for any others.
 pub struct LossTable {
     pub topics: LostTopics,
     pub(crate) map: LossMap,
@@ -209,7 +218,8 @@ impl LossTable {
         }
     }
 
-    /// Adds a loss. `clock` is [`crate::recovery::replay::map::StoreMap::clock`], which dates messages that have no timestamp.
+    /// Adds a loss. `clock` is [`crate::recovery::replay::map::StoreMap::clock`], which dates
+    /// messages that have no timestamp.
     pub fn add(&mut self, loss: &Loss, clock: &[(i64, i64)]) {
         self.topics.add(loss, clock);
         self.map.add(loss);
@@ -218,7 +228,8 @@ impl LossTable {
         }
     }
 
-    /// Visits every loss that matches `filter`. Unless all losses are buffered, it calls `again` to read them from the log.
+    /// Visits every loss that matches `filter`. Unless all losses are buffered, it calls `again` to
+    /// read them from the log.
     pub fn each(
         &self,
         filter: &LossFilter,
@@ -234,7 +245,8 @@ impl LossTable {
         Ok(())
     }
 
-    /// Returns a range of the rows that match `filter`. Unless these rows are buffered, it calls `again` to read them from the log.
+    /// Returns a range of the rows that match `filter`. Unless these rows are buffered, it calls
+    /// `again` to read them from the log.
     pub fn rows(
         &mut self,
         filter: &LossFilter,
@@ -436,7 +448,8 @@ mod tests {
         assert_eq!(second[0].slot.offset(), 2);
     }
 
-    /// Only the log offset of a missing message is known, so its store time is estimated from its neighbours in the log.
+    /// Only the log offset of a missing message is known, so its store time is estimated from its
+    /// neighbours in the log.
     #[test]
     fn a_missing_message_is_dated_by_its_neighbours() {
         const HOUR: i64 = 3_600_000;

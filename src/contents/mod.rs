@@ -1,4 +1,5 @@
-//! Broker-independent types for the contents of a store: table rows, filters, consumer offsets and decoded bytes.
+//! Broker-independent types for the contents of a store: table rows, filters, consumer offsets and
+//! decoded bytes.
 
 mod compat;
 pub mod consumer_offsets;

@@ -1,6 +1,8 @@
-//! Compares two nodes that have copies of the same queues, such as after a failover, to show what is lost if only one continues.
+//! Compares two nodes that have copies of the same queues, such as after a failover, to show what
+//! is lost if only one continues.
 //!
-//! It compares only offsets. It does not check that the messages at an offset are the same on both nodes.
+//! It compares only offsets. It does not check that the messages at an offset are the same on both
+//! nodes.
 
 use super::consumer_offsets::{ConsumerOffsets, GroupProgress, LogEnds, QueueEnds};
 use crate::decode::num::{long_len, pos_of};
@@ -27,18 +29,22 @@ pub struct NodePairComparison {
 pub struct FailoverResult {
     /// The number of messages that only the other node has.
     pub lost: u64,
-    /// The number of groups whose committed offset is higher on the other node. `again` counts the messages that they receive again.
+    /// The number of groups whose committed offset is higher on the other node. `again` counts the
+    /// messages that they receive again.
     pub groups_back: u64,
     pub again: u64,
     /// The number of groups that have a committed offset only on the other node.
     pub groups_without: u64,
-    /// The path of this node's consumer offset file, if it has one that could replace the other node's.
+    /// The path of this node's consumer offset file, if it has one that could replace the other
+    /// node's.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub positions_file: Option<String>,
-    /// What the other node does with its log as this node's slave, if both are in a controller's replica group.
+    /// What the other node does with its log as this node's slave, if both are in a controller's
+    /// replica group.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub follower: Option<SlaveTruncationAction>,
-    /// True if only this node's consumer offset file was given, without its store, so that the node has no log to continue with.
+    /// True if only this node's consumer offset file was given, without its store, so that the node
+    /// has no log to continue with.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_file: bool,
 }
@@ -48,13 +54,15 @@ pub struct FailoverResult {
 #[serde(rename_all = "camelCase")]
 pub enum SlaveTruncationAction {
     KeepsAll,
-    /// The slave truncates at `offset` if a message starts there. Otherwise it fails and retries forever.
+    /// The slave truncates at `offset` if a message starts there. Otherwise it fails and retries
+    /// forever.
     Cuts {
         offset: i64,
         bytes: i64,
     },
-    /// Like `Cuts`, but only if the slave connects before the master stores a new message. Otherwise the slave keeps its own messages up to
-    /// `kept_to`. The master has different messages there, but no epoch reveals the difference.
+    /// Like `Cuts`, but only if the slave connects before the master stores a new message.
+    /// Otherwise the slave keeps its own messages up to `kept_to`. The master has different
+    /// messages there, but no epoch reveals the difference.
     CutsAtOnce {
         offset: i64,
         bytes: i64,
@@ -106,7 +114,8 @@ pub struct QueuePair {
     pub queue_id: i32,
     pub left: LogEnds,
     pub right: LogEnds,
-    /// The queues end at the same offset but with different timestamps, so both nodes were written to.
+    /// The queues end at the same offset but with different timestamps, so both nodes were written
+    /// to.
     pub is_forked: bool,
 }
 
@@ -131,8 +140,8 @@ impl NodePairComparison {
         };
         pair.left.follower = SlaveTruncationAction::predict(right, left);
         pair.right.follower = SlaveTruncationAction::predict(left, right);
-        // A replica of a commit log should have all of its queues. Kafka spreads partitions over nodes, so a partition that one node lacks
-        // is not lost.
+        // A replica of a commit log should have all of its queues. Kafka spreads partitions over
+        // nodes, so a partition that one node lacks is not lost.
         let is_of_one = |of: &ConsumerOffsets| of.commit_log.is_some() || !of.knows_queues();
         let is_one_log = is_of_one(left) && is_of_one(right);
         let both_know = left.knows_queues() && right.knows_queues();
@@ -178,7 +187,8 @@ impl NodePairComparison {
             };
             let left_end = end(left, &left_ends);
             let right_end = end(right, &right_ends);
-            // If a node was given only as a consumer offset file, its queue ends are unknown. Use the other node's queue end instead.
+            // If a node was given only as a consumer offset file, its queue ends are unknown. Use
+            // the other node's queue end instead.
             let or_other = |own: Option<i64>, other| own.or(other).unwrap_or(i64::MAX);
             let [of_left, of_right] = &mut groups;
             of_left.add_queue_offsets(&group, ours, theirs, or_other(left_end, right_end));
@@ -220,8 +230,8 @@ impl NodePairComparison {
         if ours.max_offset == theirs.max_offset && !is_forked {
             return;
         }
-        // Count only the extra messages that the node with the longer queue still has. Messages that its retention has already deleted
-        // cannot be saved by choosing that node.
+        // Count only the extra messages that the node with the longer queue still has. Messages
+        // that its retention has already deleted cannot be saved by choosing that node.
         let only = |of: LogEnds, other: LogEnds| {
             let from = other.max_offset.max(of.min_offset);
             pos_of(of.max_offset.saturating_sub(from))
@@ -247,7 +257,8 @@ impl NodePairComparison {
         self.queues.is_empty() && self.groups.is_empty()
     }
 
-    /// Returns the number of queues that have diverged, because messages were written to both nodes.
+    /// Returns the number of queues that have diverged, because messages were written to both
+    /// nodes.
     pub fn forked(&self) -> usize {
         self.queues.iter().filter(|queue| queue.is_forked).count()
     }
@@ -268,7 +279,8 @@ impl FailoverResult {
         self.lost == 0 && !self.loses_offsets()
     }
 
-    /// Returns true if a consumer group has a lower committed offset on this node than on the other, or none.
+    /// Returns true if a consumer group has a lower committed offset on this node than on the
+    /// other, or none.
     pub fn loses_offsets(&self) -> bool {
         self.groups_back > 0 || self.groups_without > 0
     }
@@ -285,7 +297,8 @@ struct GroupOffsetRollback {
 impl GroupOffsetRollback {
     fn add_queue_offsets(&mut self, group: &str, here: Option<i64>, there: Option<i64>, end: i64) {
         match (here, there) {
-            // Limit the count to the end of this node's queue, because this node has no later messages to redeliver.
+            // Limit the count to the end of this node's queue, because this node has no later
+            // messages to redeliver.
             (Some(here), Some(there)) if here < there.min(end) => {
                 self.back.insert(group.to_owned());
                 let again = there.min(end).saturating_sub(here);

@@ -15,7 +15,8 @@ pub struct ReplicaComparison {
     /// True if neither a name nor a shared message shows that all nodes are replicas of each other.
     #[serde(default)]
     pub is_unconfirmed: bool,
-    /// The partitions whose copies have different topic ids. Only copies with the same id were compared.
+    /// The partitions whose copies have different topic ids. Only copies with the same id were
+    /// compared.
     #[serde(default)]
     pub recreated: Vec<String>,
 }
@@ -45,7 +46,8 @@ pub struct ComparedLog {
     pub elected: bool,
     /// The log is the cluster's metadata, which the controllers reconcile by themselves.
     pub metadata: bool,
-    /// The number of entries that several nodes have, but with different bytes where no checksum shows which copy is damaged.
+    /// The number of entries that several nodes have, but with different bytes where no checksum
+    /// shows which copy is damaged.
     #[serde(default)]
     pub altered: u64,
     /// The offset of the first of those entries.
@@ -62,7 +64,8 @@ pub struct ReplicaLogStatus {
     pub end: Option<i64>,
     /// The offset at which the copy ends once the node has started, or `None` if it does not start.
     pub end_after_startup: Option<i64>,
-    /// The number of messages that another node has and this node lacks. Only messages at or after this copy's start offset count.
+    /// The number of messages that another node has and this node lacks. Only messages at or after
+    /// this copy's start offset count.
     pub missing: u64,
     /// Messages before this copy's start that another node still has.
     pub older: u64,
@@ -70,7 +73,8 @@ pub struct ReplicaLogStatus {
     pub damaged: u64,
     /// True if the node, started without repairs, ends up with the same log as the leader.
     pub catches_up: bool,
-    /// The offset at which this copy diverges from the leader's. `forked` counts this copy's messages from there on that the leader lacks.
+    /// The offset at which this copy diverges from the leader's. `forked` counts this copy's
+    /// messages from there on that the leader lacks.
     pub forks_at: Option<i64>,
     pub forked: u64,
     /// True if this node is configured as the master.
@@ -88,7 +92,8 @@ pub enum ReplicaFix {
     Fetch,
     /// The node never catches up, so its copy must be replaced with the leader's.
     Replace,
-    /// This copy is the leader's and needs a repair itself. Entries that it lacks are copied from the other nodes' files.
+    /// This copy is the leader's and needs a repair itself. Entries that it lacks are copied from
+    /// the other nodes' files.
     Repair,
 }
 
@@ -100,7 +105,8 @@ impl ComparedLog {
 }
 
 impl ReplicaComparison {
-    /// Returns the logs whose copies differ. Metadata logs are left out, because they always differ between running nodes.
+    /// Returns the logs whose copies differ. Metadata logs are left out, because they always differ
+    /// between running nodes.
     pub fn differing_logs(&self) -> impl Iterator<Item = &ComparedLog> + Clone {
         self.logs
             .iter()

@@ -1,6 +1,8 @@
-//! The rows that the browsing views show: log messages, queue and index entries, and the steps of simulated look-ups.
+//! The rows that the browsing views show: log messages, queue and index entries, and the steps of
+//! simulated look-ups.
 //!
-//! The types are independent of the broker, whose own field and status names appear in them as data. [`super::filter`] selects rows.
+//! The types are independent of the broker, whose own field and status names appear in them as
+//! data. [`super::filter`] selects rows.
 
 mod entries;
 mod fetch;
@@ -24,7 +26,8 @@ pub use recovered_log::{RecoveredLogState, RowFate};
 use crate::recovery::Facts;
 use serde::{Deserialize, Serialize};
 
-/// A localizable explanation: a text id and its arguments. For a problem with a row, the key in [`crate::language`] is `row.<id>`.
+/// A localizable explanation: a text id and its arguments. For a problem with a row, the key in
+/// [`crate::language`] is `row.<id>`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Explanation {
     pub id: String,

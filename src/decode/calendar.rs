@@ -1,7 +1,8 @@
 //! Converts between Unix time and dates in the proleptic Gregorian calendar, in UTC.
 //!
-//! A corrupt timestamp can lie far beyond the year 9999, where jiff's range ends. The calendar repeats every 400 years, so a date is
-//! converted within the cycle that starts in 1970, and the whole cycles are added afterwards.
+//! A corrupt timestamp can lie far beyond the year 9999, where jiff's range ends. The calendar
+//! repeats every 400 years, so a date is converted within the cycle that starts in 1970, and the
+//! whole cycles are added afterwards.
 
 use jiff::SignedDuration;
 use jiff::civil::{Date, Time};
@@ -22,7 +23,8 @@ pub fn date_from_days(days: i64) -> (i64, i64, i64) {
     (year, date.month().into(), date.day().into())
 }
 
-/// Returns the days from 1970-01-01 to the first day of a month, or `None` if the month is invalid or the result overflows.
+/// Returns the days from 1970-01-01 to the first day of a month, or `None` if the month is invalid
+/// or the result overflows.
 pub(crate) fn epoch_days_at_month_start(year: i64, month: i64) -> Option<i64> {
     let years = year.checked_sub(EPOCH.year().into())?;
     let in_cycle = i16::try_from(years.rem_euclid(CYCLE_YEARS)).ok()?;

@@ -1,6 +1,7 @@
 //! Computes checksums as the brokers do, and locates small corruptions from a checksum mismatch.
 
-/// Computes CRC-32 (IEEE) with the top bit cleared, because RocketMQ keeps it in a Java `int` (`UtilAll.crc32`).
+/// Computes CRC-32 (IEEE) with the top bit cleared, because RocketMQ keeps it in a Java `int`
+/// (`UtilAll.crc32`).
 pub fn rocketmq_crc32(bytes: &[u8]) -> u32 {
     crc32(bytes) & 0x7fff_ffff
 }
@@ -16,8 +17,9 @@ pub const IEEE: u32 = 0xedb8_8320;
 /// The CRC-32C polynomial in reflected form.
 pub const CASTAGNOLI: u32 = 0x82f6_3b78;
 
-/// Locates a single flipped bit from `difference`, the XOR of the stored and the computed checksum of `len` bytes. Returns the byte
-/// position and the bit mask, or `None` if no single bit explains the mismatch.
+/// Locates a single flipped bit from `difference`, the XOR of the stored and the computed checksum
+/// of `len` bytes. Returns the byte position and the bit mask, or `None` if no single bit explains
+/// the mismatch.
 pub fn flipped_bit(polynomial: u32, difference: u32, len: usize) -> Option<(usize, u8)> {
     let mut left_by_bit = polynomial;
     for byte in (0..len).rev() {
@@ -32,10 +34,12 @@ pub fn flipped_bit(polynomial: u32, difference: u32, len: usize) -> Option<(usiz
     None
 }
 
-/// Finds the one byte whose change explains `difference`, the XOR of the stored and the computed checksum of `len` bytes. Returns its
-/// position and the bits that changed, or `None` unless exactly one byte fits.
+/// Finds the one byte whose change explains `difference`, the XOR of the stored and the computed
+/// checksum of `len` bytes. Returns its position and the bits that changed, or `None` unless
+/// exactly one byte fits.
 ///
-/// Other damage is mistaken for a single changed byte with a probability of `len` in 2²⁴, so callers should limit `len`.
+/// Other damage is mistaken for a single changed byte with a probability of `len` in 2²⁴, so
+/// callers should limit `len`.
 pub(crate) fn locate_single_corrupt_byte(
     polynomial: u32,
     difference: u32,

@@ -1,9 +1,10 @@
-//! Lets a decoder report the name and the position of every field. A scan passes `()` to ignore them, and the inspector collects them
-//! in a [`FieldTree`].
+//! Lets a decoder report the name and the position of every field. A scan passes `()` to ignore
+//! them, and the inspector collects them in a [`FieldTree`].
 
 use serde::{Deserialize, Serialize};
 
-/// Receives every field that a decoder reads, in order. `start` is relative to where the decoder began.
+/// Receives every field that a decoder reads, in order. `start` is relative to where the decoder
+/// began.
 pub trait Fields {
     /// Receives one field. `value` is called only if the receiver wants the value.
     fn field(
@@ -15,7 +16,8 @@ pub trait Fields {
     );
 }
 
-/// The unit type ignores all decoded fields. A log scan passes `()`, so that the compiler removes the calls to `field`.
+/// The unit type ignores all decoded fields. A log scan passes `()`, so that the compiler removes
+/// the calls to `field`.
 impl Fields for () {
     #[inline]
     fn field(&mut self, _: &'static str, _: usize, _: usize, _: impl FnOnce() -> Value) {}
@@ -63,7 +65,8 @@ pub struct FieldTree {
     /// The number of rows that were left out to limit the size of the display.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub more: u64,
-    /// The reason why the decoder stopped before the record's end, or `None` if the whole record was decoded.
+    /// The reason why the decoder stopped before the record's end, or `None` if the whole record
+    /// was decoded.
     pub stopped: Option<String>,
 }
 

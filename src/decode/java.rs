@@ -1,10 +1,12 @@
-//! Reproduces Java behaviour that recovery results depend on: decoding text, hashing strings and parsing numbers.
+//! Reproduces Java behaviour that recovery results depend on: decoding text, hashing strings and
+//! parsing numbers.
 
 use super::num::java_int;
 use std::borrow::Cow;
 
-/// Decodes bytes like `new String(bytes, UTF_8)`. Unlike Rust's lossy decoding, Java replaces an encoded surrogate, complete or
-/// truncated, with one replacement character instead of one for each byte.
+/// Decodes bytes like `new String(bytes, UTF_8)`. Unlike Rust's lossy decoding, Java replaces an
+/// encoded surrogate, complete or truncated, with one replacement character instead of one for each
+/// byte.
 pub fn string(bytes: &[u8]) -> Cow<'_, str> {
     match std::str::from_utf8(bytes) {
         Ok(text) => Cow::Borrowed(text),
@@ -56,7 +58,8 @@ pub fn hash_onto(head: i32, text: &str) -> i32 {
     hash_utf8(head, text.as_bytes())
 }
 
-/// Continues the Java string hash `head` over UTF-8 bytes. ASCII input, which most tags and keys are, is hashed without decoding.
+/// Continues the Java string hash `head` over UTF-8 bytes. ASCII input, which most tags and keys
+/// are, is hashed without decoding.
 #[inline]
 pub fn hash_utf8(head: i32, bytes: &[u8]) -> i32 {
     hash_ascii(head, bytes).unwrap_or_else(|| hash_utf16(head, bytes))
@@ -69,8 +72,9 @@ fn hash_utf16(head: i32, bytes: &[u8]) -> i32 {
     })
 }
 
-/// Continues the Java string hash `head` over ASCII bytes, or returns `None` for other text. For speed, eight bytes are hashed at once:
-/// three multiplications combine them into pairs, then groups of four, then one value.
+/// Continues the Java string hash `head` over ASCII bytes, or returns `None` for other text. For
+/// speed, eight bytes are hashed at once: three multiplications combine them into pairs, then
+/// groups of four, then one value.
 #[inline]
 fn hash_ascii(head: i32, bytes: &[u8]) -> Option<i32> {
     let join = |word: u64, bits: u32, every_other: u64, times: u64| {
@@ -93,8 +97,9 @@ fn hash_ascii(head: i32, bytes: &[u8]) -> Option<i32> {
     })
 }
 
-/// Sorts entries into the iteration order of a `ConcurrentHashMap` with `bins` initial bins: by bin, and then by insertion. A real map
-/// that has been resized may order the entries of one bin differently.
+/// Sorts entries into the iteration order of a `ConcurrentHashMap` with `bins` initial bins: by
+/// bin, and then by insertion. A real map that has been resized may order the entries of one bin
+/// differently.
 pub fn hash_map_order<T>(bins: usize, mut entries: Vec<T>, hash: impl Fn(&T) -> i32) -> Vec<T> {
     let mut bins = bins.max(1);
     while entries.len() >= bins.saturating_sub(bins / 4) {
@@ -108,7 +113,8 @@ pub fn hash_map_order<T>(bins: usize, mut entries: Vec<T>, hash: impl Fn(&T) -> 
     entries
 }
 
-/// Parses like `Integer.parseInt`, with `None` for a `NumberFormatException`. Java accepts a leading sign and digits of any script.
+/// Parses like `Integer.parseInt`, with `None` for a `NumberFormatException`. Java accepts a
+/// leading sign and digits of any script.
 pub fn parse_int(text: &str) -> Option<i32> {
     parse_long(text).and_then(|long| i32::try_from(long).ok())
 }
@@ -134,8 +140,8 @@ pub fn parse_long(text: &str) -> Option<i64> {
     })
 }
 
-/// Returns the decimal value of a digit in any script, like Java's `Character.digit` for one UTF-16 code unit. In every script the ten
-/// digits are consecutive.
+/// Returns the decimal value of a digit in any script, like Java's `Character.digit` for one UTF-16
+/// code unit. In every script the ten digits are consecutive.
 fn unicode_digit(c: char) -> Option<u32> {
     const ZEROS: [u16; 36] = [
         0x0660, 0x06f0, 0x07c0, 0x0966, 0x09e6, 0x0a66, 0x0ae6, 0x0b66, 0x0be6, 0x0c66, 0x0ce6,

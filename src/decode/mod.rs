@@ -1,5 +1,5 @@
-//! Broker-independent decoding: the byte cursor that the format decoders use, checksums, integer conversions, dates and Java's text
-//! handling.
+//! Broker-independent decoding: the byte cursor that the format decoders use, checksums, integer
+//! conversions, dates and Java's text handling.
 
 pub mod calendar;
 mod compat;
@@ -30,17 +30,19 @@ pub fn hex(bytes: &[u8]) -> String {
 /// The reason why a cursor could not read a value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CursorError {
-    /// The buffered slice is too short, but the file has more bytes. Retry with at least `bytes` bytes from the start of the record.
+    /// The buffered slice is too short, but the file has more bytes. Retry with at least `bytes`
+    /// bytes from the start of the record.
     NeedMore { bytes: usize },
     /// The file ends here (Java: `BufferUnderflowException`).
     Underflow { need: u64, left: u64 },
 }
 
-/// Reads consecutive big-endian values from a slice of a file. Its methods are always inlined, because the web app is optimized for
-/// size and a scan reads twenty values from every message.
+/// Reads consecutive big-endian values from a slice of a file. Its methods are always inlined,
+/// because the web app is optimized for size and a scan reads twenty values from every message.
 ///
-/// The slice begins at the start of a record, and may hold less than the rest of the file. A corrupt length makes the broker read past the
-/// record, so the cursor also allows reads up to the end of the *file*.
+/// The slice begins at the start of a record, and may hold less than the rest of the file. A
+/// corrupt length makes the broker read past the record, so the cursor also allows reads up to the
+/// end of the *file*.
 #[derive(Clone)]
 pub struct Cursor<'a> {
     bytes: &'a [u8],
@@ -51,7 +53,8 @@ pub struct Cursor<'a> {
 }
 
 impl<'a> Cursor<'a> {
-    /// Creates a cursor. `left` is the distance from the start of `bytes` to the end of the file, and nothing past it is read.
+    /// Creates a cursor. `left` is the distance from the start of `bytes` to the end of the file,
+    /// and nothing past it is read.
     pub fn new(bytes: &'a [u8], left: u64) -> Self {
         let len = num::usize_of(left).min(bytes.len());
         let bytes = bytes.get(..len).unwrap_or(bytes);

@@ -1,5 +1,6 @@
-//! Converts between Java's `int` and `long` (signed and wrapping), file positions (`u64`) and slice lengths (`usize`, which has 32 bits
-//! in wasm). The conversions are in one place so that the rest of the library needs no `as`.
+//! Converts between Java's `int` and `long` (signed and wrapping), file positions (`u64`) and slice
+//! lengths (`usize`, which has 32 bits in wasm). The conversions are in one place so that the rest
+//! of the library needs no `as`.
 
 /// Converts a slice length to a `u64`.
 #[expect(
@@ -10,7 +11,8 @@ pub const fn u64_of(len: usize) -> u64 {
     len as u64
 }
 
-/// Converts a `u64` to a slice length, saturating. In wasm, `usize::MAX` is past the end of every slice, like any position over 4 GiB.
+/// Converts a `u64` to a slice length, saturating. In wasm, `usize::MAX` is past the end of every
+/// slice, like any position over 4 GiB.
 pub fn usize_of(pos: u64) -> usize {
     usize::try_from(pos).unwrap_or(usize::MAX)
 }

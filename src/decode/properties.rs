@@ -1,7 +1,8 @@
 //! Parses a `.properties` file as Java does (`Properties#load`).
 //!
-//! A line has a key, a separator (`=`, `:` or a space) and a value. `#` and `!` begin comments, and a trailing `\` continues the line.
-//! Escapes such as `\t`, `\n` and `\u00e9` are decoded. The encoding is ISO-8859-1. If a key occurs twice, the last value wins.
+//! A line has a key, a separator (`=`, `:` or a space) and a value. `#` and `!` begin comments, and
+//! a trailing `\` continues the line. Escapes such as `\t`, `\n` and `\u00e9` are decoded. The
+//! encoding is ISO-8859-1. If a key occurs twice, the last value wins.
 
 use std::collections::BTreeMap;
 
@@ -27,24 +28,27 @@ pub fn properties(bytes: &[u8]) -> BTreeMap<String, String> {
     entries
 }
 
-/// The placeholder for a `\u` escape without four hexadecimal digits. The file is read as ISO-8859-1, so it cannot contain this character
-/// literally.
+/// The placeholder for a `\u` escape without four hexadecimal digits. The file is read as
+/// ISO-8859-1, so it cannot contain this character literally.
 const MALFORMED: char = '\u{fffd}';
 
-/// Returns true if a parsed value had a malformed `\u` escape, which makes Java reject the entire file.
+/// Returns true if a parsed value had a malformed `\u` escape, which makes Java reject the entire
+/// file.
 pub(crate) fn has_malformed_unicode_escape(value: &str) -> bool {
     value.contains(MALFORMED)
 }
 
 const BLANKS: [char; 3] = [' ', '\t', '\u{c}'];
 
-/// Returns true if the line continues on the next one, because it ends in an odd number of backslashes.
+/// Returns true if the line continues on the next one, because it ends in an odd number of
+/// backslashes.
 fn ends_with_line_continuation(line: &str) -> bool {
     let backslashes = line.chars().rev().take_while(|letter| *letter == '\\');
     backslashes.count() & 1 == 1
 }
 
-/// Splits a line into key and value at the first unescaped `=`, `:` or whitespace, and trims whitespace around the separator.
+/// Splits a line into key and value at the first unescaped `=`, `:` or whitespace, and trims
+/// whitespace around the separator.
 fn split_key_value(line: &str) -> (&str, &str) {
     let mut escaped = false;
     let end = line.find(|letter: char| {

@@ -1,6 +1,8 @@
-//! Decodes text files that users supply: UTF-8 with or without a byte order mark, UTF-16 from PowerShell, or GBK from a Chinese Windows.
+//! Decodes text files that users supply: UTF-8 with or without a byte order mark, UTF-16 from
+//! PowerShell, or GBK from a Chinese Windows.
 //!
-//! Files that a broker reads itself are not decoded here, because the broker does not accept these forms.
+//! Files that a broker reads itself are not decoded here, because the broker does not accept these
+//! forms.
 
 use encoding_rs::{Encoding, GB18030, UTF_8};
 use std::borrow::Cow;
@@ -11,7 +13,8 @@ pub(crate) fn decode_text_file(bytes: &[u8]) -> String {
     decode_as(encoding, bytes.get(mark_len..).unwrap_or_default())
 }
 
-/// Decodes the end of a file that starts with `head`. For UTF-16, `tail` must start at an even offset.
+/// Decodes the end of a file that starts with `head`. For UTF-16, `tail` must start at an even
+/// offset.
 pub(crate) fn decode_text_file_tail(head: &[u8], tail: &[u8]) -> String {
     let text = decode_as(encoding_of(head).0, tail);
     text.strip_prefix('\u{feff}')
@@ -41,7 +44,8 @@ fn utf8_or_gbk(bytes: &[u8]) -> Option<Cow<'_, str>> {
     utf8.or_else(|| GB18030.decode_without_bom_handling_and_without_replacement(bytes))
 }
 
-/// Decodes a path in an archive. Bytes of an unknown encoding become `%xx`, so that different names stay different.
+/// Decodes a path in an archive. Bytes of an unknown encoding become `%xx`, so that different names
+/// stay different.
 pub(crate) fn decode_path(bytes: &[u8]) -> String {
     utf8_or_gbk(bytes).map_or_else(
         || percent_encoding::percent_encode(bytes, percent_encoding::CONTROLS).to_string(),

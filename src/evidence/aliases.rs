@@ -1,12 +1,14 @@
-//! Replaces user data in an outcome with aliases: topics, groups, folders, and any message text that a step quotes.
+//! Replaces user data in an outcome with aliases: topics, groups, folders, and any message text
+//! that a step quotes.
 //!
-//! Each fact (a value that fills a slot in a text) has a type that says whether it is user data: see [`crate::recovery::replay::fact`]. For
-//! the components of a path, [`crate::recovery::replay::reserved_names`] decides that. A name gets the same alias everywhere, so that a
-//! reader can trace a queue through a report. Equal checksums get the same alias too, such as `number-1`. The [`AliasTable`] reverses the
-//! redaction.
+//! Each fact (a value that fills a slot in a text) has a type that says whether it is user data:
+//! see [`crate::recovery::replay::fact`]. For the components of a path,
+//! [`crate::recovery::replay::reserved_names`] decides that. A name gets the same alias everywhere,
+//! so that a reader can trace a queue through a report. Equal checksums get the same alias too,
+//! such as `number-1`. The [`AliasTable`] reverses the redaction.
 //!
-//! The destructuring patterns in this file list every field, even those without user data. A new field therefore does not compile until its
-//! author has decided how to redact it.
+//! The destructuring patterns in this file list every field, even those without user data. A new
+//! field therefore does not compile until its author has decided how to redact it.
 
 use crate::decode::hex;
 use crate::recovery::edit::HexBytes;
@@ -21,35 +23,42 @@ use crate::store::{ReadError, StorePath};
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 
-/// The placeholder for the operating system's error message in a redacted result. The original message cannot be restored.
+/// The placeholder for the operating system's error message in a redacted result. The original
+/// message cannot be restored.
 const REDACTED_ERROR_MESSAGE: &str = "…";
 
-/// The prefix of the placeholder that replaces a sensitive number in a redacted report, as in `number-1`.
+/// The prefix of the placeholder that replaces a sensitive number in a redacted report, as in
+/// `number-1`.
 const NUMBER_PREFIX: &str = "number-";
 
-/// Maps each placeholder in a redacted report, such as `topic-1`, to the real name. The table is needed to undo a redaction.
+/// Maps each placeholder in a redacted report, such as `topic-1`, to the real name. The table is
+/// needed to undo a redaction.
 pub type AliasTable = BTreeMap<String, String>;
 
-/// Redacts a report by replacing real names with aliases such as `topic-1`. An instance from [`Aliases::for_restoring_real_names`] does the
-/// reverse.
+/// Redacts a report by replacing real names with aliases such as `topic-1`. An instance from
+/// [`Aliases::for_restoring_real_names`] does the reverse.
 #[derive(Default)]
 pub struct Aliases {
     /// The replacement for each name.
     names: HashMap<String, String>,
-    /// The placeholder for each number that could reveal user data. A checksum, for example, lets a short text be found by brute force.
+    /// The placeholder for each number that could reveal user data. A checksum, for example, lets a
+    /// short text be found by brute force.
     numbers: HashMap<i64, String>,
-    /// The original bytes, in hex, of each write in a redacted repair plan. The keys are `bytes-1`, `bytes-2` and so on, in write order.
+    /// The original bytes, in hex, of each write in a redacted repair plan. The keys are `bytes-1`,
+    /// `bytes-2` and so on, in write order.
     written: AliasTable,
     topics: u32,
     groups: u32,
     others: u32,
     writes: u32,
-    /// True when undoing a redaction. No new placeholders are then assigned, and a name that is not in the table stays unchanged.
+    /// True when undoing a redaction. No new placeholders are then assigned, and a name that is not
+    /// in the table stays unchanged.
     is_restoring: bool,
 }
 
 impl Aliases {
-    /// Creates an instance that undoes a redaction, by replacing the placeholders in `table` with the real names.
+    /// Creates an instance that undoes a redaction, by replacing the placeholders in `table` with
+    /// the real names.
     pub fn for_restoring_real_names(table: &AliasTable) -> Self {
         let pairs = table.iter();
         Self {
@@ -62,7 +71,8 @@ impl Aliases {
         }
     }
 
-    /// Returns the real name for each placeholder, such as `topic-1`, that has been assigned so far.
+    /// Returns the real name for each placeholder, such as `topic-1`, that has been assigned so
+    /// far.
     pub fn table(&self) -> AliasTable {
         let mut table = self.written.clone();
         let names = self.names.iter();
@@ -72,7 +82,8 @@ impl Aliases {
         table
     }
 
-    /// Redacts or restores every name in a recovery result. Its rendered sentences contain names too, so they are cleared.
+    /// Redacts or restores every name in a recovery result. Its rendered sentences contain names
+    /// too, so they are cleared.
     pub fn replace_in_outcome(&mut self, outcome: &mut Outcome) {
         let Outcome {
             schema: _,
@@ -107,13 +118,15 @@ impl Aliases {
             advice,
         } = outcome;
         *state = None;
-        // The advice text contains file and topic names. Remove the text here; it is rendered again later from the repair plans.
+        // The advice text contains file and topic names. Remove the text here; it is rendered again
+        // later from the repair plans.
         *advice = None;
         let aliases = self;
         for partition in partitions.iter() {
             aliases.assign_partition_folder_alias(&partition.name);
         }
-        // Redact the queues before the files and steps, so that the placeholders `topic-1`, `topic-2` follow the order of the queue list.
+        // Redact the queues before the files and steps, so that the placeholders `topic-1`,
+        // `topic-2` follow the order of the queue list.
         for lane in lanes {
             aliases.replace_queue_or_file_name(lane);
         }
@@ -161,7 +174,8 @@ impl Aliases {
         }
     }
 
-    /// Returns the name that replaces a topic in a redacted report, such as `topic-1`. The broker's internal topics keep their names.
+    /// Returns the name that replaces a topic in a redacted report, such as `topic-1`. The broker's
+    /// internal topics keep their names.
     pub fn topic_alias(&mut self, name: &str) -> String {
         if reserved_names::TOPICS.contains(&name) {
             return name.to_owned();
@@ -172,9 +186,11 @@ impl Aliases {
         })
     }
 
-    /// Assigns a partition folder its redacted name, which is built from the redacted topic name: `Pay-0` becomes `topic-1-0`.
+    /// Assigns a partition folder its redacted name, which is built from the redacted topic name:
+    /// `Pay-0` becomes `topic-1-0`.
     fn assign_partition_folder_alias(&mut self, name: &str) {
-        /// The allowed number of digits in a partition number. A longer number may be user data, such as a phone number.
+        /// The allowed number of digits in a partition number. A longer number may be user data,
+        /// such as a phone number.
         const DIGITS: std::ops::RangeInclusive<usize> = 1..=5;
         let folder = name.rsplit('/').next().unwrap_or(name);
         if let Some((topic, number)) = folder.rsplit_once('-')
@@ -195,7 +211,8 @@ impl Aliases {
         })
     }
 
-    /// Returns the placeholder, such as `name-1`, that a redacted report uses for any name other than a topic or a group.
+    /// Returns the placeholder, such as `name-1`, that a redacted report uses for any name other
+    /// than a topic or a group.
     pub fn name_alias(&mut self, name: &str) -> String {
         self.get_or_assign(name, |aliases| {
             aliases.others = aliases.others.saturating_add(1);
@@ -203,7 +220,8 @@ impl Aliases {
         })
     }
 
-    /// Returns the placeholder that replaces `name` in a redacted report. If there is none yet, `new` creates one.
+    /// Returns the placeholder that replaces `name` in a redacted report. If there is none yet,
+    /// `new` creates one.
     fn get_or_assign(&mut self, name: &str, new: impl FnOnce(&mut Self) -> String) -> String {
         if let Some(alias) = self.names.get(name) {
             return alias.clone();
@@ -238,8 +256,8 @@ impl Aliases {
         }
     }
 
-    /// Redacts or restores the partition in the name of an offset, such as `Pay-0 logEndOffset`. A name without a partition, such as
-    /// `processOffset`, is unchanged.
+    /// Redacts or restores the partition in the name of an offset, such as `Pay-0 logEndOffset`. A
+    /// name without a partition, such as `processOffset`, is unchanged.
     fn replace_partition_in_mark_label(&mut self, mark: &mut Mark) {
         let (of, word) = mark.0.rsplit_once(' ').unwrap_or(("", &mark.0));
         let is_word = word.bytes().all(|byte| byte.is_ascii_alphabetic());
@@ -255,9 +273,11 @@ impl Aliases {
         mark.0 = format!("{of} {word}").into();
     }
 
-    /// Redacts or restores each component of a path, except for the fixed names that the broker defines, such as `commitlog`.
+    /// Redacts or restores each component of a path, except for the fixed names that the broker
+    /// defines, such as `commitlog`.
     pub fn replace_in_path(&mut self, path: &mut StorePath) {
-        // `join` keeps the text unchanged, whereas `StorePath::new` would strip the leading slash that a corrupt topic name may have.
+        // `join` keeps the text unchanged, whereas `StorePath::new` would strip the leading slash
+        // that a corrupt topic name may have.
         *path = StorePath::new("").join(&self.path_alias(path.as_str()));
     }
 
@@ -313,7 +333,8 @@ impl Aliases {
         }
     }
 
-    /// Redacts or restores the names in a line of the broker's log, and updates their recorded positions in the line.
+    /// Redacts or restores the names in a line of the broker's log, and updates their recorded
+    /// positions in the line.
     pub fn replace_in_log_line(&mut self, line: &mut LogLine) {
         let original = std::mem::take(&mut line.text);
         let mut copied_to = 0;
@@ -327,7 +348,8 @@ impl Aliases {
         line.text += original.get(copied_to..).unwrap_or_default();
     }
 
-    /// Zeroes the bytes that a repair plan writes, because they may contain a message. When undoing a redaction, puts the bytes back.
+    /// Zeroes the bytes that a repair plan writes, because they may contain a message. When undoing
+    /// a redaction, puts the bytes back.
     pub fn redact_or_restore_repair_bytes(&mut self, bytes: &mut HexBytes) {
         self.writes = self.writes.saturating_add(1);
         let alias = format!("bytes-{}", self.writes);
@@ -340,7 +362,8 @@ impl Aliases {
         }
     }
 
-    /// Redacts or restores the names in a finding. Its rendered sentence contains names too, so the sentence is cleared.
+    /// Redacts or restores the names in a finding. Its rendered sentence contains names too, so the
+    /// sentence is cleared.
     pub fn replace_in_finding(&mut self, finding: &mut Finding) {
         let Finding {
             id: _,
@@ -386,13 +409,15 @@ impl Aliases {
         }
     }
 
-    /// Redacts or restores the path in a read error. The operating system's message may contain local paths, so it is removed.
+    /// Redacts or restores the path in a read error. The operating system's message may contain
+    /// local paths, so it is removed.
     pub fn replace_in_read_error(&mut self, unread: &mut ReadError) {
         unread.file = self.path_alias(&unread.file);
         REDACTED_ERROR_MESSAGE.clone_into(&mut unread.why);
     }
 
-    /// Redacts or restores the arguments of a message template. Arguments without user data stay unchanged.
+    /// Redacts or restores the arguments of a message template. Arguments without user data stay
+    /// unchanged.
     pub fn replace_in_text_arguments(&mut self, facts: &mut Facts) {
         for (_, fact) in facts.iter_mut() {
             self.replace_in_text_argument(fact);

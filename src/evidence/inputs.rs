@@ -1,7 +1,8 @@
-//! The lengths and checksums of a store's files, with which a reader of a report can verify that they have the same files.
+//! The lengths and checksums of a store's files, with which a reader of a report can verify that
+//! they have the same files.
 //!
-//! Only unredacted reports contain the checksums, because the checksum of a short file would let a redacted name in
-//! that file be found by brute force.
+//! Only unredacted reports contain the checksums, because the checksum of a short file would let a
+//! redacted name in that file be found by brute force.
 
 use crate::decode::hex;
 use crate::decode::num::{u64_of, usize_of};
@@ -20,7 +21,8 @@ pub struct InputFile {
     pub sha256: String,
 }
 
-/// Returns true if the file exists before startup and recovery depends on it, whether or not recovery reads its contents.
+/// Returns true if the file exists before startup and recovery depends on it, whether or not
+/// recovery reads its contents.
 pub fn is_used_by_recovery(file: &FileFate) -> bool {
     file.before.is_some() && file.fate != Fate::Ignored
 }
@@ -60,7 +62,8 @@ pub fn checksum_files(
     Ok(inputs)
 }
 
-/// Returns one checksum for all inputs: the SHA-256 of the lines `sha256 length`, in the order of the list.
+/// Returns one checksum for all inputs: the SHA-256 of the lines `sha256 length`, in the order of
+/// the list.
 pub fn digest(inputs: &[InputFile]) -> String {
     let mut hash = Sha256::new();
     for input in inputs {

@@ -1,4 +1,5 @@
-//! All results of analysing a store, in one value. It is the input for reports, and the content of capsules (saved analyses).
+//! All results of analysing a store, in one value. It is the input for reports, and the content of
+//! capsules (saved analyses).
 //!
 //! | module | job |
 //! |---|---|
@@ -30,17 +31,20 @@ pub struct Evidence {
     pub asked: RecoveryOptions,
     /// The warnings and notes from opening the store's files.
     pub findings: Vec<Finding>,
-    /// The result of recovery, including the loss counts and the results for other broker releases that could have written the store.
+    /// The result of recovery, including the loss counts and the results for other broker releases
+    /// that could have written the store.
     pub outcome: Outcome,
-    /// The lost messages. `None` if the log is so large that they are only listed when the user requests it.
+    /// The lost messages. `None` if the log is so large that they are only listed when the user
+    /// requests it.
     pub losses: Option<Vec<Loss>>,
     pub plans: Option<Vec<Plan>>,
     pub checked: Option<CheckReport>,
     pub positions: Option<ConsumerOffsets>,
-    /// The checksums of the store's files. A saved analysis may omit file contents, so saving it again could not recompute them.
+    /// The checksums of the store's files. A saved analysis may omit file contents, so saving it
+    /// again could not recompute them.
     pub inputs: Option<Vec<InputFile>>,
-    /// The lost user messages by topic, the most affected topic first. Unlike `losses`, this covers the store times of all lost messages.
-    /// `None` in analyses that were saved by older versions.
+    /// The lost user messages by topic, the most affected topic first. Unlike `losses`, this covers
+    /// the store times of all lost messages. `None` in analyses that were saved by older versions.
     #[serde(default)]
     pub lost_topics: Option<Vec<LostTopic>>,
     /// Warnings about what retention deletes in the first hour after startup.
@@ -49,7 +53,8 @@ pub struct Evidence {
 }
 
 impl Evidence {
-    /// Creates analysis results that hold only the outcome of recovery, without repair plans, a list of losses or checksums.
+    /// Creates analysis results that hold only the outcome of recovery, without repair plans, a
+    /// list of losses or checksums.
     pub fn from_outcome(outcome: Outcome) -> Self {
         Self {
             asked: RecoveryOptions::default(),
@@ -65,8 +70,9 @@ impl Evidence {
         }
     }
 
-    /// Returns the saved results of a store that was opened from a saved analysis with partial file contents. Returns `None` for any other
-    /// store, or if the results were computed with other options.
+    /// Returns the saved results of a store that was opened from a saved analysis with partial file
+    /// contents. Returns `None` for any other store, or if the results were computed with other
+    /// options.
     pub fn from_capsule_if_options_match<'s>(
         store: &'s Store,
         options: &RecoveryOptions,
@@ -77,8 +83,8 @@ impl Evidence {
             .then_some(evidence)
     }
 
-    /// Returns true if these results were computed with the options in `request`. The startup time is ignored, because it defaults to the
-    /// current time and so would never match.
+    /// Returns true if these results were computed with the options in `request`. The startup time
+    /// is ignored, because it defaults to the current time and so would never match.
     fn was_computed_with_options(&self, options: &RecoveryOptions) -> bool {
         let broker = &self.outcome.broker;
         let is_release = |release: &String| *release == broker.release_option(&broker.release);

@@ -14,8 +14,8 @@ use crate::recovery::result::losses::Loss;
 use crate::recovery::result::plan::Plan;
 
 impl Evidence {
-    /// Replaces all names with placeholders such as `topic-1`. Also removes the checksums, and all options except the release and the
-    /// startup time.
+    /// Replaces all names with placeholders such as `topic-1`. Also removes the checksums, and all
+    /// options except the release and the startup time.
     pub fn redact(&mut self, aliases: &mut Aliases) {
         self.asked = RecoveryOptions {
             release: self.asked.release.take(),
@@ -26,9 +26,11 @@ impl Evidence {
         self.rename(aliases);
     }
 
-    /// Replaces all names with placeholders such as `topic-1`, or restores the real names, depending on how `aliases` was created.
+    /// Replaces all names with placeholders such as `topic-1`, or restores the real names,
+    /// depending on how `aliases` was created.
     ///
-    /// `self` is destructured without `..`, so that a new field does not compile until its author has decided how to redact it.
+    /// `self` is destructured without `..`, so that a new field does not compile until its author
+    /// has decided how to redact it.
     pub fn rename(&mut self, aliases: &mut Aliases) {
         let Self {
             asked: _,

@@ -1,4 +1,5 @@
-//! Assesses the impact of a Kafka startup on applications: the records that consumers lose, receive twice or get stuck at.
+//! Assesses the impact of a Kafka startup on applications: the records that consumers lose, receive
+//! twice or get stuck at.
 
 mod premises;
 mod served;
@@ -33,7 +34,8 @@ const METADATA_TRUNCATED: &str = ids::K_METADATA_CUT;
 const LOG_SHORT: &str = ids::K_LOG_SHORT;
 const RETENTION: &str = ids::K_RETENTION;
 
-/// The ids of findings that require an operator action outside any repair plan, each with that action. The most urgent come first.
+/// The ids of findings that require an operator action outside any repair plan, each with that
+/// action. The most urgent come first.
 const PREREQUISITES: &[(&str, AdvisedAction)] = &[
     (ids::K_NOT_MIGRATED, AdvisedAction::Configure),
     (premises::NO_SPACE, AdvisedAction::Configure),
@@ -70,8 +72,8 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
             return Ok(unaffected);
         };
         let ready = stage.after.to_store();
-        // Only user topics can be unaffected. Internal topics hold the committed offsets and transaction outcomes of the other topics, so
-        // they are always assessed.
+        // Only user topics can be unaffected. Internal topics hold the committed offsets and
+        // transaction outcomes of the other topics, so they are always assessed.
         let user_logs = loaded.partitions.iter().filter(|log| {
             !log.is_stray && !layout::INTERNAL_TOPICS.contains(&log.name.topic.as_str())
         });
@@ -83,8 +85,8 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
                     .is_none_or(|after| !Rc::ptr_eq(after, &segment.file))
             });
             let has_open = !log.all_open.is_empty();
-            // The segment before the first changed one is assessed too, because it shows which transactions are open where the changes
-            // begin.
+            // The segment before the first changed one is assessed too, because it shows which
+            // transactions are open where the changes begin.
             let kept = changed
                 .or(has_open.then_some(segments.len()))
                 .map_or(segments.len(), |first| first.saturating_sub(1));
@@ -159,8 +161,9 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
 
         let mut positions =
             consumer_offsets::consumer_offsets(trial.edited, trial.started, options)?;
-        // If all affected partitions are followers, this node refetches the truncated data before any group resumes.
-        // No committed offset or record is then lost, so the consumer group results are discarded.
+        // If all affected partitions are followers, this node refetches the truncated data before
+        // any group resumes. No committed offset or record is then lost, so the consumer group
+        // results are discarded.
         if lost.is_empty() && !refetched.is_empty() {
             positions.groups.clear();
             positions.findings.clear();
@@ -177,7 +180,8 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
             .filter(|_| !loaded.has_other_controllers)
             .and_then(|finding| finding.facts.get("offsets")?.as_number());
         let filled = partitions_with_filler(trial);
-        // Damaged metadata can hide a partition's replicas, but those of the other partitions still show that the topics are replicated.
+        // Damaged metadata can hide a partition's replicas, but those of the other partitions still
+        // show that the topics are replicated.
         let is_replicated = logs.values().any(|log| {
             matches!(
                 log.replication,
@@ -188,7 +192,8 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
             ReplicationRole::Unknown => is_replicated,
             role => matches!(role, ReplicationRole::Source | ReplicationRole::Elected),
         };
-        // The followers of a leader that truncates do the same, but they keep their own copy of what is damaged or replaced in its log.
+        // The followers of a leader that truncates do the same, but they keep their own copy of
+        // what is damaged or replaced in its log.
         let damaged_leaders = filled.union(&with_damage).filter(|dir| may_be_copied(dir));
         // A follower never fetches the damaged records before its log end again.
         let unlisted_damage = scanned.defects.kept_by_followers.clone();
@@ -283,7 +288,8 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
             notes,
             prerequisite: unread.filter(|_| !is_urgent).or(prerequisite),
             retention: retention::settings_to_keep_segments(&forecast, loaded),
-            // A follower fetches lost records by itself, and the other replicas of any other partition are out of sync.
+            // A follower fetches lost records by itself, and the other replicas of any other
+            // partition are out of sync.
             prefers_restore: false,
             unlisted_damage,
         })
@@ -324,7 +330,8 @@ pub(super) struct LossScanResult {
     committed: CommittedOffsetRanges,
 }
 
-/// Reads every partition as a consumer would after startup, and passes every lost record to `visit`.
+/// Reads every partition as a consumer would after startup, and passes every lost record to
+/// `visit`.
 pub(super) fn scan_losses(
     original: &Store,
     started: &RecoveryResult,
@@ -359,7 +366,8 @@ pub(super) fn scan_losses(
             },
         )
     }));
-    // Keep only damage in partitions where a consumer gets stuck. Other damage, such as after the log end offset, blocks no consumer.
+    // Keep only damage in partitions where a consumer gets stuck. Other damage, such as after the
+    // log end offset, blocks no consumer.
     damaged.retain(|loss| {
         loss.place
             .as_ref()
@@ -380,7 +388,8 @@ pub(super) fn scan_losses(
     })
 }
 
-/// Returns the folders of the partitions in which the repairs overwrite lost records with filler batches.
+/// Returns the folders of the partitions in which the repairs overwrite lost records with filler
+/// batches.
 fn partitions_with_filler(trial: &SimulatedStartup<'_>) -> BTreeSet<StorePath> {
     let remedies = trial
         .remedies
@@ -394,7 +403,8 @@ fn partitions_with_filler(trial: &SimulatedStartup<'_>) -> BTreeSet<StorePath> {
         .collect()
 }
 
-/// Advises restoring the metadata log if an earlier startup renamed every partition to `-stray` because their metadata was lost.
+/// Advises restoring the metadata log if an earlier startup renamed every partition to `-stray`
+/// because their metadata was lost.
 fn lost_metadata_advice(
     trial: &SimulatedStartup<'_>,
     loaded: &LoadedBroker,
@@ -410,7 +420,8 @@ fn lost_metadata_advice(
     })
 }
 
-/// Advises changing the retention settings before startup if retention would delete records that a group has not consumed yet.
+/// Advises changing the retention settings before startup if retention would delete records that a
+/// group has not consumed yet.
 fn advice_for_expiring_unread_records(
     forecast: &RetentionForecast,
     logs: &BTreeMap<&StorePath, &ServedPartition>,

@@ -1,8 +1,8 @@
-//! Kafka support: simulates a broker's startup on one log directory, from the clean shutdown file to the last partition, and a clean
-//! shutdown afterwards.
+//! Kafka support: simulates a broker's startup on one log directory, from the clean shutdown file
+//! to the last partition, and a clean shutdown afterwards.
 //!
-//! This file is the entry point and implements [`crate::broker::BrokerModel`]. Each module may import only those above it in the table, which a
-//! test enforces.
+//! This file is the entry point and implements [`crate::broker::BrokerModel`]. Each module may
+//! import only those above it in the table, which a test enforces.
 //!
 //! | module | purpose |
 //! |---|---|
@@ -224,8 +224,9 @@ impl broker::StartupSimulator for Kafka {
         Ok(analysis::preview(store, options, &release)?)
     }
 
-    /// Previews startup from file names and sizes alone, so the number of bytes to read is left unknown. File contents may point to a later
-    /// release than the names do. If that is possible, only the first step, the check for the clean shutdown file, is returned.
+    /// Previews startup from file names and sizes alone, so the number of bytes to read is left
+    /// unknown. File contents may point to a later release than the names do. If that is possible,
+    /// only the first step, the check for the clean shutdown file, is returned.
     fn preview_startup_from_listing(
         &self,
         listed: &Store,
@@ -499,7 +500,8 @@ impl broker::StoreBrowser for Kafka {
     }
 }
 
-/// Returns the version-specific recovery behaviour of the requested or detected Kafka release, or `None` if no release can be chosen.
+/// Returns the version-specific recovery behaviour of the requested or detected Kafka release, or
+/// `None` if no release can be chosen.
 fn release_policy(store: &Store, options: &RecoveryOptions) -> Option<ReleaseBehavior> {
     let chosen = Release::choose(options.release.as_deref(), store, detect_release);
     chosen

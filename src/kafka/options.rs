@@ -21,7 +21,8 @@ pub(crate) struct Settings {
     topics: BTreeMap<String, TopicSettings>,
     /// The value of `offsets.retention.minutes`, if it is set.
     offsets_retention: Option<i64>,
-    /// The configured expiration times for transactional ids and producer ids ([`EXPIRATION_SETTINGS`]), in milliseconds.
+    /// The configured expiration times for transactional ids and producer ids
+    /// ([`EXPIRATION_SETTINGS`]), in milliseconds.
     expirations: BTreeMap<&'static str, i64>,
     /// Producers whose last timestamp is at or before this time have expired.
     producers_since: Option<i64>,
@@ -47,12 +48,14 @@ pub(crate) struct Retention {
     pub ms: i64,
     /// The value of `retention.bytes`. A negative value means no limit.
     pub bytes: i64,
-    /// True if a topic config or a dynamic broker config sets `ms`, so that `server.properties` cannot change it.
+    /// True if a topic config or a dynamic broker config sets `ms`, so that `server.properties`
+    /// cannot change it.
     pub is_ms_overridden: bool,
     pub is_bytes_overridden: bool,
 }
 
-/// Internal topics that retention does not delete from, whatever the broker's default `cleanup.policy` is.
+/// Internal topics that retention does not delete from, whatever the broker's default
+/// `cleanup.policy` is.
 const COMPACTED_INTERNAL_TOPICS: [&str; 4] = [
     "__consumer_offsets",
     "__transaction_state",
@@ -80,7 +83,8 @@ pub(crate) const SETTINGS: [&str; 16] = [
     "producer.id.expiration.ms",
 ];
 
-/// The broker settings that suggest how many replicas a topic has. They affect the advice, but not the simulated startup.
+/// The broker settings that suggest how many replicas a topic has. They affect the advice, but not
+/// the simulated startup.
 pub(crate) const REPLICATION_SETTINGS: [&str; 2] =
     ["default.replication.factor", "min.insync.replicas"];
 
@@ -116,7 +120,8 @@ impl TopicSettings {
         },
     };
 
-    /// Applies a setting given under its topic-level or broker-level name. Returns false if recovery does not use the setting.
+    /// Applies a setting given under its topic-level or broker-level name. Returns false if
+    /// recovery does not use the setting.
     fn apply_setting(&mut self, key: &str, value: &str) -> Result<bool, BadSetting> {
         let bad = |takes| BadSetting {
             key: key.to_owned(),
@@ -154,7 +159,8 @@ impl TopicSettings {
             "index.interval.bytes" | "log.index.interval.bytes" => {
                 self.index_interval_bytes = size()?.into();
             }
-            // Settings arrive sorted by name, so the finest unit is applied last and wins, as it does in the broker.
+            // Settings arrive sorted by name, so the finest unit is applied last and wins, as it
+            // does in the broker.
             "log.retention.hours" => self.retention.ms = time(HOUR)?,
             "log.retention.minutes" => self.retention.ms = time(MINUTE)?,
             "retention.ms" | "log.retention.ms" => self.retention.ms = time(1)?,
@@ -214,8 +220,9 @@ impl Settings {
         self.topic_settings(topic).retention
     }
 
-    /// Applies the dynamic broker and topic configs from the cluster metadata. The user's settings take precedence. Invalid values are
-    /// ignored, because the cluster has already validated its configs.
+    /// Applies the dynamic broker and topic configs from the cluster metadata. The user's settings
+    /// take precedence. Invalid values are ignored, because the cluster has already validated its
+    /// configs.
     pub(super) fn apply_cluster_configs(
         &mut self,
         of_broker: &BTreeMap<String, String>,
@@ -228,8 +235,8 @@ impl Settings {
                 let _ = running.apply_setting(key, value);
             }
         }
-        // Take only the retention settings from the dynamic broker configs, because the broker applies those configs after it has loaded
-        // its logs.
+        // Take only the retention settings from the dynamic broker configs, because the broker
+        // applies those configs after it has loaded its logs.
         self.default.retention = running.retention;
         self.default.retention.is_ms_overridden |= of_broker.contains_key("log.retention.ms");
         self.default.retention.is_bytes_overridden |= of_broker.contains_key("log.retention.bytes");
@@ -252,8 +259,8 @@ impl Settings {
         }
     }
 
-    /// Sets the startup time, which decides which producers have expired. From 3.4, producers have their own expiration setting; earlier
-    /// releases keep them as long as transactional ids.
+    /// Sets the startup time, which decides which producers have expired. From 3.4, producers have
+    /// their own expiration setting; earlier releases keep them as long as transactional ids.
     pub(super) fn set_startup_time(&mut self, at: i64, has_producer_expiration: bool) {
         let [of_transactions, of_producers] = EXPIRATION_SETTINGS;
         let (setting, usual) = match has_producer_expiration {
@@ -280,7 +287,8 @@ impl Settings {
     }
 }
 
-/// Resolves the settings of a recovery from the request, the evidence in the files and Kafka's defaults.
+/// Resolves the settings of a recovery from the request, the evidence in the files and Kafka's
+/// defaults.
 pub(super) fn resolve_settings(
     options: &RecoveryOptions,
     store: &Store,
@@ -299,8 +307,9 @@ pub(super) fn resolve_settings(
     let (mut ignored, mut offsets_retention) = (Vec::new(), None);
     let mut expirations = BTreeMap::new();
     for (key, value) in &options.settings {
-        // Skip lines of `server.properties` that are unused, unknown or invalid, and simulate startup without them.
-        // An invalid line would make the broker exit, which is reported separately.
+        // Skip lines of `server.properties` that are unused, unknown or invalid, and simulate
+        // startup without them. An invalid line would make the broker exit, which is reported
+        // separately.
         let is_used = SETTINGS.contains(&key.as_str());
         if options.is_set_by_config_file(key)
             && (!is_used
@@ -388,7 +397,8 @@ fn parse_positive(key: &str, value: &str) -> Result<i64, BadSetting> {
     })
 }
 
-/// Infers `segment.index.bytes` from the files. After a crash, the active segment's index still has its full size and ends in zeros.
+/// Infers `segment.index.bytes` from the files. After a crash, the active segment's index still has
+/// its full size and ends in zeros.
 fn preallocated_index_size(store: &Store) -> Option<i64> {
     let indexes = store.files();
     let indexes = indexes.filter(|(path, _)| !path.as_str().starts_with(layout::METADATA_DIR));

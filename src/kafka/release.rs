@@ -1,9 +1,9 @@
-//! The supported Kafka releases and how their recovery differs. Each release is a set of policies, so the startup code tests a policy and
-//! never a version number.
+//! The supported Kafka releases and how their recovery differs. Each release is a set of policies,
+//! so the startup code tests a policy and never a version number.
 //!
-//! The real log loader of each supported release was run on the named test scenarios and on randomly generated ones. A release's `also`
-//! list names other releases that behaved identically. An unlisted release uses the rules of the nearest earlier one, and the verdict says
-//! so.
+//! The real log loader of each supported release was run on the named test scenarios and on
+//! randomly generated ones. A release's `also` list names other releases that behaved identically.
+//! An unlisted release uses the rules of the nearest earlier one, and the verdict says so.
 //!
 //! | release | what changed |
 //! |---|---|
@@ -48,7 +48,8 @@ use super::rules;
 use crate::recovery::result::outcome::{BrokerInfo, LogEntryKind};
 use crate::recovery::versions::release::{self, RuleSetVersions};
 
-/// A Kafka version that the user asked for, such as `3.9.2`, together with the supported release whose recovery is simulated for it.
+/// A Kafka version that the user asked for, such as `3.9.2`, together with the supported release
+/// whose recovery is simulated for it.
 pub type Release = release::Release<SupportedRelease>;
 
 /// The releases whose recovery differs from that of their predecessor, oldest first.
@@ -92,22 +93,26 @@ pub enum SupportedRelease {
     R4_4_0,
 }
 
-/// How a release handles `.swap` files, which a compaction or segment split leaves when a crash interrupts it.
+/// How a release handles `.swap` files, which a compaction or segment split leaves when a crash
+/// interrupts it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum SwapFileHandling {
-    /// The file is recovered like an unflushed segment, and then replaces the segments that it covers.
+    /// The file is recovered like an unflushed segment, and then replaces the segments that it
+    /// covers.
     Recovered,
     /// The covered segments are deleted, and the file is renamed without validation.
     Renamed,
 }
 
-/// When a segment's offset and time indexes are memory-mapped. Mapping creates a missing index, and closing trims it to its entries.
+/// When a segment's offset and time indexes are memory-mapped. Mapping creates a missing index, and
+/// closing trims it to its entries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum IndexMmapTiming {
-    /// The indexes are mapped when the segment is opened, and checked before recovery. A corrupt index is deleted and rebuilt, and so is a
-    /// missing offset index.
+    /// The indexes are mapped when the segment is opened, and checked before recovery. A corrupt
+    /// index is deleted and rebuilt, and so is a missing offset index.
     AtOnceOrRebuilt,
-    /// The indexes are mapped and checked when the segment is opened. A corrupt index is rebuilt, but a missing one stays empty.
+    /// The indexes are mapped and checked when the segment is opened. A corrupt index is rebuilt,
+    /// but a missing one stays empty.
     AtOnce,
     /// An index is mapped on first access, or at the latest when the segment is closed.
     LazyOrOnClose,
@@ -125,31 +130,38 @@ impl IndexMmapTiming {
 /// Which offset of a batch the offset index stores, and how the index is searched.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum OffsetIndexMode {
-    /// The index stores each batch's first offset, narrowed to 32 bits without a check. An index counts as corrupt if its last offset
-    /// equals the base offset. The trailing zeros that every crash leaves in an index meet that condition.
+    /// The index stores each batch's first offset, narrowed to 32 bits without a check. An index
+    /// counts as corrupt if its last offset equals the base offset. The trailing zeros that every
+    /// crash leaves in an index meet that condition.
     First,
     /// The index stores the last offset. If that overflows, the segment is split.
     Last,
-    /// The index stores the last offset, and a search tries the end of the index first, where most reads are.
+    /// The index stores the last offset, and a search tries the end of the index first, where most
+    /// reads are.
     LastFromEnd,
 }
 
 /// How a release loads the leader epoch checkpoint, and how it handles an out-of-order epoch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum LeaderEpochLoadingMode {
-    /// All entries of the file are accepted. An epoch found in the log is skipped if it begins before the last entry.
+    /// All entries of the file are accepted. An epoch found in the log is skipped if it begins
+    /// before the last entry.
     Appended,
-    /// All entries of the file are accepted. An out-of-order epoch found in the log removes the later entries.
+    /// All entries of the file are accepted. An out-of-order epoch found in the log removes the
+    /// later entries.
     FileUnchecked,
-    /// An out-of-order epoch removes the later entries, whether it comes from the log or from the file.
+    /// An out-of-order epoch removes the later entries, whether it comes from the log or from the
+    /// file.
     OneByOne,
 }
 
-/// How older releases differ in handling producer state, with the most recently changed behaviour first.
+/// How older releases differ in handling producer state, with the most recently changed behaviour
+/// first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct ProducerQuirks {
-    /// Controls the last stable offset that is stored in an aborted transaction's index entry. If true, the offset is the start of the
-    /// oldest other open transaction of any producer. If false, only other producers' transactions count.
+    /// Controls the last stable offset that is stored in an aborted transaction's index entry. If
+    /// true, the offset is the start of the oldest other open transaction of any producer. If
+    /// false, only other producers' transactions count.
     pub counts_own_transactions: bool,
     /// The number of offsets in a batch is derived from its sequence numbers.
     pub counts_sequences: bool,
@@ -162,21 +174,22 @@ pub(crate) struct ProducerQuirks {
     pub keeps_one_batch: bool,
     /// A snapshot that is truncated or has an unknown version fails startup.
     pub bad_snapshot_is_fatal: bool,
-    /// If a snapshot lists a producer without a last batch, loading gives that producer a filler batch with no sequence numbers.
+    /// If a snapshot lists a producer without a last batch, loading gives that producer a filler
+    /// batch with no sequence numbers.
     pub loads_placeholder_batch: bool,
-    /// If true, a producer state rebuild looks up its end offset in every segment and stops reading there. If false, it does that lookup
-    /// only in the segment that contains the end offset.
+    /// If true, a producer state rebuild looks up its end offset in every segment and stops reading
+    /// there. If false, it does that lookup only in the segment that contains the end offset.
     pub reads_each_segment_to_offset: bool,
 }
 
-/// Which producer snapshots a release writes while it replays batches to rebuild producer state. A replay ends either at a segment that
-/// needs recovery or at the log end.
+/// Which producer snapshots a release writes while it replays batches to rebuild producer state. A
+/// replay ends either at a segment that needs recovery or at the log end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum ReplaySnapshotPolicy {
     /// A snapshot is written at each segment, but none at the end of the replay.
     WithoutLast,
-    /// A snapshot is written at each segment. A final snapshot is written if the replay ends at a segment that needs recovery, but not if
-    /// it ends at the log end.
+    /// A snapshot is written at each segment. A final snapshot is written if the replay ends at a
+    /// segment that needs recovery, but not if it ends at the log end.
     WithoutLogEnd,
     /// Snapshots are written at the last two segments and at the end of the replay.
     Complete,
@@ -190,21 +203,25 @@ pub(crate) enum ProducerHashTableKind {
     Java,
 }
 
-/// The differences in recovery behaviour among releases before 0.11, which have neither leader epochs nor producer state.
+/// The differences in recovery behaviour among releases before 0.11, which have neither leader
+/// epochs nor producer state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct LegacyReleaseBehavior {
     /// A missing offset index is rebuilt from the log. Otherwise it stays empty.
     pub rebuilds_missing_index: bool,
     pub has_time_index: bool,
-    /// A missing time index is created with size 0, and grows only when its segment becomes the active one.
+    /// A missing time index is created with size 0, and grows only when its segment becomes the
+    /// active one.
     pub creates_empty_time_index: bool,
     pub deleted: DeletedDirParsing,
-    /// If true, an offset search fails at any message whose size is below the minimum. If false, the search fails only if it has to skip
-    /// that message.
+    /// If true, an offset search fails at any message whose size is below the minimum. If false,
+    /// the search fails only if it has to skip that message.
     pub checks_size_first: bool,
-    /// If true, a `.swap` segment replaces all segments whose offsets it covers. If false, the file only loses its `.swap` suffix.
+    /// If true, a `.swap` segment replaces all segments whose offsets it covers. If false, the file
+    /// only loses its `.swap` suffix.
     pub replaces_swapped: bool,
-    /// Indexes are checked before recovery and rebuilt if corrupt. Otherwise they are checked afterwards, and a corrupt one fails startup.
+    /// Indexes are checked before recovery and rebuilt if corrupt. Otherwise they are checked
+    /// afterwards, and a corrupt one fails startup.
     pub checks_indexes_first: bool,
     /// An unreadable recovery point checkpoint fails startup.
     pub bad_checkpoint_is_fatal: bool,
@@ -213,7 +230,8 @@ pub(crate) struct LegacyReleaseBehavior {
 /// How a release parses the name of a folder that ends in `-delete`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum DeletedDirParsing {
-    /// The release does not know the `-delete` suffix. Parsing the folder name fails, because `delete` is taken as the partition number.
+    /// The release does not know the `-delete` suffix. Parsing the folder name fails, because
+    /// `delete` is taken as the partition number.
     Unknown,
     /// The partition's name ends at the first dot, so a topic with a dot in its name fails startup.
     ToFirstDot,
@@ -225,7 +243,8 @@ pub(crate) enum DeletedDirParsing {
 pub(crate) enum GroupCoordinatorBehavior {
     /// 0.8: only offset commits exist. Commits that were read before damage are kept.
     Offsets,
-    /// 0.9 and 0.10.0: group metadata exists too, and each commit has its own expiry time. Commits read before damage are kept.
+    /// 0.9 and 0.10.0: group metadata exists too, and each commit has its own expiry time. Commits
+    /// read before damage are kept.
     OffsetsAndGroups,
     /// 0.10.1 to 2.0: one unreadable record discards everything loaded from the partition.
     PerCommitExpiry,
@@ -233,12 +252,14 @@ pub(crate) enum GroupCoordinatorBehavior {
     Manager,
     /// From 3.5: records written by a newer release are skipped.
     ManagerSkippingUnknown,
-    /// From 4.0: each partition has a state machine. A partition that fails to load serves no group.
+    /// From 4.0: each partition has a state machine. A partition that fails to load serves no
+    /// group.
     Shards,
 }
 
 impl GroupCoordinatorBehavior {
-    /// Returns true if the coordinator knows the record type, which is the first two bytes of the key.
+    /// Returns true if the coordinator knows the record type, which is the first two bytes of the
+    /// key.
     pub fn knows_record_type(self, kind: i16) -> bool {
         match self {
             Self::Offsets => kind == 0,
@@ -257,7 +278,8 @@ impl GroupCoordinatorBehavior {
         matches!(self, Self::ManagerSkippingUnknown | Self::Shards)
     }
 
-    /// Returns the newest value version of an offset commit or group record that the coordinator can read.
+    /// Returns the newest value version of an offset commit or group record that the coordinator
+    /// can read.
     pub fn newest_value_version(self) -> i16 {
         match self {
             Self::Offsets => 0,
@@ -280,7 +302,8 @@ impl GroupCoordinatorBehavior {
 /// Every behaviour in which one release's recovery differs from another's.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct ReleaseBehavior {
-    /// The release, which selects the wording of `server.log`. Recovery decisions use the other fields.
+    /// The release, which selects the wording of `server.log`. Recovery decisions use the other
+    /// fields.
     pub release: SupportedRelease,
     pub old: Option<LegacyReleaseBehavior>,
     pub read_mode: SegmentReadMode,
@@ -289,70 +312,84 @@ pub(crate) struct ReleaseBehavior {
     /// An empty log begins at the checkpointed log start offset. Otherwise it begins at 0.
     pub begins_at_log_start: bool,
     pub epochs: LeaderEpochLoadingMode,
-    /// When a segment is split during loading, its original files stay on disk with the `.deleted` suffix.
+    /// When a segment is split during loading, its original files stay on disk with the `.deleted`
+    /// suffix.
     pub split_leaves_files: bool,
-    /// Invalid UTF-8 in a text file is decoded as replacement characters instead of causing an error.
+    /// Invalid UTF-8 in a text file is decoded as replacement characters instead of causing an
+    /// error.
     pub tolerates_invalid_utf8: bool,
     /// The release recognises `-future` folders.
     pub knows_future: bool,
     /// A failing log directory goes offline. Otherwise the failure ends startup.
     pub takes_directories_offline: bool,
-    /// The log end offset of a partition in a `-delete` folder is read from its last segment. Otherwise it is 0.
+    /// The log end offset of a partition in a `-delete` folder is read from its last segment.
+    /// Otherwise it is 0.
     pub reads_end_of_deleted: bool,
     /// The clean shutdown file is deleted after loading instead of before.
     pub removes_shutdown_file_after_loading: bool,
-    /// After recovery, the recovery point moves to the log end offset, with or without damage. Otherwise it is unchanged.
+    /// After recovery, the recovery point moves to the log end offset, with or without damage.
+    /// Otherwise it is unchanged.
     pub advances_recovery_point: bool,
-    /// When all segments are deleted because the log start offset is after the end, leader epochs and producer state are cleared too.
+    /// When all segments are deleted because the log start offset is after the end, leader epochs
+    /// and producer state are cleared too.
     pub clears_state_with_segments: bool,
     /// Recovery treats a message larger than `max.message.bytes` as corrupt.
     pub checks_max_message_size: bool,
     pub swap: SwapFileHandling,
-    /// If true, leader epochs are truncated to the log start offset that loading computes, which is at least the first segment's base
-    /// offset. If false, they are truncated to the checkpointed log start offset.
+    /// If true, leader epochs are truncated to the log start offset that loading computes, which is
+    /// at least the first segment's base offset. If false, they are truncated to the checkpointed
+    /// log start offset.
     pub epochs_begin_at_first_segment: bool,
     /// A segment that is recovered because its index is missing also restores its leader epochs.
     pub epochs_from_rebuilds: bool,
-    /// Producer snapshots of deleted segments get the `.deleted` suffix at once, and not when the files are removed.
+    /// Producer snapshots of deleted segments get the `.deleted` suffix at once, and not when the
+    /// files are removed.
     pub marks_snapshots: bool,
-    /// If true, producer snapshots also get the `.deleted` suffix when recovery deletes all segments of a log. If false, those snapshots
-    /// are removed directly.
+    /// If true, producer snapshots also get the `.deleted` suffix when recovery deletes all
+    /// segments of a log. If false, those snapshots are removed directly.
     pub marks_all_snapshots: bool,
     pub indexes: IndexMmapTiming,
     /// The lowest leader epoch that segment recovery restores.
     pub first_epoch: i32,
-    /// If true, the producer state rebuild before a segment's recovery replays each earlier segment from empty producer entries. State from
-    /// one replayed segment is then not visible in the next.
+    /// If true, the producer state rebuild before a segment's recovery replays each earlier segment
+    /// from empty producer entries. State from one replayed segment is then not visible in the
+    /// next.
     pub replays_by_segment: bool,
-    /// A transaction marker whose producer has no open transaction completes an empty transaction that begins at the marker.
+    /// A transaction marker whose producer has no open transaction completes an empty transaction
+    /// that begins at the marker.
     pub ends_empty_transactions: bool,
     pub table: ProducerHashTableKind,
-    /// If true, transaction markers keep a producer's state alive. If false, the state is dropped with the producer's last data record, and
-    /// markers do not update the producer's last timestamp.
+    /// If true, transaction markers keep a producer's state alive. If false, the state is dropped
+    /// with the producer's last data record, and markers do not update the producer's last
+    /// timestamp.
     pub markers_keep_producers: bool,
     /// A missing index is logged even if recovery would rebuild it anyway.
     pub logs_every_missing_index: bool,
-    /// If true, a non-numeric field in a checkpoint file is handled like any malformed line. If false, the broker throws a separate
-    /// exception for the field.
+    /// If true, a non-numeric field in a checkpoint file is handled like any malformed line. If
+    /// false, the broker throws a separate exception for the field.
     pub bad_number_is_malformed: bool,
-    /// An unreadable text file in a partition takes the directory offline, and the other partitions still load. Otherwise it ends startup.
+    /// An unreadable text file in a partition takes the directory offline, and the other partitions
+    /// still load. Otherwise it ends startup.
     pub continues_after_storage_exception: bool,
     /// Reading a batch throws once the directory is offline.
     pub reads_check_offline: bool,
     /// An offset search compares the base offsets of batches instead of their last offsets.
     pub searches_by_base: bool,
-    /// A read begins at the base offset of the batch that it finds, instead of at the requested offset.
+    /// A read begins at the base offset of the batch that it finds, instead of at the requested
+    /// offset.
     pub reads_from_base: bool,
     /// Only the first byte of an aborted transaction's two-byte version is read.
     pub reads_only_first_version_byte: bool,
-    /// If true, an append to a segment checks after each batch whether to add an index entry. If false, it checks once per append.
+    /// If true, an append to a segment checks after each batch whether to add an index entry. If
+    /// false, it checks once per append.
     pub index_by_batch: bool,
     /// A clean shutdown flushes even if the recovery point equals the log end offset.
     pub always_flushes: bool,
     /// The contents of `.kafka_cleanshutdown`.
     pub clean_shutdown_content: &'static str,
-    /// The topic of the KRaft metadata log, or `None` before KRaft. With KRaft, `LogManager` parses all folder names before it loads any
-    /// log, in order to skip this topic. Before KRaft, each name is parsed by the job that loads the folder.
+    /// The topic of the KRaft metadata log, or `None` before KRaft. With KRaft, `LogManager` parses
+    /// all folder names before it loads any log, in order to skip this topic. Before KRaft, each
+    /// name is parsed by the job that loads the folder.
     pub metadata_topic: Option<&'static str>,
     /// Truncated leader epochs are written to their file after loading has finished.
     pub epochs_flush_later: bool,
@@ -360,8 +397,8 @@ pub(crate) struct ReleaseBehavior {
     pub knows_remote_cache: bool,
     /// The release recognises `-stray` folders.
     pub knows_stray: bool,
-    /// If true, the running broker renames the folder of a partition without a topic id to `-stray`. If false, such a partition makes a
-    /// KRaft broker exit.
+    /// If true, the running broker renames the folder of a partition without a topic id to
+    /// `-stray`. If false, such a partition makes a KRaft broker exit.
     pub renames_strays: bool,
     /// The topic id and the local log start offset are part of a log's state.
     pub has_local_log_start: bool,
@@ -478,8 +515,8 @@ impl release::ReleaseRuleSet for SupportedRelease {
     }
 
     fn decides_like(self, other: Self) -> bool {
-        // Some fields describe only the running broker and do not affect startup. They get fixed values, so that the comparison ignores
-        // them.
+        // Some fields describe only the running broker and do not affect startup. They get fixed
+        // values, so that the comparison ignores them.
         let start = |known: Self| ReleaseBehavior {
             release: self,
             searches_by_base: false,
@@ -853,7 +890,8 @@ pub(crate) enum SegmentReadMode {
     BatchesWithLenientZstd,
     /// 1.1.1 and 2.0: record batches, without zstd.
     BatchesWithoutZstd,
-    /// 0.11 to 1.1.0: record batches, without zstd. A size near 2 GiB passes the bounds check, and reading that batch fails startup.
+    /// 0.11 to 1.1.0: record batches, without zstd. A size near 2 GiB passes the bounds check, and
+    /// reading that batch fails startup.
     BatchesOfAnySize,
     /// 0.10.2.2: v0 and v1 messages.
     Messages,
@@ -896,7 +934,8 @@ impl SegmentReadMode {
     }
 }
 
-/// Describes Kafka to the broker-independent code, for example by its name and the name of its clean shutdown file.
+/// Describes Kafka to the broker-independent code, for example by its name and the name of its
+/// clean shutdown file.
 pub static BROKER_INFO: BrokerInfo = BrokerInfo {
     name: "Kafka",
     log: LogEntryKind::Records,

@@ -1,7 +1,9 @@
-//! The decision table of Kafka's log recovery: every deciding branch of the broker's code, with its Java class and method.
+//! The decision table of Kafka's log recovery: every deciding branch of the broker's code, with its
+//! Java class and method.
 //!
-//! The simulation checks each rule at the point where the broker decides, and skips the branch if the rule is disabled. The texts are in
-//! [`crate::language`] under `rule.<id>`. Classes are named as in 3.9; in 2.8, most of these methods are in `Log`.
+//! The simulation checks each rule at the point where the broker decides, and skips the branch if
+//! the rule is disabled. The texts are in [`crate::language`] under `rule.<id>`. Classes are named
+//! as in 3.9; in 2.8, most of these methods are in `Log`.
 
 use crate::rules;
 

@@ -1,14 +1,17 @@
-//! Escapes characters that a terminal, an editor or a browser would act on instead of displaying. Names in a store are untrusted input.
+//! Escapes characters that a terminal, an editor or a browser would act on instead of displaying.
+//! Names in a store are untrusted input.
 
 use std::borrow::Cow;
 
-/// Returns true for control characters, line separators, zero-width characters and bidirectional controls.
+/// Returns true for control characters, line separators, zero-width characters and bidirectional
+/// controls.
 pub fn is_control_or_bidi(c: char) -> bool {
     c.is_control()
         || matches!(c, '\u{61c}' | '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}' | '\u{feff}')
 }
 
-/// Escapes each control or bidirectional character in the form `\u001b`. Escaped JSON text still parses to the same value.
+/// Escapes each control or bidirectional character in the form `\u001b`. Escaped JSON text still
+/// parses to the same value.
 pub fn escape_control(text: &str) -> Cow<'_, str> {
     escape_control_except(text, |_| false)
 }

@@ -1,13 +1,16 @@
-//! The texts that the page loads on demand: the English ones that the page's start screen does not need, and all Chinese ones.
+//! The texts that the page loads on demand: the English ones that the page's start screen does not
+//! need, and all Chinese ones.
 //!
-//! The page fetches them so that a first visit does not wait for them, and fetches Chinese only if the user selects it. Native programs
-//! have them compiled in. A third-party broker implementation adds its own texts with [`load_json`], as the page does.
+//! The page fetches them so that a first visit does not wait for them, and fetches Chinese only if
+//! the user selects it. Native programs have them compiled in. A third-party broker implementation
+//! adds its own texts with [`load_json`], as the page does.
 
 use super::{CHINESE, Language, MORE_ENGLISH, TextTable};
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
-/// The English and Chinese texts that are built into the program. The cell is empty until they are enabled.
+/// The English and Chinese texts that are built into the program. The cell is empty until they are
+/// enabled.
 static COMPILED_IN: OnceLock<(TextTable, TextTable)> = OnceLock::new();
 static FETCHED_ENGLISH: OnceLock<TextTable> = OnceLock::new();
 static FETCHED_CHINESE: OnceLock<TextTable> = OnceLock::new();
@@ -19,10 +22,11 @@ fn fetched_cell(language: Language) -> &'static OnceLock<TextTable> {
     }
 }
 
-/// Returns a language's text tables that are not needed at first load: the compiled-in table if enabled, then the fetched one if loaded.
+/// Returns a language's text tables that are not needed at first load: the compiled-in table if
+/// enabled, then the fetched one if loaded.
 pub(super) fn on_demand_text_tables(language: Language) -> impl Iterator<Item = TextTable> {
-    // Native programs always use the compiled-in texts. `cfg!` is a constant, so the linker can remove those texts from a WebAssembly
-    // module that never enables them.
+    // Native programs always use the compiled-in texts. `cfg!` is a constant, so the linker can
+    // remove those texts from a WebAssembly module that never enables them.
     if cfg!(not(target_arch = "wasm32")) {
         enable_compiled_in();
     }

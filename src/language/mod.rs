@@ -1,12 +1,15 @@
 //! Every text that users see, in English and Chinese, by key.
 //!
-//! A text is a template with `**bold**`, `` `mono` `` and slots such as `{lost:bytes}`. Named values, called facts, fill the slots (see
-//! [`sentence`]). A test checks that both languages have the same keys and the same slots. The brokers' own terms (processOffset, abort,
-//! checkpoint, commitlog) keep their spelling in every language.
+//! A text is a template with `**bold**`,
+//! `` `mono` `` and slots such as `{lost:bytes}`. Named values, called facts, fill the slots (see
+//! [`sentence`]).
+//! A test checks that both languages have the same keys and the same slots. The brokers' own terms
+//! (processOffset, abort, checkpoint, commitlog) keep their spelling in every language.
 //!
 //! The texts are in `texts/`, with one TOML file per subject that holds both languages.
 //!
-//! Callers choose the key. The key for a recovery step is built from the ID of its rule, and the key for a finding from the finding's ID.
+//! Callers choose the key. The key for a recovery step is built from the ID of its rule, and the
+//! key for a finding from the finding's ID.
 
 mod compat;
 pub mod escape;
@@ -45,7 +48,8 @@ impl Language {
         }
     }
 
-    /// Returns the language for a tag from a browser or a user. Any tag that begins with `zh` is Chinese, and all others are English.
+    /// Returns the language for a tag from a browser or a user. Any tag that begins with `zh` is
+    /// Chinese, and all others are English.
     pub fn from_tag(tag: &str) -> Self {
         if tag.to_ascii_lowercase().starts_with("zh") {
             Self::Chinese
@@ -84,12 +88,14 @@ impl Language {
             .or_else(|| find_in_tables(Self::English.text_tables(), key))
     }
 
-    /// Returns the template for a constant key. It falls back to English, and then to the key itself.
+    /// Returns the template for a constant key. It falls back to English, and then to the key
+    /// itself.
     pub fn text(self, key: &'static str) -> &'static str {
         self.find(key).unwrap_or(key)
     }
 
-    /// Formats a time in Unix milliseconds. Brokers write 0 or −1 for "no time", so these values are shown as "none" instead of a date.
+    /// Formats a time in Unix milliseconds. Brokers write 0 or −1 for "no time", so these values
+    /// are shown as "none" instead of a date.
     pub fn time(self, ms: i64) -> String {
         match ms {
             0 | -1 => self.text("time.none").to_owned(),
@@ -97,7 +103,8 @@ impl Language {
         }
     }
 
-    /// Returns the text for a key, with its placeholders filled from `facts`. If there is no such text, returns the key itself.
+    /// Returns the text for a key, with its placeholders filled from `facts`. If there is no such
+    /// text, returns the key itself.
     pub fn sentence(self, key: &str, facts: &Facts) -> Sentence {
         match self.find(key) {
             Some(template) => sentence::fill(template, facts, self),
@@ -110,7 +117,8 @@ impl Language {
         self.sentence(&format!("finding.{}", finding.id), &finding.facts)
     }
 
-    /// Returns the text for a key with its placeholders filled and without styles, for attributes, logs and JSON.
+    /// Returns the text for a key with its placeholders filled and without styles, for attributes,
+    /// logs and JSON.
     pub fn plain(self, key: &str, facts: &Facts) -> String {
         self.sentence(key, facts).to_string()
     }

@@ -28,8 +28,8 @@ pub fn offset(number: i64) -> String {
     number.to_string()
 }
 
-/// Replaces the no-break spaces of formatted numbers with plain ones, for text that is searched with tools such as grep. A no-break space
-/// elsewhere can belong to a user's name, and is kept.
+/// Replaces the no-break spaces of formatted numbers with plain ones, for text that is searched
+/// with tools such as grep. A no-break space elsewhere can belong to a user's name, and is kept.
 pub fn with_plain_spaces(text: &str) -> Cow<'_, str> {
     const SPACES: [char; 2] = [DIGIT_SEPARATOR, '\u{a0}'];
     if text.is_ascii() || !text.contains(SPACES) {
@@ -47,7 +47,8 @@ pub fn with_plain_spaces(text: &str) -> Cow<'_, str> {
     text.chars().zip(previous).map(plain).collect()
 }
 
-/// Formats a size in bytes. It is exact below 10 KiB, and has three significant digits above that: `1 188 B`, `4 KiB`, `28.0 MiB`, `128 MiB`.
+/// Formats a size in bytes. It is exact below 10 KiB, and has three significant digits above that:
+/// `1 188 B`, `4 KiB`, `28.0 MiB`, `128 MiB`.
 pub fn bytes(number: i64) -> String {
     const UNITS: [&str; 6] = ["KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
     let is_whole_kib = number != 0 && number.unsigned_abs().is_multiple_of(1024);
@@ -70,7 +71,8 @@ pub fn bytes(number: i64) -> String {
     if rest == 0 {
         return format!("{sign}{integer_part}\u{a0}{name}");
     }
-    // `unit` is at most 2^60, so `rest * scale` below fits in a u128, and `part` stays within three digits.
+    // `unit` is at most 2^60, so `rest * scale` below fits in a u128, and `part` stays within three
+    // digits.
     let decimals = if integer_part < 10 {
         2
     } else {
@@ -88,7 +90,8 @@ pub fn bytes(number: i64) -> String {
     }
 }
 
-/// Formats the bits of a Java `int` as 8 hex digits, such as `5e0c11d7`. A number that does not fit in 32 bits gets 16 digits.
+/// Formats the bits of a Java `int` as 8 hex digits, such as `5e0c11d7`. A number that does not fit
+/// in 32 bits gets 16 digits.
 pub fn hex(number: i64) -> String {
     let fits = i32::try_from(number).is_ok() || u32::try_from(number).is_ok();
     if fits {

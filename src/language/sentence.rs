@@ -1,4 +1,5 @@
-//! Fills the slots of a text template with named values (facts). The result is a [`Sentence`], a list of plain, bold and monospace spans.
+//! Fills the slots of a text template with named values (facts). The result is a [`Sentence`], a
+//! list of plain, bold and monospace spans.
 //!
 //! | in a template | shows |
 //! |---|---|
@@ -12,7 +13,8 @@
 //! | `{n:plural is\|are}` | the singular or plural form without the number |
 //! | `{path:file}` | the short name of a file, `…134217728`, with the path as the title |
 //!
-//! A slot (placeholder) that has no value is shown as its name in braces, so that users and tests notice it.
+//! A slot (placeholder) that has no value is shown as its name in braces, so that users and tests
+//! notice it.
 
 use super::{Language, numbers};
 use crate::recovery::replay::fact::{Fact, FactValue, Facts};
@@ -35,7 +37,8 @@ pub struct TextSpan {
     pub title: Option<String>,
 }
 
-/// A localized text with styles. It may consist of several grammatical sentences, and `Display` prints it without the styles.
+/// A localized text with styles. It may consist of several grammatical sentences, and `Display`
+/// prints it without the styles.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Sentence(pub Vec<TextSpan>);
 
@@ -52,7 +55,8 @@ impl Sentence {
         self.0.is_empty()
     }
 
-    /// Appends another sentence after a space. No space is added after Chinese full-width punctuation, which already includes spacing.
+    /// Appends another sentence after a space. No space is added after Chinese full-width
+    /// punctuation, which already includes spacing.
     pub fn then(mut self, other: Self) -> Self {
         let wide = self
             .0
@@ -67,7 +71,8 @@ impl Sentence {
         self
     }
 
-    /// Appends the full stop `stop`, unless the sentence already ends with one, or with a question or exclamation mark.
+    /// Appends the full stop `stop`, unless the sentence already ends with one, or with a question
+    /// or exclamation mark.
     pub fn ended(mut self, stop: &str) -> Self {
         if !self
             .to_string()
@@ -249,7 +254,8 @@ fn plural_form(number: i64, forms: &str) -> &str {
     }
 }
 
-/// Returns the short name of a file, and its path for a tooltip: `…134217728` for a commit log file, `TopicA/0 …005980` for a queue file.
+/// Returns the short name of a file, and its path for a tooltip: `…134217728` for a commit log
+/// file, `TopicA/0 …005980` for a queue file.
 fn short_file_name(path: &str) -> (String, Option<String>) {
     let (folder, name) = path.rsplit_once('/').unwrap_or(("", path));
     let (number, _) = name.split_once('.').unwrap_or((name, ""));
@@ -261,7 +267,8 @@ fn short_file_name(path: &str) -> (String, Option<String>) {
         let short = path.split_once('/').map_or(path, |_| name);
         return (short.to_owned(), (short != path).then(|| path.to_owned()));
     };
-    // A consume queue file is at `consumequeue/TOPIC/QUEUE/NAME`. A file with an extension is Kafka's, and its folder is the partition.
+    // A consume queue file is at `consumequeue/TOPIC/QUEUE/NAME`. A file with an extension is
+    // Kafka's, and its folder is the partition.
     let queue = if name == number {
         folder.split_once('/').map_or("", |(_, queue)| queue)
     } else {

@@ -12,16 +12,19 @@ use std::mem::take;
 /// The maximum number of list items in one [`OutcomeChunk`].
 pub const CHUNK_ITEMS: usize = 1000;
 
-/// One chunk of a recovery result on its way to the page: the result without its lists, or up to [`CHUNK_ITEMS`] items of one list.
+/// One chunk of a recovery result on its way to the page: the result without its lists, or up to
+/// [`CHUNK_ITEMS`] items of one list.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum OutcomeChunk {
     Head(Box<Outcome>),
-    /// The final lengths of the two longest lists. The receiver reserves capacity for them, because reallocating would block the page.
+    /// The final lengths of the two longest lists. The receiver reserves capacity for them, because
+    /// reallocating would block the page.
     Room {
         steps: usize,
         files: usize,
     },
-    /// Recovery steps without the broker's log lines. Those lines make up most of a step's size, and no view shows them.
+    /// Recovery steps without the broker's log lines. Those lines make up most of a step's size,
+    /// and no view shows them.
     Steps(Vec<Step>),
     Files(Vec<FileFate>),
     Partitions(Vec<PartitionFate>),
@@ -33,8 +36,8 @@ pub enum OutcomeChunk {
 }
 
 impl OutcomeChunk {
-    /// Sends a recovery result in chunks. The result without its lists ([`Self::Head`]) comes first, and the data for the store diagram
-    /// comes before the recovery steps.
+    /// Sends a recovery result in chunks. The result without its lists ([`Self::Head`]) comes
+    /// first, and the data for the store diagram comes before the recovery steps.
     pub fn split(outcome: &Outcome, send: &mut dyn FnMut(OutcomeChunk)) {
         let mut head = outcome.clone();
         let trace = take(&mut head.trace);
@@ -70,7 +73,8 @@ impl OutcomeChunk {
         }
     }
 
-    /// Returns the lowest [`OutcomeDetail`] level at which a worker needs this chunk of the recovery result.
+    /// Returns the lowest [`OutcomeDetail`] level at which a worker needs this chunk of the
+    /// recovery result.
     pub fn detail_level(&self) -> OutcomeDetail {
         match self {
             Self::Room { .. } | Self::Steps(_) | Self::Files(_) => OutcomeDetail::All,
@@ -78,7 +82,8 @@ impl OutcomeChunk {
         }
     }
 
-    /// Adds this chunk to the recovery result that is being reassembled. Chunks must be added in the order in which they were sent.
+    /// Adds this chunk to the recovery result that is being reassembled. Chunks must be added in
+    /// the order in which they were sent.
     pub fn merge_into(self, outcome: &mut Option<Outcome>) {
         match (self, outcome) {
             (Self::Head(head), outcome) => *outcome = Some(*head),

@@ -20,7 +20,8 @@ const MAX_ROW_FIELDS: usize = 12;
 const MAX_ROW_TEXT_CHARS: usize = 300;
 
 impl Answer {
-    /// Limits the answer to what the page can draw at once, and records how many items were left out.
+    /// Limits the answer to what the page can draw at once, and records how many items were left
+    /// out.
     pub fn shortened(mut self) -> Self {
         match &mut self {
             Self::Look(Ok(seen)) => shorten_fields(&mut seen.fields),

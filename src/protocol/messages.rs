@@ -11,7 +11,8 @@ use crate::store::StorePath;
 use crate::view_model::results::overview::Overview;
 use serde::{Deserialize, Serialize};
 
-/// The build id. The page and its workers compare it, because a cached page may not understand a newly downloaded worker.
+/// The build id. The page and its workers compare it, because a cached page may not understand a
+/// newly downloaded worker.
 pub const BUILD: &str = match option_env!("STORESCOPE_BUILD") {
     Some(build) => build,
     None => concat!(env!("CARGO_PKG_VERSION"), "-unnumbered"),
@@ -20,33 +21,35 @@ pub const BUILD: &str = match option_env!("STORESCOPE_BUILD") {
 /// A message from the page to a worker.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Request {
-    /// Starts loading a new store with the display name `name`. `dirs` lists even empty directories, because the broker treats an empty
-    /// queue directory as a queue.
+    /// Starts loading a new store with the display name `name`. `dirs` lists even empty
+    /// directories, because the broker treats an empty queue directory as a queue.
     Open {
         build: String,
         name: String,
         dirs: Vec<String>,
     },
-    /// Adds files to the store, with their browser file handles attached in the same order. For an early preview ([`Self::Glance`]), most
-    /// files are sent without a handle.
+    /// Adds files to the store, with their browser file handles attached in the same order. For an
+    /// early preview ([`Self::Glance`]), most files are sent without a handle.
     Add { files: Vec<String> },
     /// Runs the recovery. The page sends this request after it has added the last file.
     Recover { asked: RecoveryOptions },
-    /// Requests a preview while the browser is still listing files. The reply is [`Response::Foreseen`], unless the file names are not
-    /// enough for a preview.
+    /// Requests a preview while the browser is still listing files. The reply is
+    /// [`Response::Foreseen`], unless the file names are not enough for a preview.
     Glance { asked: RecoveryOptions },
-    /// Forwards a chunk of the recovery result ([`Response::Part`]) from the worker that ran the recovery. Its JSON is attached unchanged.
+    /// Forwards a chunk of the recovery result ([`Response::Part`]) from the worker that ran the
+    /// recovery. Its JSON is attached unchanged.
     Hear,
-    /// Tells the worker that all chunks of the recovery result for these options have been forwarded. The worker needs the result to show
-    /// which records are kept or truncated.
+    /// Tells the worker that all chunks of the recovery result for these options have been
+    /// forwarded. The worker needs the result to show which records are kept or truncated.
     Learn {
         asked: RecoveryOptions,
         losses: Option<LossCount>,
     },
-    /// Queries the store on behalf of a view of the page. The worker's answer carries the same `id`.
+    /// Queries the store on behalf of a view of the page. The worker's answer carries the same
+    /// `id`.
     Ask { id: u32, question: Question },
-    /// Forwards a [`Response::ZeroTails`] from the worker that ran the recovery, so that this worker need not read the files' trailing
-    /// zeros.
+    /// Forwards a [`Response::ZeroTails`] from the worker that ran the recovery, so that this
+    /// worker need not read the files' trailing zeros.
     ZeroTails(Box<TrailingZeroOffsets>),
 }
 
@@ -75,30 +78,35 @@ pub enum Response {
         /// The size of the worker's WebAssembly memory after the recovery, in bytes.
         memory: f64,
     },
-    /// The counts of lost messages. Counting reads the log again, so they are sent after the recovery result. `losses` is `None` if the
-    /// broker does not start or the log cannot be read.
+    /// The counts of lost messages. Counting reads the log again, so they are sent after the
+    /// recovery result. `losses` is `None` if the broker does not start or the log cannot be read.
     Counted {
         losses: Option<LossCount>,
-        /// The English summary of the recovery, updated with the count; see [`crate::recovery::result::outcome::StartupEnd::sentence`].
+        /// The English summary of the recovery, updated with the count; see
+        /// [`crate::recovery::result::outcome::StartupEnd::sentence`].
         sentence: String,
     },
-    /// The warnings about what retention will delete if the broker is started now. They depend on the current time, so they are kept out of
-    /// the recovery result.
+    /// The warnings about what retention will delete if the broker is started now. They depend on
+    /// the current time, so they are kept out of the recovery result.
     FirstHour {
         hazards: Vec<Finding>,
     },
-    /// The result is provisional, because it assumes that `of` bytes of preallocated space hold only zeros. So far, `bytes` of them have
-    /// been verified. This response is first sent before the provisional [`Self::Recovered`] or [`Self::Counted`].
+    /// The result is provisional, because it assumes that `of` bytes of preallocated space hold
+    /// only zeros. So far, `bytes` of them have been verified. This response is first sent before
+    /// the provisional [`Self::Recovered`] or [`Self::Counted`].
     Verifying {
         bytes: u64,
         of: u64,
     },
-    /// Preallocated file space that was assumed to be zeros contained data. A new recovery result follows, and earlier answers are invalid.
+    /// Preallocated file space that was assumed to be zeros contained data. A new recovery result
+    /// follows, and earlier answers are invalid.
     Revised,
-    /// All preallocated file space that was assumed to be zeros has been read, so the latest recovery result is final.
+    /// All preallocated file space that was assumed to be zeros has been read, so the latest
+    /// recovery result is final.
     Verified,
     ZeroTails(Box<TrailingZeroOffsets>),
-    /// The offset ranges of the lost messages, for the diagram. It is sent just before [`Response::Counted`].
+    /// The offset ranges of the lost messages, for the diagram. It is sent just before
+    /// [`Response::Counted`].
     LossMap(Box<LossMap>),
     /// The progress of the long-running query `id`: `bytes` out of `of` bytes have been processed.
     Answering {
@@ -120,7 +128,8 @@ pub enum Response {
     },
 }
 
-/// The offset at which the trailing zeros of each preallocated file start. With these offsets, other workers need not read the zeros again.
+/// The offset at which the trailing zeros of each preallocated file start. With these offsets,
+/// other workers need not read the zeros again.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct TrailingZeroOffsets {
     /// The options that the store was opened with.
@@ -144,10 +153,12 @@ pub struct StoreSummary {
     /// The broker's configuration file, if it was provided.
     #[serde(default)]
     pub conf: Option<BrokerConf>,
-    /// The lesson (a guided tutorial) that was provided with the store, or the error from parsing it.
+    /// The lesson (a guided tutorial) that was provided with the store, or the error from parsing
+    /// it.
     #[serde(default)]
     pub lesson: Option<Result<Lesson, String>>,
-    /// The description of the capsule (a saved analysis) that was opened, or `None` if the input is an ordinary store.
+    /// The description of the capsule (a saved analysis) that was opened, or `None` if the input is
+    /// an ordinary store.
     #[serde(default)]
     pub capsule: Option<CapsuleSummary>,
     /// The explanation of the broker's logs, if the input has logs but no store.
@@ -158,7 +169,8 @@ pub struct StoreSummary {
 /// What the page shows about an opened capsule (a saved analysis).
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct CapsuleSummary {
-    /// The broker, creation time and tool version, as arguments for the message template `capsule.of`.
+    /// The broker, creation time and tool version, as arguments for the message template
+    /// `capsule.of`.
     pub facts: Facts,
     /// True if the saved analysis contains all bytes of the store.
     pub is_whole: bool,

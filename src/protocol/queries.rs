@@ -32,14 +32,16 @@ use crate::view_model::compare::side_by_side::RecoveryComparison;
 use crate::what_if::{OutcomeSummary, WhatIf};
 use serde::{Deserialize, Serialize};
 
-/// A query about the open store or its recovery. A new query needs a variant here, a variant of [`Answer`] and a match arm in the worker.
+/// A query about the open store or its recovery. A new query needs a variant here, a variant of
+/// [`Answer`] and a match arm in the worker.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[allow(
     clippy::large_enum_variant,
     reason = "the fields are public API, and only one question exists at a time"
 )]
 pub enum Question {
-    /// Returns the decoded fields of the record at `place`, and `length` raw bytes of its file from offset `from`.
+    /// Returns the decoded fields of the record at `place`, and `length` raw bytes of its file from
+    /// offset `from`.
     Look {
         place: Location,
         from: Option<u64>,
@@ -49,37 +51,46 @@ pub enum Question {
     Records { around: i64, bytes: u64 },
     /// Returns what a power failure may lose from `place` onwards.
     AtRisk { place: Location },
-    /// Checks the entire store for damage, and reports progress with [`super::Response::Answering`].
+    /// Checks the entire store for damage, and reports progress with
+    /// [`super::Response::Answering`].
     Check,
     /// Returns where each consumer group resumes.
     Positions,
-    /// Compares this node's consumer offsets (`ours`) with another node's. The worker's input files are that node's store or its exported
-    /// consumer offsets.
+    /// Compares this node's consumer offsets (`ours`) with another node's. The worker's input files
+    /// are that node's store or its exported consumer offsets.
     OtherNode {
         ours: Box<ConsumerOffsets>,
         asked: RecoveryOptions,
     },
-    /// Compares the simulated startup with a real broker's log: the text in `pasted`, or else the log file provided with the store.
+    /// Compares the simulated startup with a real broker's log: the text in `pasted`, or else the
+    /// log file provided with the store.
     OwnLog { pasted: Option<String> },
     /// Summarizes the startup under other options or edits, and reports progress.
     WhatIf(Box<WhatIf>),
-    /// Returns the recovery steps that involve a file, starting with those that decided whether it is kept, truncated or deleted.
+    /// Returns the recovery steps that involve a file, starting with those that decided whether it
+    /// is kept, truncated or deleted.
     StepsOf { file: StorePath },
     /// Returns the recovery result as the command line prints it with `--json`.
     Json,
     /// Renders an incident report.
     Report(ReportOptions),
-    /// Returns the broker's state after each message of a recovery step that processes many messages.
+    /// Returns the broker's state after each message of a recovery step that processes many
+    /// messages.
     Moments { stretch: SubStepRange },
-    /// Returns the broker releases that could have written the files, and all later ones, grouped by recovery behaviour.
+    /// Returns the broker releases that could have written the files, and all later ones, grouped
+    /// by recovery behaviour.
     Courses,
-    /// Returns every published release of the broker, with how the simulation was tested against it.
+    /// Returns every published release of the broker, with how the simulation was tested against
+    /// it.
     Matrix,
-    /// Compares this startup step by step with one under other options or edits, and reports progress.
+    /// Compares this startup step by step with one under other options or edits, and reports
+    /// progress.
     Beside(Box<WhatIf>),
-    /// Searches for repair plans that lose fewer messages than an unmodified startup, and reports progress.
+    /// Searches for repair plans that lose fewer messages than an unmodified startup, and reports
+    /// progress.
     Plans,
-    /// Like [`Self::Plans`], for a store that is about to be started: retention is simulated for the current time.
+    /// Like [`Self::Plans`], for a store that is about to be started: retention is simulated for
+    /// the current time.
     PlansNow,
     /// Returns the individual repairs that the user can combine.
     Remedies,
@@ -102,7 +113,8 @@ pub enum Question {
     Messages(Box<ExportSelection>),
     /// Compares the logs of all nodes in the input.
     Replicas,
-    /// Continues the search for messages that match `filter`, and reads about `budget` more bytes of the log.
+    /// Continues the search for messages that match `filter`, and reads about `budget` more bytes
+    /// of the log.
     Find { filter: Box<Filter>, budget: u64 },
     /// Returns a range of the rows that the search has found so far.
     Rows {
@@ -123,7 +135,8 @@ pub enum Question {
         name: String,
         image: StoreSnapshotPoint,
     },
-    /// Returns the name of the queue or index (as `kind` selects) that the file of `place` belongs to.
+    /// Returns the name of the queue or index (as `kind` selects) that the file of `place` belongs
+    /// to.
     ListOf { kind: LaneKind, place: Location },
     /// Returns the entries of a consume queue or an index file, or a range of those entries.
     Entries { list: QueueOrIndexEntryList },
@@ -144,7 +157,8 @@ pub enum Question {
         pull: PullRequest,
         image: StoreSnapshotPoint,
     },
-    /// Returns a range of the lost messages. If they have not been counted yet, the entire log is read first.
+    /// Returns a range of the lost messages. If they have not been counted yet, the entire log is
+    /// read first.
     Losses {
         filter: Box<LossFilter>,
         from: u64,
@@ -174,8 +188,9 @@ impl Question {
         }
     }
 
-    /// Returns the stage of the store (before or after recovery) that the question needs. The page uses the stage to choose a worker,
-    /// because only the worker that ran the recovery has the recovered files.
+    /// Returns the stage of the store (before or after recovery) that the question needs. The page
+    /// uses the stage to choose a worker, because only the worker that ran the recovery has the
+    /// recovered files.
     pub fn required_snapshot(&self) -> StoreSnapshotPoint {
         match self {
             Self::Look { place, .. } => place.image,
@@ -185,15 +200,18 @@ impl Question {
             | Self::OtherNode { .. }
             | Self::Replicas
             | Self::WhatIf(_) => StoreSnapshotPoint::Before,
-            // Only the worker that ran the recovery can redact a report. The JSON copy for other workers does not say which values are user
-            // data.
+            // Only the worker that ran the recovery can redact a report. The JSON copy for other
+            // workers does not say which values are user data.
             Self::Report(_) => StoreSnapshotPoint::AfterReput,
-            // Only the recovering worker has the broker's log lines, because they are not forwarded to other workers.
+            // Only the recovering worker has the broker's log lines, because they are not forwarded
+            // to other workers.
             Self::OwnLog { .. } | Self::Json => StoreSnapshotPoint::AfterReput,
-            // The worker that ran the recovery answers, because another worker would have to receive all recovery steps first.
+            // The worker that ran the recovery answers, because another worker would have to
+            // receive all recovery steps first.
             Self::StepsOf { .. } => StoreSnapshotPoint::AfterReput,
             Self::Courses | Self::Matrix | Self::Beside(_) => StoreSnapshotPoint::Before,
-            // The worker that ran the recovery answers, because it has cached the result, the repair plans and the file contents.
+            // The worker that ran the recovery answers, because it has cached the result, the
+            // repair plans and the file contents.
             Self::Plans
             | Self::PlansNow
             | Self::Positions
@@ -203,7 +221,8 @@ impl Question {
             | Self::Capsule { .. }
             | Self::Messages(_)
             | Self::Link => StoreSnapshotPoint::AfterReput,
-            // These questions repeat the startup or its loss analysis. Only the worker that ran the recovery has the necessary state.
+            // These questions repeat the startup or its loss analysis. Only the worker that ran the
+            // recovery has the necessary state.
             Self::Moments { .. }
             | Self::Losses { .. }
             | Self::LostTopics
@@ -227,7 +246,8 @@ impl Question {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum OutcomeDetail {
     Nothing,
-    /// Everything except the recovery steps, the per-file results and the loss counts. That is enough to browse the input files.
+    /// Everything except the recovery steps, the per-file results and the loss counts. That is
+    /// enough to browse the input files.
     Outline,
     All,
 }
@@ -256,7 +276,8 @@ pub enum Answer {
     /// The script, and the download URL of its .zip file.
     Script(Result<(Script, String), String>),
     Archive(Result<String, String>),
-    /// The download URL of the saved analysis. If it is redacted, the second value maps its placeholders to the real names, as JSON.
+    /// The download URL of the saved analysis. If it is redacted, the second value maps its
+    /// placeholders to the real names, as JSON.
     Capsule(Result<(String, Option<String>), String>),
     Link(Result<String, String>),
     /// The download URL of the exported file, and the counts of the messages in it.
@@ -282,8 +303,8 @@ pub enum Answer {
 }
 
 impl Answer {
-    /// Sets the download URL of the file attached to this answer. The page creates the URL, because a page opened from disk cannot use a
-    /// worker's URLs.
+    /// Sets the download URL of the file attached to this answer. The page creates the URL, because
+    /// a page opened from disk cannot use a worker's URLs.
     pub fn set_download_url(&mut self, file: String) {
         if let Self::Archive(Ok(address))
         | Self::LossLines(Ok(address))

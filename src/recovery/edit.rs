@@ -1,6 +1,8 @@
-//! Edits to a copy of a store before the broker starts on it. They are the steps of repair plans and of what-if scenarios.
+//! Edits to a copy of a store before the broker starts on it. They are the steps of repair plans
+//! and of what-if scenarios.
 //!
-//! The input store is never modified. [`apply`] returns a new store that shares all unchanged bytes with it.
+//! The input store is never modified. [`apply`] returns a new store that shares all unchanged bytes
+//! with it.
 
 use crate::decode::hex;
 use crate::decode::num::u64_of;
@@ -67,7 +69,8 @@ impl Edit {
         }
     }
 
-    /// Returns the writes that turn the bytes `was` at `offset` into `now`. Changes that are only a few bytes apart share one write.
+    /// Returns the writes that turn the bytes `was` at `offset` into `now`. Changes that are only a
+    /// few bytes apart share one write.
     pub fn write_over(path: &StorePath, offset: u64, was: &[u8], now: &[u8]) -> Vec<Self> {
         const MAX_GAP_BYTES: usize = 16;
         let mut runs: Vec<Range<usize>> = Vec::new();
@@ -117,7 +120,8 @@ impl<'de> Deserialize<'de> for HexBytes {
     }
 }
 
-/// Returns the store with the edits applied in order. Edits that change a setting or restore a file are skipped.
+/// Returns the store with the edits applied in order. Edits that change a setting or restore a file
+/// are skipped.
 pub fn apply(store: &Store, edits: &[Edit]) -> Result<Store, ReadError> {
     if edits.is_empty() {
         return Ok(store.clone());

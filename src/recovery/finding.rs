@@ -1,4 +1,5 @@
-//! Findings: things that the user should know about a store, whether or not the broker notices them.
+//! Findings: things that the user should know about a store, whether or not the broker notices
+//! them.
 
 use super::replay::fact::{Fact, Facts};
 use super::replay::trace::{Location, RuleId};
@@ -8,11 +9,14 @@ use crate::recovery::ids;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// The id of the finding that the broker's operating system user lacks a file permission that startup needs.
+/// The id of the finding that the broker's operating system user lacks a file permission that
+/// startup needs.
 pub(crate) const MIXED_OWNERS: &str = ids::OWNERS_MIXED;
-/// The id of the finding that the broker starts, but lacks a file permission that it needs later, for example to save its state.
+/// The id of the finding that the broker starts, but lacks a file permission that it needs later,
+/// for example to save its state.
 pub(crate) const UNSAVED_STATE: &str = ids::OWNERS_UNSAVED;
-/// The id of the finding that the directory is empty, and that the broker does not start on an empty one.
+/// The id of the finding that the directory is empty, and that the broker does not start on an
+/// empty one.
 pub(crate) const NOT_FORMATTED: &str = ids::NOT_FORMATTED;
 
 /// How serious a finding is. The most serious sorts first.
@@ -38,18 +42,21 @@ pub struct Finding {
     pub sentence: String,
     /// True if the finding affects a step of the recovery.
     pub decisive: bool,
-    /// True if the finding concerns something that is not simulated, so that the predicted result is incomplete.
+    /// True if the finding concerns something that is not simulated, so that the predicted result
+    /// is incomplete.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub limits: bool,
     /// Present if the finding describes harm that a startup does without logging it (a hazard).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hazard: Option<Hazard>,
-    /// The recovery step that the finding affects, or in which the reported harm occurs. It is `None` if the step is not known.
+    /// The recovery step that the finding affects, or in which the reported harm occurs. It is
+    /// `None` if the step is not known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub depends_on: Option<StepReference>,
 }
 
-/// Harm that a startup does silently because of how the broker works. It is not caused by damage, and the broker does not log it.
+/// Harm that a startup does silently because of how the broker works. It is not caused by damage,
+/// and the broker does not log it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Hazard {
@@ -60,8 +67,8 @@ pub struct Hazard {
     /// The locations of the first affected messages.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub places: Vec<Location>,
-    /// True if the broker refuses to start because of something other than its message log, such as an invalid setting or an auxiliary
-    /// file.
+    /// True if the broker refuses to start because of something other than its message log, such as
+    /// an invalid setting or an auxiliary file.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub beside: bool,
     /// True if the harm occurs only after startup, because data expires or the disk is too full.
@@ -69,7 +76,8 @@ pub struct Hazard {
     pub later: bool,
 }
 
-/// The recovery step that a finding links to: the step that the problem affects, or the step in which the harm occurs.
+/// The recovery step that a finding links to: the step that the problem affects, or the step in
+/// which the harm occurs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StepReference {
     pub step: u32,
@@ -97,7 +105,8 @@ impl Finding {
         self.hazard.as_ref().is_some_and(|hazard| hazard.beside)
     }
 
-    /// Returns true if the finding describes harm that occurs only after startup; see [`Hazard::later`].
+    /// Returns true if the finding describes harm that occurs only after startup; see
+    /// [`Hazard::later`].
     pub fn is_later(&self) -> bool {
         self.hazard.as_ref().is_some_and(|hazard| hazard.later)
     }
@@ -113,13 +122,15 @@ impl Finding {
         }
     }
 
-    /// Creates the finding that the broker exits because the setting `key` has an invalid value. `takes` describes the valid values.
+    /// Creates the finding that the broker exits because the setting `key` has an invalid value.
+    /// `takes` describes the valid values.
     pub(crate) fn invalid_setting(key: &str, takes: String) -> Self {
         let facts = facts! { key = Fact::word(key.to_owned()), takes = Fact::word(takes) };
         Self::startup_blocker(ids::SETTING_INVALID, None, facts)
     }
 
-    /// Returns a finding if a value in the settings file has a malformed `\u` escape, which makes the broker exit.
+    /// Returns a finding if a value in the settings file has a malformed `\u` escape, which makes
+    /// the broker exit.
     pub(crate) fn malformed_setting(settings: &BTreeMap<String, String>) -> Option<Self> {
         let (key, _) = settings
             .iter()
@@ -128,8 +139,8 @@ impl Finding {
         Some(Self::startup_blocker(ids::SETTING_ESCAPE, None, facts))
     }
 
-    /// Creates the finding that the broker exits because the setting `given` requires the setting `needs`. Both are written as in a
-    /// configuration file.
+    /// Creates the finding that the broker exits because the setting `given` requires the setting
+    /// `needs`. Both are written as in a configuration file.
     pub(crate) fn unmet_setting_dependency(given: &'static str, needs: &'static str) -> Self {
         Self::startup_blocker(
             ids::SETTING_UNMET,
@@ -138,7 +149,8 @@ impl Finding {
         )
     }
 
-    /// Marks the finding as one about something that is not simulated, so that the predicted result counts as incomplete.
+    /// Marks the finding as one about something that is not simulated, so that the predicted result
+    /// counts as incomplete.
     pub fn limiting(mut self) -> Self {
         self.limits = true;
         self

@@ -5,7 +5,8 @@ use crate::facts;
 use crate::recovery::ids;
 use std::collections::BTreeMap;
 
-/// The number of findings of one kind that are listed. Any others are only counted, in one extra finding.
+/// The number of findings of one kind that are listed. Any others are only counted, in one extra
+/// finding.
 const MAX_LISTED: u64 = 100;
 
 /// A list of findings that keeps the first hundred of each kind, and counts the rest.

@@ -1,7 +1,7 @@
 //! The ids of the findings and repairs that broker-independent code creates or recognises.
 //!
-//! They are constants so that a misspelt id does not compile. The JSON output contains their values.
-//! The text key of a finding is `finding.<id>`, and that of a repair is `remedy.<id>`.
+//! They are constants so that a misspelt id does not compile. The JSON output contains their
+//! values. The text key of a finding is `finding.<id>`, and that of a repair is `remedy.<id>`.
 
 // Findings
 pub(crate) const ARCHIVE_CUT: &str = "archive-cut";

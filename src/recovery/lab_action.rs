@@ -1,7 +1,8 @@
 //! The actions of the crash lab: simulated writes and faults on a copy of a store.
 //!
-//! An action describes a fault and its location. The bytes that it changes are computed only when it is applied, so one action can be
-//! removed from a list and the others stay valid. [`crate::what_if::lab`] translates each action into byte-level [`super::edit::Edit`]s.
+//! An action describes a fault and its location. The bytes that it changes are computed only when
+//! it is applied, so one action can be removed from a list and the others stay valid.
+//! [`crate::what_if::lab`] translates each action into byte-level [`super::edit::Edit`]s.
 
 use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
@@ -18,7 +19,8 @@ pub enum SimulatedWriteOrFault {
         /// Bit 0 is the least significant.
         bit: u8,
     },
-    /// Overwrites bytes with zeros. Without a length it zeroes the rest of the file, as if that had never been written.
+    /// Overwrites bytes with zeros. Without a length it zeroes the rest of the file, as if that had
+    /// never been written.
     Zero {
         file: StorePath,
         at: u64,
@@ -38,18 +40,20 @@ pub enum SimulatedWriteOrFault {
     Create { file: StorePath },
     /// Swaps the names of two files.
     Swap { file: StorePath, with: StorePath },
-    /// Sets a named field of the record that contains the byte `at`. In a text file, it replaces a line.
+    /// Sets a named field of the record that contains the byte `at`. In a text file, it replaces a
+    /// line.
     Set {
         file: StorePath,
         at: u64,
         field: String,
         value: String,
     },
-    /// Recomputes the checksum of the record that contains the byte `at`. A damaged record then passes the broker's CRC check, and reaches
-    /// the later checks.
+    /// Recomputes the checksum of the record that contains the byte `at`. A damaged record then
+    /// passes the broker's CRC check, and reaches the later checks.
     Checksum { file: StorePath, at: u64 },
-    /// Simulates a power failure. Everything from the log record at `at` onwards is unflushed, except what the store records as flushed.
-    /// `kept` selects the pages that the operating system had already written back.
+    /// Simulates a power failure. Everything from the log record at `at` onwards is unflushed,
+    /// except what the store records as flushed. `kept` selects the pages that the operating system
+    /// had already written back.
     PowerLoss {
         file: StorePath,
         at: u64,
@@ -57,7 +61,8 @@ pub enum SimulatedWriteOrFault {
     },
     /// Removes all messages, which leaves the store of a broker that has never stored one.
     Empty,
-    /// Starts a broker on the copy, which stores messages and then shuts down or crashes. It has no effect if the broker does not start.
+    /// Starts a broker on the copy, which stores messages and then shuts down or crashes. It has no
+    /// effect if the broker does not start.
     Live {
         message: SimulatedMessageSpec,
         until: WriteStage,
@@ -91,7 +96,8 @@ fn is_zero(delay: &u8) -> bool {
 }
 
 impl SimulatedMessageSpec {
-    /// Returns the body of the message with this zero-based number. If there are several, each body ends with its own number.
+    /// Returns the body of the message with this zero-based number. If there are several, each body
+    /// ends with its own number.
     pub fn body_of(&self, number: u32) -> String {
         match self.count {
             0 | 1 => self.body.clone(),
@@ -151,8 +157,8 @@ impl SimulatedWriteOrFault {
     }
 }
 
-/// Marsaglia's xorshift random number generator. Its sequence is the same on every machine and must not change, because a shared link to a
-/// fault scenario stores only the seed.
+/// Marsaglia's xorshift random number generator. Its sequence is the same on every machine and must
+/// not change, because a shared link to a fault scenario stores only the seed.
 pub struct Xorshift(u64);
 
 impl Xorshift {

@@ -1,7 +1,8 @@
 //! Broker-independent types for describing a recovery.
 //!
-//! Each [`Rule`] that fires is recorded as a [`Step`], with its changes to the store map. The steps form the [`Trace`], which is a part of
-//! the [`Outcome`]. A [`Finding`] is anything else that the user should know about the store.
+//! Each [`Rule`] that fires is recorded as a [`Step`], with its changes to the store map. The steps
+//! form the [`Trace`], which is a part of the [`Outcome`]. A [`Finding`] is anything else that the
+//! user should know about the store.
 //!
 //! A module may import only those above it in this table.
 //!
@@ -39,8 +40,8 @@ pub use replay::rule::{Phase, Rule, StepKind};
 pub use replay::trace::{Change, Location, Step, Trace};
 pub use result::outcome::Outcome;
 
-/// The progress of a long operation. There is no cancellation: the caller terminates the worker or process, which is safe because the
-/// library writes nothing.
+/// The progress of a long operation. There is no cancellation: the caller terminates the worker or
+/// process, which is safe because the library writes nothing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Progress {
     /// The number of bytes read so far, out of at most `of`.
@@ -48,12 +49,13 @@ pub struct Progress {
     pub of: u64,
 }
 
-/// Builds [`crate::recovery::Facts`] from `name = value` pairs, converting each value with `Fact::from`.
+/// Builds [`crate::recovery::Facts`] from `name = value` pairs, converting each value with
+/// `Fact::from`.
 #[macro_export]
 macro_rules! facts {
     ($($name:ident = $value:expr),* $(,)?) => {{
-        // Using a `dyn Iterator` keeps the binary small. Otherwise `from_iter` and its sorting code would be compiled once per array
-        // length.
+        // Using a `dyn Iterator` keeps the binary small. Otherwise `from_iter` and its sorting code
+        // would be compiled once per array length.
         let facts: &mut dyn Iterator<Item = _> = &mut [
             $((std::borrow::Cow::Borrowed(stringify!($name)), $crate::recovery::Fact::from($value))),*
         ]

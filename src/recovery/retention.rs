@@ -1,4 +1,5 @@
-//! What the broker's retention deletes in the first hour after startup, regardless of what recovery kept.
+//! What the broker's retention deletes in the first hour after startup, regardless of what recovery
+//! kept.
 
 use super::{Finding, Hazard, Severity};
 use crate::store::StorePath;
@@ -15,7 +16,8 @@ pub enum DeletionReason {
     Size,
     /// The disk usage exceeds the limit.
     Disk,
-    /// Nothing in the file is served any more: its entries point to deleted data, or it is before the start of the log.
+    /// Nothing in the file is served any more: its entries point to deleted data, or it is before
+    /// the start of the log.
     Useless,
 }
 
@@ -48,9 +50,10 @@ impl RetentionForecast {
         crate::decode::num::u64_of(deleted.count())
     }
 
-    /// Adds a finding about files that retention deletes. With `is_unexpected`, the finding becomes a warning about harm after startup.
-    /// That applies if the broker was down for longer than its retention time, so that all files have expired. Other deletions are
-    /// expected, because a running broker would have made them too.
+    /// Adds a finding about files that retention deletes. With `is_unexpected`, the finding becomes
+    /// a warning about harm after startup. That applies if the broker was down for longer than its
+    /// retention time, so that all files have expired. Other deletions are expected, because a
+    /// running broker would have made them too.
     pub fn add_finding(&mut self, mut finding: Finding, is_unexpected: bool) {
         if is_unexpected {
             finding.severity = Severity::Warning;

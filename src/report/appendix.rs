@@ -1,4 +1,5 @@
-//! The report's appendix for maintainers: losses, repair plans, findings, the decisive steps with source references, files and settings.
+//! The report's appendix for maintainers: losses, repair plans, findings, the decisive steps with
+//! source references, files and settings.
 
 use super::document::{
     Block, Document, MAX_ROWS, count_cell, join_sentences, monospace, optional_count_cell,
@@ -20,7 +21,8 @@ use crate::view_model::{Tone, text};
 use std::collections::BTreeMap;
 
 const MAX_INPUT_ROWS: usize = 1000;
-/// The maximum number of steps listed for one recovery rule. A rule can apply to thousands of queues, and a few examples are enough.
+/// The maximum number of steps listed for one recovery rule. A rule can apply to thousands of
+/// queues, and a few examples are enough.
 const STEPS_PER_RULE: usize = 3;
 
 /// Adds the appendix to the document.
@@ -76,7 +78,8 @@ fn write_findings(report: &ReportContext<'_>, document: &mut Document) {
     document.titled_table("report.findings", FINDING_COLUMNS, rows, MAX_ROWS);
 }
 
-/// Lists every error and the first warnings from the store's integrity check, except for findings that the recovery already reported.
+/// Lists every error and the first warnings from the store's integrity check, except for findings
+/// that the recovery already reported.
 fn write_check_results(report: &ReportContext<'_>, document: &mut Document) {
     document.heading("report.check");
     let Some(checked) = &report.evidence.checked else {
@@ -186,8 +189,8 @@ fn write_byte_totals(report: &ReportContext<'_>, document: &mut Document) {
     );
 }
 
-/// Lists the broker's named offsets and timestamps, such as processOffset, before and after recovery. Kafka has several per partition, so
-/// for Kafka only those that change are listed.
+/// Lists the broker's named offsets and timestamps, such as processOffset, before and after
+/// recovery. Kafka has several per partition, so for Kafka only those that change are listed.
 fn write_offsets_before_and_after(report: &ReportContext<'_>, document: &mut Document) {
     let outcome = report.outcome;
     let shown = |mark: &Mark, value: Option<i64>| match value {
@@ -214,7 +217,8 @@ fn write_offsets_before_and_after(report: &ReportContext<'_>, document: &mut Doc
     );
 }
 
-/// Lists the files that prevent startup or that recovery changes. Log files come before the files that are derived from them.
+/// Lists the files that prevent startup or that recovery changes. Log files come before the files
+/// that are derived from them.
 fn write_changed_files(report: &ReportContext<'_>, document: &mut Document) {
     let files = report.outcome.files.iter();
     let mut files: Vec<&FileFate> = files

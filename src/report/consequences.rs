@@ -1,4 +1,5 @@
-//! The report's sections on consequences (lost messages, affected consumers and repair plans), and the notes of the report's author.
+//! The report's sections on consequences (lost messages, affected consumers and repair plans), and
+//! the notes of the report's author.
 
 use super::ReportContext;
 use super::document::{Document, MAX_ROWS, count_cell, join_sentences, monospace};
@@ -71,7 +72,8 @@ fn lost_topic_row(topic: &LostTopic, language: Language) -> [Sentence; 5] {
     ]
 }
 
-/// Lists the incidents that affect consumers, then each group that receives messages again or skips some.
+/// Lists the incidents that affect consumers, then each group that receives messages again or skips
+/// some.
 fn write_affected_consumers(report: &ReportContext<'_>, document: &mut Document) {
     let (Some(all), language) = (&report.evidence.positions, report.language) else {
         return;

@@ -1,4 +1,5 @@
-//! The content of a report as a list of format-independent blocks, which [`super::html`] and [`super::markdown`] render.
+//! The content of a report as a list of format-independent blocks, which [`super::html`] and
+//! [`super::markdown`] render.
 
 use crate::decode::num::long_of;
 use crate::facts;
@@ -20,7 +21,8 @@ pub(super) enum Block {
     Headline(Tone, Sentence),
     Heading(&'static str),
     Paragraph(Sentence),
-    /// Free text written by the report's author. It is escaped, and only its line breaks affect the layout.
+    /// Free text written by the report's author. It is escaped, and only its line breaks affect the
+    /// layout.
     Prose(String),
     List(Vec<Sentence>),
     Table(Vec<Column>, Vec<Vec<Sentence>>),
@@ -85,8 +87,8 @@ impl Document {
         }
     }
 
-    /// Adds a table with at most `max_rows` rows, and says how many were left out. `keys` are the text keys of the column headings, and a
-    /// leading `#` marks a column of numbers.
+    /// Adds a table with at most `max_rows` rows, and says how many were left out. `keys` are the
+    /// text keys of the column headings, and a leading `#` marks a column of numbers.
     pub fn table<const N: usize>(
         &mut self,
         keys: [&'static str; N],

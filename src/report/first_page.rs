@@ -1,4 +1,5 @@
-//! The first page of a report, written for any reader: what happened, the cause, the impact and the action to take.
+//! The first page of a report, written for any reader: what happened, the cause, the impact and the
+//! action to take.
 
 use super::ReportContext;
 use super::document::{Block, Document, count_cell, optional_count_cell};
@@ -139,7 +140,8 @@ fn write_impact(report: &ReportContext<'_>, summary: &Summary, document: &mut Do
     document.heading("report.impact");
     document.paragraph(sentences);
 
-    // Warnings about retention come first, because data that is deleted soon after startup matters more than what recovery itself does.
+    // Warnings about retention come first, because data that is deleted soon after startup matters
+    // more than what recovery itself does.
     let mut warnings: Vec<_> = summary.warnings.iter().collect();
     warnings.sort_by_key(|warning| !warning.finding.is_later());
     let more = warnings.len().saturating_sub(MAX_WARNINGS);

@@ -1,4 +1,5 @@
-//! Renders a report as one HTML file. It has no scripts or external resources, and has styles for light mode, dark mode and print.
+//! Renders a report as one HTML file. It has no scripts or external resources, and has styles for
+//! light mode, dark mode and print.
 
 use super::ReportContext;
 use super::document::{Block, Column};

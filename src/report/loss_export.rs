@@ -1,4 +1,5 @@
-//! Exports the lost messages, one per line, for users who must send them again. Unlike a report, the export is never redacted.
+//! Exports the lost messages, one per line, for users who must send them again. Unlike a report,
+//! the export is never redacted.
 
 use crate::recovery::result::losses::{Loss, LossKind};
 use serde::{Deserialize, Serialize};
@@ -9,7 +10,8 @@ use std::borrow::Cow;
 pub enum ExportFormat {
     /// One JSON object per line, with exact values.
     Json,
-    /// CSV for a spreadsheet. A name that the spreadsheet would run as a formula is prefixed with an apostrophe.
+    /// CSV for a spreadsheet. A name that the spreadsheet would run as a formula is prefixed with
+    /// an apostrophe.
     Csv,
 }
 
@@ -41,8 +43,8 @@ impl ExportFormat {
     }
 }
 
-/// Returns a CSV row for a spreadsheet. Cells such as message keys are quoted so that the spreadsheet does not read them as numbers or
-/// dates, which it would round or reformat.
+/// Returns a CSV row for a spreadsheet. Cells such as message keys are quoted so that the
+/// spreadsheet does not read them as numbers or dates, which it would round or reformat.
 pub fn spreadsheet_row(loss: &Loss) -> String {
     csv_row(loss, spreadsheet_cell)
 }
@@ -51,7 +53,8 @@ pub fn spreadsheet_row(loss: &Loss) -> String {
 const EXACT_DIGITS: usize = 15;
 
 fn spreadsheet_cell(text: &str) -> Cow<'_, str> {
-    // Allow only characters that cannot end a quoted string, so that wrapping the text in `="…"` cannot inject a formula.
+    // Allow only characters that cannot end a quoted string, so that wrapping the text in `="…"`
+    // cannot inject a formula.
     let is_harmless = |c: char| c.is_ascii_alphanumeric() || " .:/+-_%".contains(c);
     let starts_like_a_number = text.starts_with(|c: char| c.is_ascii_digit() || ".+-".contains(c));
     // Spreadsheets limit a string inside a formula to 255 characters.
@@ -115,7 +118,8 @@ mod tests {
         assert_eq!(csv_cell("say \"hi\""), "\"say \"\"hi\"\"\"");
         assert_eq!(csv_cell("=1+1"), "\"'=1+1\"");
         assert_eq!(csv_cell("@SUM(A1)"), "\"'@SUM(A1)\"");
-        // Some spreadsheets also start a formula at a full-width sign, and split cells at a semicolon.
+        // Some spreadsheets also start a formula at a full-width sign, and split cells at a
+        // semicolon.
         assert_eq!(csv_cell("＝1+1"), "\"'＝1+1\"");
         assert_eq!(csv_cell("a;=1"), "\"a;=1\"");
     }

@@ -1,4 +1,5 @@
-//! Renders a report as Markdown for issue trackers and chats. The diagram, if there is one, is a separate file that the text links to.
+//! Renders a report as Markdown for issue trackers and chats. The diagram, if there is one, is a
+//! separate file that the text links to.
 
 use super::ReportContext;
 use super::document::{Block, Column};
@@ -6,7 +7,8 @@ use super::markup::escape_html;
 use crate::language::escape::is_control_or_bidi;
 use crate::language::{Sentence, TextSpan, TextStyle, numbers};
 
-/// Returns the report as Markdown. The first page is visible, and each section of the appendix is folded.
+/// Returns the report as Markdown. The first page is visible, and each section of the appendix is
+/// folded.
 pub(super) fn render(report: &ReportContext<'_>) -> String {
     let blocks = report.build_document_blocks();
     let is_appendix = |block: &Block| matches!(block, Block::Appendix(_));
@@ -78,7 +80,8 @@ fn render_prose(prose: &str) -> String {
     paragraphs.join("\n\n")
 }
 
-/// Escapes what would begin a list, a quotation, a heading's underline or a table. Indentation would begin a code block, and is removed.
+/// Escapes what would begin a list, a quotation, a heading's underline or a table. Indentation
+/// would begin a code block, and is removed.
 fn render_prose_line(line: &str) -> String {
     let line = render_text(line.trim());
     let rest = line.trim_start_matches(|c: char| c.is_ascii_digit());
@@ -165,7 +168,8 @@ fn would_be_autolinked(text: &str) -> bool {
             .any(is_commit)
 }
 
-/// Wraps a text in a code span. Escapes do not work there, so characters that would end the span or its table cell are replaced.
+/// Wraps a text in a code span. Escapes do not work there, so characters that would end the span or
+/// its table cell are replaced.
 fn code_span(text: &str) -> String {
     let shown = |c: char| match c {
         '`' => '\u{fffd}',
@@ -190,7 +194,8 @@ fn render_sentence(sentence: &Sentence) -> String {
     runs.map(render).collect()
 }
 
-/// Markdown does not end emphasis between a punctuation mark and a letter, so a Chinese full stop goes after the emphasis.
+/// Markdown does not end emphasis between a punctuation mark and a letter, so a Chinese full stop
+/// goes after the emphasis.
 fn render_strong(text: &str) -> String {
     let words = text.trim_end_matches('。');
     let stop = text.strip_prefix(words).unwrap_or_default();

@@ -5,7 +5,8 @@ use std::borrow::Cow;
 
 pub(super) const STYLE: &str = concat!(include_str!("style.css"), include_str!("picture.css"));
 
-/// Escapes a text for an element or an attribute. Control and bidirectional characters become the replacement character.
+/// Escapes a text for an element or an attribute. Control and bidirectional characters become the
+/// replacement character.
 pub(super) fn escape_html(text: &str) -> Cow<'_, str> {
     let special = |c: char| matches!(c, '&' | '<' | '>' | '"' | '\'') || is_control_or_bidi(c);
     if !text.contains(special) {

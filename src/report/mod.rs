@@ -11,10 +11,11 @@
 //! | [`loss_export`] | the lost messages as CSV or JSON lines |
 //! | [`script`] | a plan as a shell script |
 //!
-//! A redacted report contains only offsets, counts, times and the names that every store has. The evidence is redacted before any
-//! renderer sees it, so a renderer cannot leak a name.
+//! A redacted report contains only offsets, counts, times and the names that every store has. The
+//! evidence is redacted before any renderer sees it, so a renderer cannot leak a name.
 //!
-//! This module writes no files and reads no clock. The caller supplies the time and saves the result.
+//! This module writes no files and reads no clock. The caller supplies the time and saves the
+//! result.
 
 mod appendix;
 mod compat;
@@ -128,7 +129,8 @@ fn render_json(evidence: Evidence, options: &ReportOptions) -> String {
         "words": options.words,
         "outcome": outcome,
     });
-    // A part that was not computed is left out, because an empty list would claim that there are no losses.
+    // A part that was not computed is left out, because an empty list would claim that there are no
+    // losses.
     let check = evidence.checked.map(|mut checked| {
         crate::view_model::text::fill_finding_sentences(&mut checked.findings);
         serde_json::json!(checked.findings)

@@ -11,7 +11,8 @@ use crate::view_model::layout::timeline::TimelineLayout;
 /// The width of the diagram in pixels, chosen to print well on A4 and Letter paper.
 const WIDTH: f64 = 1000.0;
 
-/// Returns the diagram as a complete SVG file, which sites such as GitHub can show inside a Markdown report.
+/// Returns the diagram as a complete SVG file, which sites such as GitHub can show inside a
+/// Markdown report.
 pub(super) fn standalone_svg(report: &ReportContext<'_>) -> String {
     let style = format!("<style>{STYLE}</style>");
     render_svg(

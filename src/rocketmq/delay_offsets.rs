@@ -1,8 +1,10 @@
-//! Compares `delayOffset.json` with the deliveries that the commit log shows, and builds a repair that corrects the file.
+//! Compares `delayOffset.json` with the deliveries that the commit log shows, and builds a repair
+//! that corrects the file.
 //!
-//! The broker delivers each delay level in order, and stores a delivered message again under its real topic with the same `UNIQ_KEY`. The
-//! right offset of a level is therefore the one after the last message that has such a copy. Finding it takes a scan of the log, so the
-//! scan is made only for levels whose stored offset is implausible.
+//! The broker delivers each delay level in order, and stores a delivered message again under its
+//! real topic with the same `UNIQ_KEY`. The right offset of a level is therefore the one after the
+//! last message that has such a copy. Finding it takes a scan of the log, so the scan is made only
+//! for levels whose stored offset is implausible.
 //!
 //! Source: `ScheduleMessageService#executeOnTimeUp`, `#correctDelayOffset` (since 4.9.2).
 
@@ -25,11 +27,12 @@ use crate::rocketmq::ids;
 use crate::store::{ReadError, Store};
 use std::collections::BTreeMap;
 
-/// How far the delivery progress in `delayOffset.json` may be from the last write to the log. The broker saves the file every 10 seconds,
-/// so a crash cannot explain a much larger difference.
+/// How far the delivery progress in `delayOffset.json` may be from the last write to the log. The
+/// broker saves the file every 10 seconds, so a crash cannot explain a much larger difference.
 const TOLERANCE_MS: i64 = 60_000;
 
-/// Adds a finding to the recovery outcome for each delay level whose offset in `delayOffset.json` is wrong.
+/// Adds a finding to the recovery outcome for each delay level whose offset in `delayOffset.json`
+/// is wrong.
 pub(super) fn add_wrong_delay_offset_findings(
     original: &Store,
     started: &mut RecoveryResult,
@@ -44,7 +47,8 @@ pub(super) fn add_wrong_delay_offset_findings(
     let stored = config::read_delay_queue_offsets(original, release.known)?;
     let offset = |queue: i32| stored.get(&queue).copied().unwrap_or(0);
     let last_write = outcome.map.clock.last().map(|(_, time)| *time);
-    // Truncation removes delivered messages and shortens queues, so `delayOffset.json` cannot be checked until the log is repaired.
+    // Truncation removes delivered messages and shortens queues, so `delayOffset.json` cannot be
+    // checked until the log is repaired.
     let is_truncated =
         outcome.ledger.cut_readable.bytes > 0 || outcome.counts.queue_entries_cut > 0;
     let queues = running
@@ -81,7 +85,8 @@ pub(super) fn add_wrong_delay_offset_findings(
                 (ids::DELAY_OFFSET_STUCK, Severity::Warning)
             }
             Some(right) if right < resumes_at => (ids::DELAY_OFFSET_AHEAD, Severity::Warning),
-            // This is only a note, because another finding warns about the messages that are delivered twice.
+            // This is only a note, because another finding warns about the messages that are
+            // delivered twice.
             Some(right) if right > resumes_at && right > offset => {
                 (ids::DELAY_OFFSET_BEHIND, Severity::Info)
             }
@@ -102,8 +107,8 @@ pub(super) fn add_wrong_delay_offset_findings(
     Ok(())
 }
 
-/// Returns true if a stored delay offset cannot be right: it is after the end of its queue, it follows a message that was not yet due, or
-/// it points to a message that was long overdue.
+/// Returns true if a stored delay offset cannot be right: it is after the end of its queue, it
+/// follows a message that was not yet due, or it points to a message that was long overdue.
 fn is_delay_offset_implausible(
     running: &RunningBroker<'_>,
     levels: &DelayLevels,
@@ -122,8 +127,9 @@ fn is_delay_offset_implausible(
         || due_after_last_write(offset.max(ends.min_offset))?.saturating_add(TOLERANCE_MS) < 0)
 }
 
-/// Derives the correct offset of each delay queue in `correct_offsets` from the log. That is the offset after the queue's last delivered
-/// message, or its first offset if none was delivered. A queue without a message in the log keeps `None`.
+/// Derives the correct offset of each delay queue in `correct_offsets` from the log. That is the
+/// offset after the queue's last delivered message, or its first offset if none was delivered. A
+/// queue without a message in the log keeps `None`.
 fn derive_delay_offsets_from_log(
     original: &Store,
     correct_offsets: &mut BTreeMap<i32, Option<i64>>,
@@ -148,7 +154,8 @@ fn derive_delay_offsets_from_log(
     })
 }
 
-/// Returns the repair that writes `delayOffset.json` with the correct offsets, as determined by [`add_wrong_delay_offset_findings`].
+/// Returns the repair that writes `delayOffset.json` with the correct offsets, as determined by
+/// [`add_wrong_delay_offset_findings`].
 pub(super) fn delay_offset_file_repair(
     store: &Store,
     outcome: &Outcome,

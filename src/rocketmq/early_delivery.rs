@@ -1,7 +1,9 @@
-//! Counts the delayed messages that are delivered early because recovery rebuilt their queue entries without a due time (4.9.2 to 4.9.8).
+//! Counts the delayed messages that are delivered early because recovery rebuilt their queue
+//! entries without a due time (4.9.2 to 4.9.8).
 //!
-//! The broker delivers each delay level in order. An entry without a due time is therefore delivered as soon as the entries before it
-//! are. That is early only if its message is not due by then.
+//! The broker delivers each delay level in order. An entry without a due time is therefore
+//! delivered as soon as the entries before it are. That is early only if its message is not due by
+//! then.
 //!
 //! Source: `ScheduleMessageService#executeOnTimeup`.
 
@@ -20,11 +22,12 @@ use crate::store::{ReadError, Store};
 
 const DUE_TIME_LOST: &str = ids::HAZARD_DELIVERY_TIME;
 
-/// A message that waits for an earlier one counts as on time if it is due at most this much later than that one.
+/// A message that waits for an earlier one counts as on time if it is due at most this much later
+/// than that one.
 const TOLERANCE_MS: i64 = 60_000;
 
-/// Returns the number of messages that are delivered early if the broker starts at `at`. Without a time, the broker is assumed to start
-/// right after its last write, which gives the highest number.
+/// Returns the number of messages that are delivered early if the broker starts at `at`. Without a
+/// time, the broker is assumed to start right after its last write, which gives the highest number.
 pub(super) fn count_early_deliveries(
     store: &Store,
     started: &RecoveryResult,
@@ -74,7 +77,8 @@ pub(super) fn count_early_deliveries(
     Ok(early)
 }
 
-/// Narrows the finding about lost due times to the `early` messages that it harms, and removes it if there are none.
+/// Narrows the finding about lost due times to the `early` messages that it harms, and removes it
+/// if there are none.
 pub(super) fn narrow_finding(findings: &mut Vec<Finding>, early: u64) {
     findings.retain(|finding| finding.id != DUE_TIME_LOST || early > 0);
     for finding in findings.iter_mut().filter(|one| one.id == DUE_TIME_LOST) {
@@ -85,7 +89,8 @@ pub(super) fn narrow_finding(findings: &mut Vec<Finding>, early: u64) {
     }
 }
 
-/// Returns the time at which the message at an offset of a delay queue is due, even if its entry does not hold that time.
+/// Returns the time at which the message at an offset of a delay queue is due, even if its entry
+/// does not hold that time.
 pub(super) fn due_time(
     running: &RunningBroker<'_>,
     levels: &DelayLevels,
@@ -100,7 +105,8 @@ pub(super) fn due_time(
     })
 }
 
-/// Returns true if an entry holds a time. Otherwise it holds a tag's 32-bit hash, or the negative address of an extension entry.
+/// Returns true if an entry holds a time. Otherwise it holds a tag's 32-bit hash, or the negative
+/// address of an extension entry.
 fn has_due_time(entry: Unit) -> bool {
     entry.tags_code > i32::MAX.into()
 }

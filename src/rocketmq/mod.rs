@@ -1,6 +1,8 @@
-//! RocketMQ support: simulates one broker startup on a store, from `load()` until dispatch has caught up, and analyses the result.
+//! RocketMQ support: simulates one broker startup on a store, from `load()` until dispatch has
+//! caught up, and analyses the result.
 //!
-//! This file implements [`crate::broker::BrokerModel`]. Each module may import only the modules above it in the table; a test enforces that.
+//! This file implements [`crate::broker::BrokerModel`]. Each module may import only the modules
+//! above it in the table; a test enforces that.
 //!
 //! | module | contents |
 //! |---|---|
@@ -26,8 +28,8 @@
 //! | `salvage` | export of messages, earlier truncations and the comparison of replicas |
 //! | [`writing`] | simulated writes and power failures between two startups |
 //!
-//! Batch queues, the messages of compacted topics and the contents of a RocksDB copy of the queues are not simulated. [`open::auxiliary`]
-//! detects them and reports how they limit the verdict.
+//! Batch queues, the messages of compacted topics and the contents of a RocksDB copy of the queues
+//! are not simulated. [`open::auxiliary`] detects them and reports how they limit the verdict.
 
 mod advisor;
 pub mod analysis;
@@ -217,7 +219,8 @@ impl broker::StartupSimulator for RocketMq {
             None,
             progress,
         )?;
-        // Ignore read errors in these additional analyses, so that the result of the startup is still reported.
+        // Ignore read errors in these additional analyses, so that the result of the startup is
+        // still reported.
         let _ = timer::simulate_recovery(store, &mut recovered, options, &release);
         let _ = redelivery::add_duplicate_delivery_findings(store, &mut recovered, &release);
         let settings = settings_of(store, options);

@@ -1,4 +1,5 @@
-//! Counts the queue offsets that a startup assigns a second time, because a queue that the log cannot rebuild restarts at 0.
+//! Counts the queue offsets that a startup assigns a second time, because a queue that the log
+//! cannot rebuild restarts at 0.
 
 use super::analysis::idle_queues::find_idle_queues;
 use super::analysis::losses::{self, records};
@@ -25,7 +26,8 @@ pub(super) const QUEUES_MISSING: &str = ids::QUEUES_MISSING;
 /// The queues of the input that restart at offset 0.
 #[derive(Default)]
 pub(super) struct OffsetResets {
-    /// The sum of the offsets at which these queues ended. A group that had read them can skip this many new messages.
+    /// The sum of the offsets at which these queues ended. A group that had read them can skip this
+    /// many new messages.
     pub offsets: u64,
     /// The note for the plan, if any queue restarts.
     pub note: Option<Finding>,
@@ -77,8 +79,9 @@ pub(super) fn count_offset_resets(
     })
 }
 
-/// Returns the queues of applications that have committed offsets but no files, each with its highest committed offset. The result is empty
-/// unless retention has run, because the log can rebuild every queue until then.
+/// Returns the queues of applications that have committed offsets but no files, each with its
+/// highest committed offset. The result is empty unless retention has run, because the log can
+/// rebuild every queue until then.
 pub(super) fn find_queues_without_files(
     store: &Store,
     release: &Release,

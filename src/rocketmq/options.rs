@@ -1,6 +1,7 @@
 //! The `MessageStoreConfig` settings that recovery reads, under the broker's own names.
 //!
-//! A setting that the user does not give is inferred from the store's files if possible, and otherwise has the broker's default.
+//! A setting that the user does not give is inferred from the store's files if possible, and
+//! otherwise has the broker's default.
 
 pub(crate) mod file;
 
@@ -18,7 +19,8 @@ use crate::recovery::{Fact, Finding};
 use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
 
-/// The broker settings for one simulated recovery. Sizes are `i32` because the broker keeps them in Java `int`s.
+/// The broker settings for one simulated recovery. Sizes are `i32` because the broker keeps them in
+/// Java `int`s.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Settings {
     pub mapped_file_size_commit_log: i32,
@@ -37,16 +39,19 @@ pub struct Settings {
     pub commit_log_recover_max_num: i32,
     /// `checkCommitLogOffsetOnRecover`, available since 5.5.
     pub check_commit_log_offset_on_recover: bool,
-    /// One or more directories that are read as a single commit log; see [`super::open::log_roots`].
+    /// One or more directories that are read as a single commit log; see
+    /// [`super::open::log_roots`].
     pub store_path_commit_log: String,
-    /// `storeType`: `default` keeps the consume queues in files, and `defaultRocksDB` keeps them in RocksDB.
+    /// `storeType`: `default` keeps the consume queues in files, and `defaultRocksDB` keeps them in
+    /// RocksDB.
     pub store_type: String,
     pub consume_queue_ext: bool,
     pub mapped_file_size_consume_queue_ext: i32,
     pub double_write: DoubleWriteOptions,
     /// `enableDLegerCommitLog`: messages are stored in a DLedger log.
     pub dledger_commit_log: bool,
-    /// `mappedFileSizeForEntryIndex`, a DLedger setting that the broker always leaves at its default.
+    /// `mappedFileSizeForEntryIndex`, a DLedger setting that the broker always leaves at its
+    /// default.
     pub dledger_index_file_size: i32,
     pub compaction: CompactionOptions,
     /// `enableControllerMode`: a controller assigns this node's role.
@@ -65,26 +70,31 @@ pub struct Settings {
     pub timer: TimerOptions,
     /// The release whose behaviour is simulated.
     pub release: SupportedRelease,
-    /// The id of one branch of the recovery logic to disable, so that a test can see what depends on that branch.
+    /// The id of one branch of the recovery logic to disable, so that a test can see what depends
+    /// on that branch.
     pub without_rule: Option<String>,
 }
 
-/// Settings for writing consume queues both to files and to RocksDB. All except `enable` exist since 5.4.
+/// Settings for writing consume queues both to files and to RocksDB. All except `enable` exist
+/// since 5.4.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DoubleWriteOptions {
-    /// `rocksdbCQDoubleWriteEnable`, or `None` if the user did not set it. The files do not reveal this setting, because a RocksDB database
-    /// next to queue files may be left over from another `storeType`.
+    /// `rocksdbCQDoubleWriteEnable`, or `None` if the user did not set it. The files do not reveal
+    /// this setting, because a RocksDB database next to queue files may be left over from another
+    /// `storeType`.
     pub enable: Option<bool>,
     /// `combineCQPreferCQType`: consumers read queue entries from RocksDB.
     pub prefers_rocksdb: bool,
-    /// `combineCQMaxExtraSearchCommitLogFiles`: how many extra log files recovery may scan for the RocksDB copy.
+    /// `combineCQMaxExtraSearchCommitLogFiles`: how many extra log files recovery may scan for the
+    /// RocksDB copy.
     pub extra_files: i32,
-    /// True if RocksDB is not configured as a full copy of the queue files. It is then the primary store, the only store, or a store for
-    /// some topics only.
+    /// True if RocksDB is not configured as a full copy of the queue files. It is then the primary
+    /// store, the only store, or a store for some topics only.
     pub is_no_copy: bool,
 }
 
-/// The setting that says whether a message is flushed before it is acknowledged. It affects only what the advice may claim.
+/// The setting that says whether a message is flushed before it is acknowledged. It affects only
+/// what the advice may claim.
 pub(crate) const FLUSH_TYPE: &str = "flushDiskType";
 pub(crate) const SYNC_FLUSH: &str = "SYNC_FLUSH";
 
@@ -97,10 +107,12 @@ pub struct CompactionOptions {
 }
 
 impl CompactionOptions {
-    /// Returns the sizes of a compaction log file and of its queue file, as the broker derives them from the two settings.
+    /// Returns the sizes of a compaction log file and of its queue file, as the broker derives them
+    /// from the two settings.
     ///
-    /// The log size is rounded to the nearest multiple of the queue file size, and is at least five times that size. A log size that is
-    /// already an exact multiple is raised to the next multiple.
+    /// The log size is rounded to the nearest multiple of the queue file size, and is at least five
+    /// times that size. A log size that is already an exact multiple is raised to the next
+    /// multiple.
     pub fn file_sizes(&self) -> (i32, i32) {
         let units = (self.cq_mapped_file_size / 46).saturating_mul(46);
         let times = self.mapped_file_size.checked_div(units).unwrap_or(0);
@@ -113,7 +125,8 @@ impl CompactionOptions {
         (times.wrapping_mul(units), units)
     }
 
-    /// Infers settings that produce the most common sizes of the store's compaction files, if such settings exist.
+    /// Infers settings that produce the most common sizes of the store's compaction files, if such
+    /// settings exist.
     fn infer_from_files(store: &Store) -> Option<Self> {
         let [log, units] = [layout::COMPACTION_LOG, layout::COMPACTION_QUEUE].map(|dir| {
             let inside = store
@@ -136,7 +149,8 @@ pub struct TimerOptions {
     pub wheel_enable: bool,
     /// The time span of one slot.
     pub precision_ms: i64,
-    /// A message that is due more than this many slots ahead is rolled: it is put into the wheel again later.
+    /// A message that is due more than this many slots ahead is rolled: it is put into the wheel
+    /// again later.
     pub roll_window_slot: i64,
     pub mapped_file_size_timer_log: i32,
 }
@@ -228,7 +242,8 @@ pub const DOUBLE_WRITE: &str = "rocksdbCQDoubleWriteEnable";
 /// The setting that selects whether consumers read queues from files or from RocksDB.
 pub const PREFERRED_QUEUES: &str = "combineCQPreferCQType";
 
-/// Settings that matter only with `ConsumeQueueExt` files, or when queues are written both to files and to RocksDB.
+/// Settings that matter only with `ConsumeQueueExt` files, or when queues are written both to files
+/// and to RocksDB.
 pub const QUEUE_SETTINGS: [&str; 7] = [
     EXTENSION_SIZE,
     PREFERRED_QUEUES,
@@ -239,7 +254,8 @@ pub const QUEUE_SETTINGS: [&str; 7] = [
     "rocksdbCQSelectiveDoubleWriteEnable",
 ];
 
-/// Settings that select how the store is laid out. Most are inferred from the files if the user does not give them.
+/// Settings that select how the store is laid out. Most are inferred from the files if the user
+/// does not give them.
 pub const STORAGE_MODE_SETTINGS: [&str; 7] = [
     LOG_FOLDERS,
     "storeType",
@@ -250,7 +266,8 @@ pub const STORAGE_MODE_SETTINGS: [&str; 7] = [
     "transientStorePoolEnable",
 ];
 
-/// Retention settings. They do not affect startup, but they decide what consumers can read afterwards.
+/// Retention settings. They do not affect startup, but they decide what consumers can read
+/// afterwards.
 pub const RETENTION_SETTINGS: [&str; 5] = [
     "fileReservedTime",
     "deleteWhen",
@@ -264,7 +281,8 @@ pub const PORTS: [&str; 2] = ["listenPort", "haListenPort"];
 
 pub(crate) const NAME_SERVERS: &str = "namesrvAddr";
 
-/// Settings that show whether a node has other replicas. They affect the repair advice, but not the simulated startup.
+/// Settings that show whether a node has other replicas. They affect the repair advice, but not the
+/// simulated startup.
 pub(crate) const ROLE: [&str; 3] = ["brokerRole", "brokerId", "dLegerPeers"];
 
 /// Settings for compacted topics, which are loaded after the consume queues.
@@ -282,8 +300,8 @@ pub const TIMER: [&str; 4] = [
     "mappedFileSizeTimerLog",
 ];
 
-/// Settings that change how the broker treats its store but are not simulated. If one is enabled, a warning says that the prediction may be
-/// incomplete.
+/// Settings that change how the broker treats its store but are not simulated. If one is enabled, a
+/// warning says that the prediction may be incomplete.
 pub const UNSIMULATED_SETTINGS: [&str; 8] = [
     "enableCalcFilterBitMap",
     "enableMultiDispatch",
@@ -296,22 +314,26 @@ pub const UNSIMULATED_SETTINGS: [&str; 8] = [
 ];
 
 impl Settings {
-    /// Returns the branches of the broker's recovery logic that exist in the selected release, except the one that a test has disabled.
+    /// Returns the branches of the broker's recovery logic that exist in the selected release,
+    /// except the one that a test has disabled.
     pub fn rules(&self) -> ActiveRules<'_> {
         ActiveRules::of(self.release).without(self.without_rule.as_deref())
     }
 
-    /// Returns true if consume queues are stored in RocksDB instead of files (`isEnableRocksDBStore`).
+    /// Returns true if consume queues are stored in RocksDB instead of files
+    /// (`isEnableRocksDBStore`).
     pub fn has_rocksdb_queues(&self) -> bool {
         self.store_type.eq_ignore_ascii_case(STORE_TYPES[1])
     }
 
-    /// Returns true if queues are written both to files and to RocksDB. The setting has no effect with `storeType=defaultRocksDB`.
+    /// Returns true if queues are written both to files and to RocksDB. The setting has no effect
+    /// with `storeType=defaultRocksDB`.
     pub fn writes_twice(&self) -> bool {
         self.double_write.enable == Some(true) && !self.has_rocksdb_queues()
     }
 
-    /// Returns true if queues are written both to files and to RocksDB, in a configuration that storescope can simulate for this release.
+    /// Returns true if queues are written both to files and to RocksDB, in a configuration that
+    /// storescope can simulate for this release.
     pub fn simulates_double_write(&self) -> bool {
         self.writes_twice()
             && !self.double_write.is_no_copy
@@ -325,15 +347,16 @@ impl Settings {
             && self.rules().has(&rules::COPY_ANEW)
     }
 
-    /// Returns true if the node is in controller mode and holds back unconfirmed messages until it gets a role (since 5.1.1).
-    /// `duplicationEnable` turns this behaviour off.
+    /// Returns true if the node is in controller mode and holds back unconfirmed messages until it
+    /// gets a role (since 5.1.1). `duplicationEnable` turns this behaviour off.
     pub fn waits_for_role(&self) -> bool {
         let tracks_confirm_offset = ConfirmOffset::LastMessageOrStart;
         let is_member = self.controller_mode && !self.duplication_enable;
         is_member && self.release.policy().confirm_offset == tracks_confirm_offset
     }
 
-    /// Returns how many commit log files recovery may go back: `commitLogRecoverMaxNum`, or 10 if that is not positive.
+    /// Returns how many commit log files recovery may go back: `commitLogRecoverMaxNum`, or 10 if
+    /// that is not positive.
     pub fn max_recovery_files(&self) -> i32 {
         match self.commit_log_recover_max_num {
             limit if limit > 0 => limit,
@@ -341,8 +364,8 @@ impl Settings {
         }
     }
 
-    /// Returns two disk usage thresholds in percent: above the first, expired files are deleted at once; above the second, files of any
-    /// age.
+    /// Returns two disk usage thresholds in percent: above the first, expired files are deleted at
+    /// once; above the second, files of any age.
     pub fn disk_usage_thresholds(&self) -> (u64, u64) {
         let limit = self.disk_max_used_space_ratio.clamp(10, 95);
         let forcibly = self.disk_space_clean_forcibly_ratio.clamp(30, 85);
@@ -452,8 +475,8 @@ impl Settings {
         Ok(true)
     }
 
-    /// Returns the value of a setting for display. Numbers and flags are always safe to show. Other non-default values may contain user
-    /// data, so they are marked for redaction.
+    /// Returns the value of a setting for display. Numbers and flags are always safe to show. Other
+    /// non-default values may contain user data, so they are marked for redaction.
     fn display_value(&self, key: &str) -> Fact {
         match key {
             "mappedFileSizeCommitLog" => Fact::word(self.mapped_file_size_commit_log.to_string()),
@@ -485,7 +508,8 @@ impl Settings {
     }
 }
 
-/// Returns true if `deleteWhen` begins with a number. Otherwise `UtilAll#isItTimeToDo` throws, and retention never runs.
+/// Returns true if `deleteWhen` begins with a number. Otherwise `UtilAll#isItTimeToDo` throws, and
+/// retention never runs.
 pub(crate) fn is_hour_list(delete_when: &str) -> bool {
     delete_when
         .split(';')
@@ -494,13 +518,15 @@ pub(crate) fn is_hour_list(delete_when: &str) -> bool {
         .is_some()
 }
 
-/// Rounds a queue file size up to a multiple of the entry size, as `getMappedFileSizeConsumeQueue` does.
+/// Rounds a queue file size up to a multiple of the entry size, as `getMappedFileSizeConsumeQueue`
+/// does.
 fn round_up_to_entry_size(size: i32) -> i32 {
     let units = num::java_div(i64::from(size).saturating_add(19), 20);
     num::java_int(units.saturating_mul(20))
 }
 
-/// Rounds a timer precision down to a supported value, and to at least 100 ms, as `setTimerPrecisionMs` does.
+/// Rounds a timer precision down to a supported value, and to at least 100 ms, as
+/// `setTimerPrecisionMs` does.
 fn round_timer_precision(requested_ms: i32) -> i64 {
     let supported = [1000, 500, 200]
         .into_iter()
@@ -508,7 +534,8 @@ fn round_timer_precision(requested_ms: i32) -> i64 {
     i64::from(supported.unwrap_or(100))
 }
 
-/// The options for a recovery, a record of where each value came from, and the requested settings that storescope ignores.
+/// The options for a recovery, a record of where each value came from, and the requested settings
+/// that storescope ignores.
 pub struct ResolvedOptions {
     pub options: Settings,
     pub used: OptionsUsed,
@@ -517,7 +544,8 @@ pub struct ResolvedOptions {
     pub findings: Vec<Finding>,
 }
 
-/// Combines the user's settings, values inferred from the files and the broker's defaults, in that order of priority.
+/// Combines the user's settings, values inferred from the files and the broker's defaults, in that
+/// order of priority.
 pub fn resolve_options(
     options: &RecoveryOptions,
     store: &Store,
@@ -536,8 +564,8 @@ pub fn resolve_options(
         settings.mapped_file_size_consume_queue_ext = size;
         assumed.insert(EXTENSION.to_owned(), SettingSource::Files);
     }
-    // A RocksDB database without queue files implies `storeType=defaultRocksDB`, unless double write is enabled. In that case the queue
-    // files were lost.
+    // A RocksDB database without queue files implies `storeType=defaultRocksDB`, unless double
+    // write is enabled. In that case the queue files were lost.
     let twice = options.settings.get(DOUBLE_WRITE);
     if layout::queues_are_in_rocksdb(layout)
         && twice.is_none_or(|on| !on.trim().eq_ignore_ascii_case("true"))
@@ -559,8 +587,8 @@ pub fn resolve_options(
     }
     let is_log = |role: &FileRole| matches!(role, FileRole::CommitLog { .. });
     let is_only_file = layout.files().filter(|(_, role)| is_log(role)).count() == 1;
-    // The size of a commit log file is a multiple of the page size. If the only file has another size, it was copied incompletely, and the
-    // setting cannot be inferred from it.
+    // The size of a commit log file is a multiple of the page size. If the only file has another
+    // size, it was copied incompletely, and the setting cannot be inferred from it.
     let shows_setting = |size: &i32| !is_only_file || size.checked_rem(PAGE_SIZE) == Some(0);
     if let Some(size) = most_common_file_size(store, layout, is_log).filter(shows_setting) {
         settings.mapped_file_size_commit_log = size;
@@ -619,8 +647,8 @@ pub fn resolve_options(
 
 const PAGE_SIZE: i32 = 4096;
 
-/// Returns the most common size among the files of one kind. A tie goes to the largest, because damage shortens files and never extends
-/// them.
+/// Returns the most common size among the files of one kind. A tie goes to the largest, because
+/// damage shortens files and never extends them.
 pub(super) fn most_common_file_size(
     store: &Store,
     layout: &Layout,
@@ -642,7 +670,8 @@ fn most_frequent_size(sizes: impl Iterator<Item = u64>) -> Option<i32> {
     i32::try_from(size).ok()
 }
 
-/// Returns the size in bytes of an index file with these slot and entry counts, or `None` if a count is negative.
+/// Returns the size in bytes of an index file with these slot and entry counts, or `None` if a
+/// count is negative.
 pub fn index_size(slots: i32, entries: i32) -> Option<u64> {
     let slots = u64::try_from(slots).ok()?.checked_mul(index_file::SLOT)?;
     let entries = u64::try_from(entries)

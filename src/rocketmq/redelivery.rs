@@ -1,10 +1,12 @@
 //! Counts the delayed and transactional messages that a broker stores a second time after a crash.
 //!
-//! The broker writes `delayOffset.json` and the offsets of its transaction check only every few seconds, and since 5.1 it also batches op
-//! records. After a crash it therefore processes the last staged messages (those in the schedule and half topics) again, although their
-//! copies are already in the real topic.
+//! The broker writes `delayOffset.json` and the offsets of its transaction check only every few
+//! seconds, and since 5.1 it also batches op records. After a crash it therefore processes the last
+//! staged messages (those in the schedule and half topics) again, although their copies are already
+//! in the real topic.
 //!
-//! Source: `ScheduleMessageService#executeOnTimeUp`, `TransactionalMessageServiceImpl#check` (4.9 and 5.x).
+//! Source: `ScheduleMessageService#executeOnTimeUp`, `TransactionalMessageServiceImpl#check` (4.9
+//! and 5.x).
 
 use super::analysis::losses::records::{self, Record};
 use super::consumer_offsets::tables;
@@ -25,8 +27,8 @@ use std::ops::Range;
 pub(crate) const DELAYED_TWICE: &str = ids::HAZARD_DELAYED_TWICE;
 pub(crate) const COMMITTED_TWICE: &str = ids::HAZARD_COMMITTED_TWICE;
 
-/// Findings about the delivery of delayed, timer and transactional messages. They do not apply to a slave, because only a master delivers
-/// these messages.
+/// Findings about the delivery of delayed, timer and transactional messages. They do not apply to a
+/// slave, because only a master delivers these messages.
 pub(crate) const MASTER_ONLY_FINDINGS: [&str; 6] = [
     DELAYED_TWICE,
     COMMITTED_TWICE,
@@ -36,12 +38,12 @@ pub(crate) const MASTER_ONLY_FINDINGS: [&str; 6] = [
     ids::HAZARD_DELIVERY_TIME,
 ];
 
-/// The maximum number of messages that are read from one queue. This is enough, because after a crash the broker reprocesses only the last
-/// few seconds of messages.
+/// The maximum number of messages that are read from one queue. This is enough, because after a
+/// crash the broker reprocesses only the last few seconds of messages.
 const MAX_STAGED_MESSAGES: i64 = 200_000;
 
-/// Adds a finding to the outcome for each kind of message that will be delivered twice. Without `config/` the progress of the
-/// broker is unknown, so nothing is claimed.
+/// Adds a finding to the outcome for each kind of message that will be delivered twice. Without
+/// `config/` the progress of the broker is unknown, so nothing is claimed.
 pub(crate) fn add_duplicate_delivery_findings(
     original: &Store,
     started: &mut RecoveryResult,
@@ -60,7 +62,8 @@ pub(crate) fn add_duplicate_delivery_findings(
     };
     let outcome = &started.outcome;
     let mut findings = Vec::new();
-    // If `delayOffset.json` is unreadable, all delayed messages are delivered again, which another finding already reports.
+    // If `delayOffset.json` is unreadable, all delayed messages are delivered again, which another
+    // finding already reports.
     if outcome
         .hazards()
         .all(|hazard| hazard.id != ids::HAZARD_DELIVERED_AGAIN)
@@ -129,7 +132,8 @@ impl QueueReader<'_> {
         )
     }
 
-    /// Returns the queue offsets from `stored` to the end of the queue, but at most `MAX_STAGED_MESSAGES` of them.
+    /// Returns the queue offsets from `stored` to the end of the queue, but at most
+    /// `MAX_STAGED_MESSAGES` of them.
     fn offsets_to_read(&self, topic: &str, id: i32, stored: Option<i64>) -> Range<i64> {
         let ends = self.running.offset_range(topic, id);
         let from = stored.unwrap_or(0).max(ends.min_offset);
@@ -138,7 +142,8 @@ impl QueueReader<'_> {
             .min(from.saturating_add(MAX_STAGED_MESSAGES))
     }
 
-    /// Returns the delayed messages that were due before the crash and that `delayOffset.json` does not show as delivered.
+    /// Returns the delayed messages that were due before the crash and that `delayOffset.json` does
+    /// not show as delivered.
     fn due_delayed_messages(
         &mut self,
         delivered: &BTreeMap<i32, i64>,
@@ -207,8 +212,9 @@ impl QueueReader<'_> {
         Ok(staged)
     }
 
-    /// Returns a finding that counts the delayed or half messages in `staged` that will be delivered twice. A message counts if its
-    /// destination queue already has a copy, or if `staged` contains it more than once.
+    /// Returns a finding that counts the delayed or half messages in `staged` that will be
+    /// delivered twice. A message counts if its destination queue already has a copy, or if
+    /// `staged` contains it more than once.
     fn find_duplicates(
         &mut self,
         id: &str,
@@ -248,7 +254,8 @@ impl QueueReader<'_> {
         Ok(Some(finding))
     }
 
-    /// Returns the `UNIQ_KEY`s in `wanted` whose messages were stored in the given queue at or after the time `since`.
+    /// Returns the `UNIQ_KEY`s in `wanted` whose messages were stored in the given queue at or
+    /// after the time `since`.
     fn find_keys_stored_since(
         &mut self,
         topic: &str,

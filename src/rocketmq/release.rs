@@ -1,4 +1,5 @@
-//! The supported RocketMQ releases, each described by a set of policies. Recovery code consults a policy, never a version number.
+//! The supported RocketMQ releases, each described by a set of policies. Recovery code consults a
+//! policy, never a version number.
 //!
 //! A branch that exists only in some releases is a rule with a version range in the decision table.
 //! A change to the flow of a procedure is a [`Policy`] here.
@@ -22,8 +23,8 @@
 //! | 5.5.0 | `logicsPhysicalOffset` in the checkpoint selects the start file; `checkCommitLogOffsetOnRecover`; an empty last queue file is accepted |
 //! | 5.5.1 | negative sizes are checked first; a queue without files starts at 0 |
 //!
-//! One difference is not modelled: up to 4.9.1, retention counts the disk space reserved for root as free, so it begins slightly later than
-//! predicted.
+//! One difference is not modelled: up to 4.9.1, retention counts the disk space reserved for root
+//! as free, so it begins slightly later than predicted.
 //!
 //! `docs/releases/rocketmq.tsv` records which real releases were tested, and when.
 
@@ -32,7 +33,8 @@ use super::rules;
 use crate::recovery::result::outcome::{BrokerInfo, LogEntryKind};
 use crate::recovery::versions::release::{self, RuleSetVersions};
 
-/// A RocketMQ version such as `4.9.3`, together with the supported release whose recovery behaviour is simulated for it.
+/// A RocketMQ version such as `4.9.3`, together with the supported release whose recovery behaviour
+/// is simulated for it.
 pub type Release = release::Release<SupportedRelease>;
 
 /// The RocketMQ releases that differ in their recovery behaviour, oldest first.
@@ -60,13 +62,15 @@ pub enum SupportedRelease {
     R5_5_1,
 }
 
-/// How normal recovery (after a clean shutdown) chooses the commit log file at which its scan starts.
+/// How normal recovery (after a clean shutdown) chooses the commit log file at which its scan
+/// starts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CleanShutdownScanStart {
     ThirdLastFile,
     /// The last file that starts at or before the highest log offset that any queue reaches.
     FileAtQueues,
-    /// The last file whose first message is valid and not past the end of the queues, at most `commitLogRecoverMaxNum` files back.
+    /// The last file whose first message is valid and not past the end of the queues, at most
+    /// `commitLogRecoverMaxNum` files back.
     MessageAtQueues,
 }
 
@@ -75,10 +79,12 @@ pub enum CleanShutdownScanStart {
 pub enum CrashRecoveryScanStart {
     /// Compares the store time of a file's first message with the checkpoint's timestamps.
     StoreTime,
-    /// Compares store times, but requires a valid first message and goes back at most `commitLogRecoverMaxNum` files.
+    /// Compares store times, but requires a valid first message and goes back at most
+    /// `commitLogRecoverMaxNum` files.
     StoreTimeOfGoodMessage,
-    /// Compares the first message's physical offset with the checkpoint's `logicsPhysicalOffset`, or its store time if the checkpoint has
-    /// no offset. Goes back at most `commitLogRecoverMaxNum` files.
+    /// Compares the first message's physical offset with the checkpoint's `logicsPhysicalOffset`,
+    /// or its store time if the checkpoint has no offset. Goes back at most
+    /// `commitLogRecoverMaxNum` files.
     PhysicalOffset,
 }
 
@@ -95,18 +101,20 @@ pub enum NormalDispatch {
 pub enum TruncationOrder {
     LogThenQueues,
     QueuesThenLog,
-    /// The queues are truncated before the log. Their end is recomputed first, to include the messages that the scan dispatched.
+    /// The queues are truncated before the log. Their end is recomputed first, to include the
+    /// messages that the scan dispatched.
     QueuesMeasuredAgainThenLog,
 }
 
 /// The commit log offset at which dispatch resumes when the broker starts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ReputStart {
-    /// The end of the log, unless `duplicationEnable` is set. Startup does not wait, and earlier messages missing from the queues stay
-    /// missing.
+    /// The end of the log, unless `duplicationEnable` is set. Startup does not wait, and earlier
+    /// messages missing from the queues stay missing.
     LogEnd,
     FurthestQueue,
-    /// The confirm offset, which is normally the end of the log. Earlier messages that are missing from the queues stay missing.
+    /// The confirm offset, which is normally the end of the log. Earlier messages that are missing
+    /// from the queues stay missing.
     ConfirmOffset,
 }
 
@@ -116,7 +124,8 @@ pub enum DelayLevelsLoadPhase {
     /// The store loads the levels, with `delayOffset.json`, before any commit log file.
     BeforeLog,
     AfterRecovery,
-    /// The levels are parsed before the store loads. The broker reads `delayOffset.json` separately, after the store has loaded.
+    /// The levels are parsed before the store loads. The broker reads `delayOffset.json`
+    /// separately, after the store has loaded.
     BeforeLoad,
 }
 
@@ -142,7 +151,8 @@ pub enum ConfirmOffset {
     NotKept,
     /// If the scan finds no valid message, `confirmOffset` is unchanged.
     LastMessage,
-    /// If the scan after a crash finds no valid message, `confirmOffset` becomes the offset at which the scan started.
+    /// If the scan after a crash finds no valid message, `confirmOffset` becomes the offset at
+    /// which the scan started.
     LastMessageOrStart,
 }
 
@@ -174,32 +184,38 @@ pub struct Policy {
     pub normal_dispatch: NormalDispatch,
     pub truncation: TruncationOrder,
     pub reput_start: ReputStart,
-    /// If true, a file of the wrong size and all later files are skipped with a warning. Otherwise startup fails.
+    /// If true, a file of the wrong size and all later files are skipped with a warning. Otherwise
+    /// startup fails.
     pub passes_wrong_length: bool,
     pub queue_end: QueueEnd,
-    /// A property is ignored if its value contains the name-value separator, which happens only in damaged records.
+    /// A property is ignored if its value contains the name-value separator, which happens only in
+    /// damaged records.
     pub splits_values: bool,
-    /// If true, an index file's `hashSlotCount` counts the slots in use. Otherwise it grows with every entry.
+    /// If true, an index file's `hashSlotCount` counts the slots in use. Otherwise it grows with
+    /// every entry.
     pub counts_slots: bool,
     pub delay_levels: DelayLevelsLoadPhase,
     pub min_offset: MinOffsetSearch,
     pub confirm_offset: ConfirmOffset,
-    /// If true, in controller mode the messages after `confirmOffset` keep their queue offsets. Otherwise new messages reuse those offsets.
+    /// If true, in controller mode the messages after `confirmOffset` keep their queue offsets.
+    /// Otherwise new messages reuse those offsets.
     pub counts_waiting: bool,
     /// The number of 8-byte checkpoint fields that the release reads and writes.
     pub checkpoint_longs: usize,
-    /// If true, the broker reuses one array to copy the fields of successive records (5.5.1). This only affects where the parser stops in a
-    /// record with a wrong size.
+    /// If true, the broker reuses one array to copy the fields of successive records (5.5.1). This
+    /// only affects where the parser stops in a record with a wrong size.
     pub keeps_buffer: bool,
-    /// Exceeding `diskSpaceCleanForciblyRatio` is enough to delete files of any age. Older releases also require exceeding
-    /// `diskMaxUsedSpaceRatio`.
+    /// Exceeding `diskSpaceCleanForciblyRatio` is enough to delete files of any age. Older releases
+    /// also require exceeding `diskMaxUsedSpaceRatio`.
     pub cleans_forcibly_alone: bool,
     /// The release supports `storeType=defaultRocksDB` (since 5.2).
     pub rocksdb_queues: bool,
-    /// Writing a queue entry to RocksDB advances `logicsMsgTimestamp`, as writing one to a file does.
+    /// Writing a queue entry to RocksDB advances `logicsMsgTimestamp`, as writing one to a file
+    /// does.
     pub rocksdb_moves_checkpoint: bool,
     pub has_timer_wheel: bool,
-    /// If true, the timer clamps its read offset to the bounds of its queue. Older releases keep waiting past the end of a truncated queue.
+    /// If true, the timer clamps its read offset to the bounds of its queue. Older releases keep
+    /// waiting past the end of a truncated queue.
     pub timer_keeps_to_queue: bool,
     pub config: ConfigFilePolicy,
 }

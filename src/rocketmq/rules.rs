@@ -1,7 +1,9 @@
-//! The decision table of RocketMQ recovery: one rule per branch of the broker's code, with its Java method and release range.
+//! The decision table of RocketMQ recovery: one rule per branch of the broker's code, with its Java
+//! method and release range.
 //!
-//! The simulation checks each rule at the point where the branch is decided. If the rule is disabled or absent from the release, the branch
-//! is not taken. The user-facing texts are in [`crate::language`], under `rule.<id>`.
+//! The simulation checks each rule at the point where the branch is decided. If the rule is
+//! disabled or absent from the release, the branch is not taken. The user-facing texts are in
+//! [`crate::language`], under `rule.<id>`.
 
 pub use crate::recovery::versions::release::ActiveRules;
 use crate::rules;

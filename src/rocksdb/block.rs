@@ -1,4 +1,5 @@
-//! Decodes one block of a table file. Keys are sorted, and each omits the prefix that it shares with the previous key.
+//! Decodes one block of a table file. Keys are sorted, and each omits the prefix that it shares
+//! with the previous key.
 //!
 //! | part | contents |
 //! |---|---|
@@ -37,7 +38,8 @@ pub struct Entry<'b> {
     pub value: &'b [u8],
 }
 
-/// The encoding of a block's values. Each value has a stored length, except in a delta-encoded index block.
+/// The encoding of a block's values. Each value has a stored length, except in a delta-encoded
+/// index block.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum ValueEncoding {
     BehindTheirLength,
@@ -118,7 +120,8 @@ fn end_of_entries(bytes: &[u8]) -> Option<usize> {
     end.checked_sub(restarts)
 }
 
-/// Decompresses a block. Returns `None` if the data is corrupt or the compression type `kind` is not supported.
+/// Decompresses a block. Returns `None` if the data is corrupt or the compression type `kind` is
+/// not supported.
 pub fn decompress(packed: Vec<u8>, kind: u8) -> Option<Vec<u8>> {
     /// The maximum size of a block, so that a corrupt length cannot exhaust memory.
     const MAX_BLOCK_SIZE: usize = 64 << 20;

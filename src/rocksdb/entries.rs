@@ -1,4 +1,5 @@
-//! Merges a column family's tables and write-ahead logs into one sorted sequence, with the latest value of each key.
+//! Merges a column family's tables and write-ahead logs into one sorted sequence, with the latest
+//! value of each key.
 
 use super::DatabaseResult;
 use super::table::{Table, TablePosition};
@@ -86,7 +87,8 @@ impl<'f> MergedEntries<'f> {
         }
     }
 
-    /// Consumes the smallest remaining key in the SST files. Returns the key with its latest value, or `None` if the key is deleted.
+    /// Consumes the smallest remaining key in the SST files. Returns the key with its latest value,
+    /// or `None` if the key is deleted.
     fn next_in_tables(&mut self) -> DatabaseResult<Option<(Vec<u8>, Vec<u8>)>> {
         let Some(Reverse(head)) = self.heads.peek() else {
             return Ok(None);

@@ -1,4 +1,5 @@
-//! Reads `CURRENT` and the manifest that it names, which lists the column families and their tables. A manifest is a log of edits.
+//! Reads `CURRENT` and the manifest that it names, which lists the column families and their
+//! tables. A manifest is a log of edits.
 //!
 //! An edit is a sequence of tagged fields. These are the tags that matter here:
 //!
@@ -48,7 +49,8 @@ struct VersionEdit {
     has_last_sequence: bool,
     deleted_tables: Vec<u64>,
     new_tables: Vec<(u64, u64)>,
-    /// The number of edits that remain in this edit's atomic group. The group applies only when it is complete.
+    /// The number of edits that remain in this edit's atomic group. The group applies only when it
+    /// is complete.
     remaining_in_group: Option<u64>,
 }
 
@@ -109,7 +111,8 @@ impl Manifest {
         Ok(manifest)
     }
 
-    /// Handles a database folder without a `CURRENT` file. RocksDB creates an empty database there, or fails if a write-ahead log exists.
+    /// Handles a database folder without a `CURRENT` file. RocksDB creates an empty database there,
+    /// or fails if a write-ahead log exists.
     fn empty_unless_wal_exists(store: &Store, folder: &StorePath) -> DatabaseResult<Self> {
         match write_ahead_logs(store, folder).first_key_value() {
             Some((_, log)) => damaged_file_error(log, DamageKind::Left),
@@ -117,7 +120,8 @@ impl Manifest {
         }
     }
 
-    /// Applies one manifest record to the column families. Returns false if the record contradicts the earlier ones.
+    /// Applies one manifest record to the column families. Returns false if the record contradicts
+    /// the earlier ones.
     fn apply(&mut self, edit: VersionEdit) -> bool {
         if let Some(name) = edit.created_family {
             let family = ColumnFamilyFiles::with_name(&name);
@@ -185,7 +189,8 @@ impl VersionEdit {
                     edit.deleted_tables.push(fields.varint()?);
                 }
                 7 => edit.new_tables.push(read_new_table(&mut fields, &[])?),
-                // The previous log number, the oldest log to keep and the highest column family id are not needed.
+                // The previous log number, the oldest log to keep and the highest column family id
+                // are not needed.
                 9 | 10 | 203 => drop(fields.varint()?),
                 100 => edit.new_tables.push(read_new_table(&mut fields, &[0, 0])?),
                 102 => edit
@@ -212,8 +217,8 @@ impl VersionEdit {
     }
 }
 
-/// Reads a new table's level, number, size, first and last key, and one further varint for each element of `extra_fields`. Returns the
-/// number and the size.
+/// Reads a new table's level, number, size, first and last key, and one further varint for each
+/// element of `extra_fields`. Returns the number and the size.
 fn read_new_table(fields: &mut SliceReader<'_>, extra_fields: &[u8]) -> Option<(u64, u64)> {
     fields.varint()?;
     let table = (fields.varint()?, fields.varint()?);

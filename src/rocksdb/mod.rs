@@ -1,4 +1,5 @@
-//! Reads the column families of a RocksDB database as RocksDB would recover them. It never writes, and loads one block at a time.
+//! Reads the column families of a RocksDB database as RocksDB would recover them. It never writes,
+//! and loads one block at a time.
 //!
 //! | module | purpose |
 //! |---|---|
@@ -10,8 +11,9 @@
 //! | [`write_ahead`] | replays `*.log` files, which hold the writes that are not flushed yet |
 //! | [`entries`] | merges tables and logs in key order |
 //!
-//! Source: `DBImpl::Recover`, `VersionSet::Recover`, as of RocksDB 8.4, which RocketMQ 5 bundles. Keys and values are opaque here. Merge
-//! operators, blobs and partitioned indexes, which RocketMQ does not use, are reported as [`DamageKind::NotKnown`].
+//! Source: `DBImpl::Recover`, `VersionSet::Recover`, as of RocksDB 8.4, which RocketMQ 5 bundles.
+//! Keys and values are opaque here. Merge operators, blobs and partitioned indexes, which RocketMQ
+//! does not use, are reported as [`DamageKind::NotKnown`].
 
 pub mod block;
 mod compat;
@@ -51,7 +53,8 @@ pub enum DamageKind {
     Checksum,
     /// The file is malformed.
     Form,
-    /// `CURRENT` is missing but a write-ahead log exists, so RocksDB refuses to create a new database.
+    /// `CURRENT` is missing but a write-ahead log exists, so RocksDB refuses to create a new
+    /// database.
     Left,
     /// The database has a column family that the application does not open.
     Family,
@@ -97,12 +100,14 @@ pub(crate) fn damaged_file_error<T>(file: &StorePath, why: DamageKind) -> Databa
 /// The options with which the application opens the database.
 #[derive(Clone, Copy, Debug)]
 pub struct OpenOptions<'a> {
-    /// The column families to open. A missing one is created, and an extra one is an error. `None` opens those that exist.
+    /// The column families to open. A missing one is created, and an extra one is an error. `None`
+    /// opens those that exist.
     pub families: Option<&'a [&'a str]>,
     pub replay: WalRecoveryMode,
 }
 
-/// An open RocksDB database. Only each table's index and its most recently read block are kept in memory.
+/// An open RocksDB database. Only each table's index and its most recently read block are kept in
+/// memory.
 #[derive(Default)]
 pub struct Database {
     families: BTreeMap<String, ColumnFamily>,

@@ -1,5 +1,5 @@
-//! Reads the record format of `MANIFEST-*` and the write-ahead logs. Records are split into fragments within blocks of 32 KiB. Each
-//! fragment has this header:
+//! Reads the record format of `MANIFEST-*` and the write-ahead logs. Records are split into
+//! fragments within blocks of 32 KiB. Each fragment has this header:
 //!
 //! | offset | size | field |
 //! |---|---|---|
@@ -7,8 +7,8 @@
 //! | 4 | 2 | length |
 //! | 6 | 1 | type: 1 full record, 2 first, 3 middle, 4 last fragment |
 //!
-//! A header never crosses a block boundary. A crash can leave a truncated fragment or a record without its last fragment, and neither
-//! counts as corruption.
+//! A header never crosses a block boundary. A crash can leave a truncated fragment or a record
+//! without its last fragment, and neither counts as corruption.
 //!
 //! Source: `log::Reader::ReadRecord`.
 
@@ -81,7 +81,8 @@ impl<'f> RecordLog<'f> {
                         torn: begun.is_some(),
                     });
                 }
-                // A new record begins before the previous one is complete. Step back, so that the next call reads the new record.
+                // A new record begins before the previous one is complete. Step back, so that the
+                // next call reads the new record.
                 (Fragment::Data(1 | 2, bytes), Some(_)) => {
                     let len = u64_of(bytes.len().saturating_add(HEADER));
                     self.at = self.at.saturating_sub(len);
@@ -100,7 +101,8 @@ impl<'f> RecordLog<'f> {
             if self.block_at != start {
                 let len = self.file.size().saturating_sub(start).min(BLOCK);
                 self.block.resize(usize_of(len), 0);
-                // `len` is 0 if the reader skipped a corrupt last block and is now past the end of the file.
+                // `len` is 0 if the reader skipped a corrupt last block and is now past the end of
+                // the file.
                 if len > 0 {
                     self.file.read_exact_at(start, &mut self.block)?;
                 }

@@ -1,4 +1,5 @@
-//! Reads `*.sst` table files, which hold sorted keys in compressed blocks. The last 53 bytes are the footer:
+//! Reads `*.sst` table files, which hold sorted keys in compressed blocks. The last 53 bytes are
+//! the footer:
 //!
 //! | offset | size | field |
 //! |---|---|---|
@@ -7,7 +8,8 @@
 //! | 41 | 4 | version |
 //! | 45 | 8 | magic number `f7 cf f4 85 b7 41 e2 88` |
 //!
-//! A stored key ends in eight bytes with the value type and the sequence number. The highest sequence number of a key wins.
+//! A stored key ends in eight bytes with the value type and the sequence number. The highest
+//! sequence number of a key wins.
 //!
 //! Source: `BlockBasedTable::Open`.
 
@@ -31,7 +33,8 @@ pub struct Table {
 }
 
 struct IndexEntry {
-    /// A key that separates this block from the next: at least the last key of this block, and at most the first key of the next.
+    /// A key that separates this block from the next: at least the last key of this block, and at
+    /// most the first key of the next.
     separator: Vec<u8>,
     place: BlockHandle,
 }
@@ -65,7 +68,8 @@ const MAGIC: u64 = 0x88e2_41b7_85f4_cff7;
 const TRAILER: u64 = 5;
 
 impl Table {
-    /// Opens a table by its file number, and reads its index. `size` is the size that the manifest records.
+    /// Opens a table by its file number, and reads its index. `size` is the size that the manifest
+    /// records.
     pub fn open(store: &Store, folder: &StorePath, number: u64, size: u64) -> DatabaseResult<Self> {
         let path = folder.join(&format!("{number:06}.sst"));
         let Some(file) = store.get(&path).cloned() else {
@@ -262,7 +266,8 @@ impl Table {
         }
     }
 
-    /// Returns the highest sequence number of the range tombstones that cover a key, or 0 if there is none.
+    /// Returns the highest sequence number of the range tombstones that cover a key, or 0 if there
+    /// is none.
     pub fn deleted_at(&self, key: &[u8]) -> u64 {
         let over = |deleted: &&RangeTombstone| *deleted.from <= *key && *key < *deleted.to;
         let over = self.deleted.iter().filter(over);

@@ -1,6 +1,8 @@
-//! Decodes RocksDB's integers: fixed-size little-endian ones, and varints with seven bits in each byte.
+//! Decodes RocksDB's integers: fixed-size little-endian ones, and varints with seven bits in each
+//! byte.
 
-/// Reads values from the front of a slice. Each method returns `None` if the bytes end too early or are malformed.
+/// Reads values from the front of a slice. Each method returns `None` if the bytes end too early or
+/// are malformed.
 #[derive(Clone, Copy)]
 pub struct SliceReader<'a>(pub &'a [u8]);
 
@@ -58,7 +60,8 @@ impl<'a> SliceReader<'a> {
     }
 }
 
-/// Masks a CRC-32C as RocksDB does before storing it. RocksDB masks checksums because a CRC is weak over data that itself contains CRCs.
+/// Masks a CRC-32C as RocksDB does before storing it. RocksDB masks checksums because a CRC is weak
+/// over data that itself contains CRCs.
 pub fn masked_crc(crc: u32) -> u32 {
     crc.rotate_right(15).wrapping_add(0xa282_ead8)
 }

@@ -81,8 +81,8 @@ pub fn replay(
                 }
                 continue;
             };
-            // Resume replay if the sequence numbers continue without a gap. That shows that RocksDB already recovered from the earlier
-            // corruption and kept writing.
+            // Resume replay if the sequence numbers continue without a gap. That shows that RocksDB
+            // already recovered from the earlier corruption and kept writing.
             if corrupt_log.is_some() && expected == Some(batch.sequence) {
                 corrupt_log = None;
             }
@@ -112,7 +112,8 @@ pub fn replay(
 }
 
 impl Memtable {
-    /// Returns true if an unflushed range deletion covers `key`, which hides any value of the key in the SST files.
+    /// Returns true if an unflushed range deletion covers `key`, which hides any value of the key
+    /// in the SST files.
     pub fn has_deleted(&self, key: &[u8]) -> bool {
         let over = |(from, to): &(Vec<u8>, Vec<u8>)| **from <= *key && *key < **to;
         self.deleted.iter().any(over)
@@ -152,7 +153,8 @@ impl<'a> WriteBatch<'a> {
         })
     }
 
-    /// Returns the changes with their column family ids, or `None` if one is incomplete or has an unknown type.
+    /// Returns the changes with their column family ids, or `None` if one is incomplete or has an
+    /// unknown type.
     fn decode_operations(&self) -> Option<Vec<(u64, BatchOperation<'a>)>> {
         let mut rest = self.changes;
         let count = usize_of(u64::from(self.count)).min(rest.0.len());

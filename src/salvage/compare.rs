@@ -1,4 +1,5 @@
-//! Compares the logs of several nodes entry by entry, and works out which node should lead and whether the others can catch up.
+//! Compares the logs of several nodes entry by entry, and works out which node should lead and
+//! whether the others can catch up.
 
 use super::identity::{are_connected, ensure_same_group, group_of, unread};
 use super::merge::{LockstepLogReader, ReplicaLogCursor};
@@ -43,7 +44,8 @@ pub(crate) fn compare_nodes_in_input(
     compare(&nodes.collect::<Vec<_>>(), progress)
 }
 
-/// Compares the nodes of one RocketMQ broker group or one Kafka cluster. The text key of an error is `nodes.<id>`.
+/// Compares the nodes of one RocketMQ broker group or one Kafka cluster. The text key of an error
+/// is `nodes.<id>`.
 pub fn compare(
     nodes: &[Node],
     progress: &mut dyn FnMut(Progress),
@@ -67,7 +69,8 @@ pub fn compare(
     for name in names {
         let replicas = copies_of_log(name, &logs, &comparison.nodes);
         has_shared_log |= replicas.len() > 1;
-        // A topic that was deleted and created again while a node was down has the same name there, but it is another log.
+        // A topic that was deleted and created again while a node was down has the same name there,
+        // but it is another log.
         let ids: BTreeSet<&str> = replicas.iter().filter_map(|(_, copy)| copy.id()).collect();
         if ids.len() > 1 {
             comparison.recreated.push(name.clone());
@@ -84,8 +87,8 @@ pub fn compare(
     }
     let compared = || tallies.iter().map(|(_, tally)| tally);
     comparison.is_unconfirmed = !are_known_replicas(nodes, compared()).map_err(unread)?;
-    // Break ties between equally good copies of a log by preferring the node that has a worse copy in the fewest other logs. One node then
-    // leads all logs where possible.
+    // Break ties between equally good copies of a log by preferring the node that has a worse copy
+    // in the fewest other logs. One node then leads all logs where possible.
     let worse_copies = |node| {
         tallies
             .iter()
@@ -106,7 +109,8 @@ pub fn compare(
 /// The logs of one node, and the end offset of each after startup.
 type NodeLogs = (LogCopies, BTreeMap<String, i64>);
 
-/// Simulates the startup of each node, adds the node to `comparison` and returns its logs. It fails if the nodes cannot be replicas.
+/// Simulates the startup of each node, adds the node to `comparison` and returns its logs. It fails
+/// if the nodes cannot be replicas.
 fn start_nodes(
     nodes: &[Node],
     comparison: &mut ReplicaComparison,
@@ -164,7 +168,8 @@ fn copies_of_log<'l>(
     replicas
 }
 
-/// Returns true if the name of their group, or a message that they share, connects all nodes that have messages.
+/// Returns true if the name of their group, or a message that they share, connects all nodes that
+/// have messages.
 fn are_known_replicas<'c>(
     nodes: &[Node],
     logs: impl Iterator<Item = &'c CopiesComparison> + Clone,
@@ -194,7 +199,8 @@ struct ReplicaStats {
     older: u64,
     damaged: u64,
     first_damage: Option<i64>,
-    /// For each other node, by node index: the entries that its copy of the log has and this copy lacks.
+    /// For each other node, by node index: the entries that its copy of the log has and this copy
+    /// lacks.
     lacks: BTreeMap<usize, MissingEntries>,
 }
 
@@ -204,10 +210,12 @@ struct MissingEntries {
     fork: Option<LogDivergence>,
 }
 
-/// The offset at which two copies diverge: from there on, they have different entries at the same offsets.
+/// The offset at which two copies diverge: from there on, they have different entries at the same
+/// offsets.
 struct LogDivergence {
     offset: i64,
-    /// True if the two entries at `offset` belong to different leader epochs, which lets a follower detect the divergence.
+    /// True if the two entries at `offset` belong to different leader epochs, which lets a follower
+    /// detect the divergence.
     is_between_epochs: bool,
     /// The number of messages from `offset` on that the other copy has and this one lacks.
     messages: u64,
@@ -233,8 +241,8 @@ impl ReplicaStats {
         self.last.as_ref().map_or(self.info.start, |last| last.end)
     }
 
-    /// Returns the end offset of the log after startup. If the node cannot start yet, the log is assumed to be truncated at its first
-    /// damage.
+    /// Returns the end offset of the log after startup. If the node cannot start yet, the log is
+    /// assumed to be truncated at its first damage.
     fn end_once_started(&self) -> i64 {
         self.kept_end
             .or(self.first_damage)
@@ -268,8 +276,8 @@ impl ReplicaStats {
         }
     }
 
-    /// Returns true if this node, started without repairs, ends up with the log of `leader`. A follower fetches only the entries after the
-    /// end of its own log.
+    /// Returns true if this node, started without repairs, ends up with the log of `leader`. A
+    /// follower fetches only the entries after the end of its own log.
     fn catches_up_with(&self, leader: &Self) -> bool {
         let mut end = self.end_once_started();
         if let Some(fork) = leader
@@ -302,8 +310,9 @@ struct CopiesComparison {
     sharing: BTreeSet<(usize, usize)>,
     /// The entries whose copies differ only in bytes without a checksum.
     altered: EntryCount,
-    /// For each pair of nodes, the latest entries whose copies differ in their epoch. A producer may have sent them again to a new leader,
-    /// so they count as altered only once the pair agrees again.
+    /// For each pair of nodes, the latest entries whose copies differ in their epoch. A producer
+    /// may have sent them again to a new leader, so they count as altered only once the pair agrees
+    /// again.
     in_other_epoch: BTreeMap<(usize, usize), EntryCount>,
 }
 
@@ -325,8 +334,8 @@ impl EntryCount {
 }
 
 impl CopiesComparison {
-    /// Reads all copies of a log in lockstep, and records where they differ. `replicas` and `copies`
-    /// are in the same order.
+    /// Reads all copies of a log in lockstep, and records where they differ. `replicas` and
+    /// `copies` are in the same order.
     fn compare_copies(
         replicas: Vec<ReplicaStats>,
         copies: &[&dyn LogCopy],
@@ -389,8 +398,8 @@ impl CopiesComparison {
             .collect();
         for (replica, cursor) in self.replicas.iter_mut().zip(cursors) {
             // Entries in the compacted range cannot be compared, because each node compacts
-            // independently. If this copy is damaged in that range, assume that it lacks entries that
-            // the undamaged copies have.
+            // independently. If this copy is damaged in that range, assume that it lacks entries
+            // that the undamaged copies have.
             if let Some(first) = cursor.first_damage
                 && first.max(replica.info.start) < compacted_to
             {
@@ -420,8 +429,8 @@ impl CopiesComparison {
         }
     }
 
-    /// Records which other copies of the log lack `entry` of the copy on `node`. `is_counted` is true if the same entry was already counted
-    /// for an earlier node.
+    /// Records which other copies of the log lack `entry` of the copy on `node`. `is_counted` is
+    /// true if the same entry was already counted for an earlier node.
     fn compare_entry(
         &mut self,
         node: usize,
@@ -448,8 +457,9 @@ impl CopiesComparison {
         }
     }
 
-    /// Returns the sort key for choosing the leader; the highest wins. If the copies have diverged, the one with the newest last entry
-    /// wins, because clients have been using it. Otherwise the most complete copy wins.
+    /// Returns the sort key for choosing the leader; the highest wins. If the copies have diverged,
+    /// the one with the newest last entry wins, because clients have been using it. Otherwise the
+    /// most complete copy wins.
     fn leader_rank(&self, replica: &ReplicaStats) -> impl Ord + use<> {
         let mut shortfalls = self
             .replicas
@@ -474,8 +484,8 @@ impl CopiesComparison {
         )
     }
 
-    /// Returns true if another node has a better copy of this log than `node`. The metadata log is ignored, because it always differs
-    /// between nodes.
+    /// Returns true if another node has a better copy of this log than `node`. The metadata log is
+    /// ignored, because it always differs between nodes.
     fn is_outranked(&self, node: usize) -> bool {
         let mut copies = self.replicas.iter();
         let own = copies.find(|replica| replica.node == node && !replica.info.is_metadata);
@@ -486,8 +496,8 @@ impl CopiesComparison {
         })
     }
 
-    /// Chooses the leader and summarizes the comparison, or returns `None` if all copies are empty. `worse_copies` counts, for each node,
-    /// the logs of which another node has a better copy.
+    /// Chooses the leader and summarizes the comparison, or returns `None` if all copies are empty.
+    /// `worse_copies` counts, for each node, the logs of which another node has a better copy.
     fn to_compared_log(&self, name: &str, worse_copies: &[usize]) -> Option<ComparedLog> {
         self.replicas
             .iter()

@@ -8,7 +8,8 @@ use crate::facts;
 use crate::recovery::Fact;
 use crate::store::{ReadError, Store};
 
-/// Returns the names of the group whose logs a store replicates, if its files or its settings file show it.
+/// Returns the names of the group whose logs a store replicates, if its files or its settings file
+/// show it.
 pub(super) fn group_of(store: &Store) -> Result<GroupIdentity, ReadError> {
     match brokers::model_for(store, &RecoveryOptions::default()).salvager() {
         Some(salvager) => salvager.group_identity(store),
@@ -16,7 +17,8 @@ pub(super) fn group_of(store: &Store) -> Result<GroupIdentity, ReadError> {
     }
 }
 
-/// Returns an error if two stores, each with its name, belong to different groups. Its text key is `nodes.<id>`.
+/// Returns an error if two stores, each with its name, belong to different groups. Its text key is
+/// `nodes.<id>`.
 pub fn ensure_same_group(stores: [(&str, &Store); 2]) -> Result<(), Explanation> {
     let [(left, left_store), (right, right_store)] = stores;
     let [ours, theirs] = [left_store, right_store].map(|store| group_of(store).map_err(unread));

@@ -3,11 +3,13 @@
 use crate::broker::salvage::{LogEntry, LogEntryIterator, LogEntryOrDamage};
 use crate::store::ReadError;
 
-/// The read position in one node's copy of a log, while several copies are read side by side in offset order.
+/// The read position in one node's copy of a log, while several copies are read side by side in
+/// offset order.
 pub(super) struct ReplicaLogCursor<'l> {
     items: LogEntryIterator<'l>,
     upcoming: Option<LogEntry>,
-    /// The last entry at or before the current offset. It may be a filler that a repair wrote over destroyed entries.
+    /// The last entry at or before the current offset. It may be a filler that a repair wrote over
+    /// destroyed entries.
     pub latest: Option<LogEntry>,
     /// The number of damaged ranges up to the next entry.
     pub damaged: u64,
@@ -27,7 +29,8 @@ impl ReplicaLogCursor<'_> {
                     self.upcoming = Some(entry);
                     break;
                 }
-                // Also treat an entry as damage if it starts before the previous one ends, because its offset must be corrupt.
+                // Also treat an entry as damage if it starts before the previous one ends, because
+                // its offset must be corrupt.
                 _ => self.is_in_damage = true,
             }
         }
@@ -51,7 +54,8 @@ impl ReplicaLogCursor<'_> {
             .is_some_and(|entry| entry.hash == other.hash)
     }
 
-    /// Returns an entry of this copy whose offsets overlap those of `other`. It may be a filler that a repair wrote.
+    /// Returns an entry of this copy whose offsets overlap those of `other`. It may be a filler
+    /// that a repair wrote.
     pub fn overlapping_entry(&self, other: &LogEntry) -> Option<&LogEntry> {
         let mut near = self.latest.iter().chain(&self.upcoming);
         near.find(|entry| entry.offset < other.end && other.offset < entry.end)

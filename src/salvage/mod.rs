@@ -19,7 +19,8 @@ use crate::recovery::Progress;
 use crate::recovery::result::plan::Plan;
 use crate::store::{ReadError, Store};
 
-/// Passes each selected intact message to `line` as one JSON object, in log order. `started` is the simulated startup on `store`.
+/// Passes each selected intact message to `line` as one JSON object, in log order. `started` is the
+/// simulated startup on `store`.
 pub fn export_intact_messages(
     store: &Store,
     started: &RecoveryResult,
@@ -31,10 +32,12 @@ pub fn export_intact_messages(
     salvager_for(store, options)?.export(store, started, options, selection, line, progress)
 }
 
-/// Returns the directories that a plan changes, and the settings that point the broker at their copies.
+/// Returns the directories that a plan changes, and the settings that point the broker at their
+/// copies.
 ///
-/// `location` is the path of the store on disk, if it is known. For a store of several directories, it is the path to which their folders
-/// are relative. It shows which entry of a setting names which directory.
+/// `location` is the path of the store on disk, if it is known. For a store of several directories,
+/// it is the path to which their folders are relative. It shows which entry of a setting names
+/// which directory.
 pub fn copy_layout<'s>(
     store: &'s Store,
     options: &RecoveryOptions,
@@ -47,7 +50,8 @@ pub fn copy_layout<'s>(
     }
 }
 
-/// Returns the broker's [`Salvager`] for a store, or an error if the store's messages cannot be read.
+/// Returns the broker's [`Salvager`] for a store, or an error if the store's messages cannot be
+/// read.
 fn salvager_for(
     store: &Store,
     options: &RecoveryOptions,

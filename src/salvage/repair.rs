@@ -1,6 +1,7 @@
 //! Repairs a store by copying the entries that it lacks from other nodes, byte for byte.
 //!
-//! A range is copied only if both logs agree up to it, so a node with a different history is never used as a source.
+//! A range is copied only if both logs agree up to it, so a node with a different history is never
+//! used as a source.
 
 use super::identity::{first_conflict, group_of};
 use super::merge::LockstepLogReader;
@@ -11,11 +12,12 @@ use crate::recovery::edit::{self, Edit};
 use crate::recovery::result::plan::{FROM_REPLICA, Repair};
 use crate::store::{ReadError, Store};
 
-/// The maximum number of bytes that a repair copies from replicas. The repair plan contains all of these bytes, so for larger gaps the
-/// operator should restore entire files.
+/// The maximum number of bytes that a repair copies from replicas. The repair plan contains all of
+/// these bytes, so for larger gaps the operator should restore entire files.
 const MAX_COPIED_BYTES: u64 = 8 << 20;
 
-/// Returns the repair that fills the gaps of `store` from its replicas, or `None` if they have nothing that fits.
+/// Returns the repair that fills the gaps of `store` from its replicas, or `None` if they have
+/// nothing that fits.
 pub(crate) fn plan_repair_from_replicas(
     store: &Store,
     options: &RecoveryOptions,
@@ -60,8 +62,8 @@ pub(crate) fn plan_repair_from_replicas(
     Ok((!repair.edits.is_empty()).then_some(repair))
 }
 
-/// Returns the ranges of entries that `target` lacks and `source` can supply. The search stops where the two logs diverge, and the ranges
-/// total at most `budget` bytes.
+/// Returns the ranges of entries that `target` lacks and `source` can supply. The search stops
+/// where the two logs diverge, and the ranges total at most `budget` bytes.
 fn fillable_gaps(
     target: &dyn LogCopy,
     source: &dyn LogCopy,
@@ -97,7 +99,8 @@ fn fillable_gaps(
                 .overlapping_entry(entry)
                 .is_some_and(|own| !own.is_filler)
             {
-                // The logs have diverged, so discard the current gap: its entries may already belong to the other node's different history.
+                // The logs have diverged, so discard the current gap: its entries may already
+                // belong to the other node's different history.
                 gap.entries.clear();
                 break;
             }
@@ -118,7 +121,8 @@ fn fillable_gaps(
             keep(closed, std::mem::take(&mut gap_bytes), budget);
         }
     }
-    // Fill the gap at the end of the log only if it starts with damage, or if the node will not fetch the missing entries by itself.
+    // Fill the gap at the end of the log only if it starts with damage, or if the node will not
+    // fetch the missing entries by itself.
     if ends_in_damage || !info.is_follower && !info.is_metadata {
         keep(gap, gap_bytes, budget);
     }

@@ -8,10 +8,12 @@ use std::collections::BTreeMap;
 pub(crate) struct Ownership {
     pub uid: u32,
     pub gid: u32,
-    /// The read and write permission bits. Execute bits are dropped, so that a file and its folder usually have the same value. For a
-    /// folder, a class (owner, group or others) without execute permission loses its read and write bits too.
+    /// The read and write permission bits. Execute bits are dropped, so that a file and its folder
+    /// usually have the same value. For a folder, a class (owner, group or others) without execute
+    /// permission loses its read and write bits too.
     pub mode: u32,
-    /// The read bits of a folder that cannot be entered, as after `chmod -R 644`. Its names can be listed, but no file in it can be opened.
+    /// The read bits of a folder that cannot be entered, as after `chmod -R 644`. Its names can be
+    /// listed, but no file in it can be opened.
     pub list_only: u32,
 }
 
@@ -26,7 +28,8 @@ impl Ownership {
         self.grants(uid, gid, 0o444)
     }
 
-    /// Returns true if a user who is not root may list the folder, even without the permission to enter it.
+    /// Returns true if a user who is not root may list the folder, even without the permission to
+    /// enter it.
     pub fn allows_listing(self, uid: u32, gid: u32) -> bool {
         let mode = self.mode | self.list_only;
         Self { mode, ..self }.allows_reading(uid, gid)
@@ -42,18 +45,21 @@ impl Ownership {
     }
 }
 
-/// The ownership of every path in a store. Only paths that differ from their folder are recorded, so most stores need one entry.
+/// The ownership of every path in a store. Only paths that differ from their folder are recorded,
+/// so most stores need one entry.
 #[derive(Clone, Default)]
 pub(crate) struct OwnershipMap {
     differing: BTreeMap<StorePath, Ownership>,
     /// True if the user who runs storescope has no write permission on the store's top folder.
     pub is_read_only_here: bool,
-    /// True if an archiver may have overwritten the owners and modes. Nothing should then be inferred from them.
+    /// True if an archiver may have overwritten the owners and modes. Nothing should then be
+    /// inferred from them.
     pub may_be_replaced: bool,
 }
 
 impl OwnershipMap {
-    /// Records the owner and the mode of a path from its metadata. A folder must be recorded before its contents.
+    /// Records the owner and the mode of a path from its metadata. A folder must be recorded before
+    /// its contents.
     #[cfg(unix)]
     pub fn record(&mut self, path: &StorePath, meta: &impl std::os::unix::prelude::MetadataExt) {
         let is_folder = meta.mode() & 0o170_000 == 0o040_000;

@@ -1,15 +1,18 @@
-//! Writes a store as a tar archive, so that a copy that was edited in memory can be moved to the broker's host.
+//! Writes a store as a tar archive, so that a copy that was edited in memory can be moved to the
+//! broker's host.
 
 use super::{ReadAt, Store};
 use crate::decode::num::{u64_of, usize_of};
 use std::io::{self, BufReader, Read, Write};
 use tar::{Builder, EntryType, Header};
 
-/// The size of one read. In a browser, the overhead of a call is as large as the cost of reading a megabyte.
+/// The size of one read. In a browser, the overhead of a call is as large as the cost of reading a
+/// megabyte.
 const READ_BYTES: usize = 1 << 20;
 
-/// Writes all files and folders of a store to `to`. They get the modification time `now_s`, in Unix seconds, so that retention does not
-/// delete them. `progress` receives the number of bytes written.
+/// Writes all files and folders of a store to `to`. They get the modification time `now_s`, in Unix
+/// seconds, so that retention does not delete them. `progress` receives the number of bytes
+/// written.
 pub fn write_tar(
     store: &Store,
     now_s: u64,

@@ -7,7 +7,8 @@ use std::io::Write;
 /// The Deflate compression level.
 const LEVEL: u8 = 6;
 
-/// The earliest date that a zip file can store, in Unix seconds. All entries get this date, so that the output is reproducible.
+/// The earliest date that a zip file can store, in Unix seconds. All entries get this date, so that
+/// the output is reproducible.
 const YEAR_1980: i64 = 315_532_800;
 
 /// Writes a zip file with the given entries, each a name and its content.

@@ -1,18 +1,20 @@
 //! Compresses written pages in memory, column by column.
 //!
-//! A recovery writes millions of short rows, such as consume queue and index entries. They could be recomputed from the log, but it is
-//! cheaper to keep the few bits in which each row differs from the previous one. Each 32-bit word of a row forms a column, which is stored
-//! with as few bits per value as it needs. The encoding is lossless for any page.
+//! A recovery writes millions of short rows, such as consume queue and index entries. They could be
+//! recomputed from the log, but it is cheaper to keep the few bits in which each row differs from
+//! the previous one. Each 32-bit word of a row forms a column, which is stored with as few bits per
+//! value as it needs. The encoding is lossless for any page.
 
 use crate::decode::num::{u64_of, usize_of};
 
-/// The row lengths that compression tries, in 32-bit words. A consume queue entry has five words. Six words hold three entries of Kafka's
-/// offset index, or two entries of its time index.
+/// The row lengths that compression tries, in 32-bit words. A consume queue entry has five words.
+/// Six words hold three entries of Kafka's offset index, or two entries of its time index.
 const ROW_LENGTHS: [usize; 2] = [5, 6];
 /// The maximum size of a column's dictionary.
 const MAX_DICTIONARY_LEN: usize = 32;
 
-/// A page of fixed-size entries, such as consume queue entries, that is compressed column by column.
+/// A page of fixed-size entries, such as consume queue entries, that is compressed column by
+/// column.
 #[derive(Clone)]
 pub(super) struct CompressedPage {
     columns: Box<[ColumnEncoding]>,
@@ -20,17 +22,20 @@ pub(super) struct CompressedPage {
     words: usize,
 }
 
-/// The encoding of one column. By default, each value is stored as its difference from `min`. With `is_delta`, the values are deltas from
-/// the previous word. If `dictionary_len` is not zero, a dictionary of that many words comes first, and the values are indexes into it.
+/// The encoding of one column. By default, each value is stored as its difference from `min`. With
+/// `is_delta`, the values are deltas from the previous word. If `dictionary_len` is not zero, a
+/// dictionary of that many words comes first, and the values are indexes into it.
 #[derive(Clone, Copy, Default)]
 struct ColumnEncoding {
     width: u8,
-    /// The values are Rice-coded: the part above `width` bits is stored in unary. That suits values that are mostly small.
+    /// The values are Rice-coded: the part above `width` bits is stored in unary. That suits values
+    /// that are mostly small.
     is_rice_coded: bool,
     is_delta: bool,
     dictionary_len: u8,
     min: u32,
-    /// For delta coding, the value that the first delta is added to: the column's first word minus `min`.
+    /// For delta coding, the value that the first delta is added to: the column's first word minus
+    /// `min`.
     before: u32,
 }
 
@@ -184,7 +189,8 @@ fn distinct_words(words: &[u32]) -> Option<Vec<u32>> {
     Some(dictionary)
 }
 
-/// Returns the Rice coding parameter (the number of low bits stored verbatim), or `None` if plain `width`-bit values are no larger.
+/// Returns the Rice coding parameter (the number of low bits stored verbatim), or `None` if plain
+/// `width`-bit values are no larger.
 fn rice_width(numbers: &[u32], width: u8) -> Option<u8> {
     let sum = numbers.iter().copied().map(u64::from).sum::<u64>();
     let below = sum.checked_div(u64_of(numbers.len()))?.checked_ilog2()?;
@@ -288,7 +294,8 @@ mod tests {
         Some(packed.bits.len() * 8)
     }
 
-    /// Returns a page of one of eight consume queues. Log offsets also grow by the other queues' messages, and sizes and tags vary.
+    /// Returns a page of one of eight consume queues. Log offsets also grow by the other queues'
+    /// messages, and sizes and tags vary.
     fn queue_page(sizes: u64, tags: u64) -> Vec<u8> {
         let (mut seed, mut offset) = (1u64, u64::from(u32::MAX) - 100_000);
         let mut random = |below: u64| {

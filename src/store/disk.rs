@@ -1,5 +1,5 @@
-//! Opens a directory or a file on disk as a [`Store`]. This is the only module of the library that opens paths. Files are opened read-only
-//! and on demand.
+//! Opens a directory or a file on disk as a [`Store`]. This is the only module of the library that
+//! opens paths. Files are opened read-only and on demand.
 
 mod directories;
 
@@ -18,8 +18,8 @@ use std::sync::{Arc, LazyLock, Mutex, PoisonError};
 use std::time::UNIX_EPOCH;
 use walkdir::WalkDir;
 
-/// Lists every file and folder below `root`, or `root` itself if it is a file. It follows symbolic links, as the broker does. `listed`
-/// receives the number of files found so far.
+/// Lists every file and folder below `root`, or `root` itself if it is a file. It follows symbolic
+/// links, as the broker does. `listed` receives the number of files found so far.
 pub fn open(root: &Path, listed: &mut dyn FnMut(usize)) -> io::Result<Store> {
     let name = root
         .canonicalize()
@@ -53,7 +53,8 @@ fn list_tree(
     #[cfg(unix)]
     {
         let meta = fs::metadata(directory)?;
-        // The folders between the root and the directory are not part of the input, so they count as the first directory does.
+        // The folders between the root and the directory are not part of the input, so they count
+        // as the first directory does.
         if store.is_empty() {
             store.accesses.record(&StorePath::new(""), &meta);
         }
@@ -102,8 +103,8 @@ fn open_file(
     meta: &Metadata,
     handles: &Arc<FileHandleCache>,
 ) -> io::Result<Rc<dyn ReadAt>> {
-    // Check now that the file is readable. A broker memory-maps all of its files at startup, so even a file that it never reads must be
-    // readable.
+    // Check now that the file is readable. A broker memory-maps all of its files at startup, so
+    // even a file that it never reads must be readable.
     check_readable(path)?;
     Ok(Rc::new(DiskFile {
         path: path.to_owned(),
@@ -119,7 +120,8 @@ pub(crate) fn temp_file() -> io::Result<Box<dyn ScratchFile>> {
     Ok(Box::new(tempfile::tempfile()?))
 }
 
-/// Fails if the file is not readable. It tries the `access` system call first, which takes half as long as opening the file.
+/// Fails if the file is not readable. It tries the `access` system call first, which takes half as
+/// long as opening the file.
 #[cfg(target_os = "linux")]
 fn check_readable(path: &Path) -> io::Result<()> {
     rustix::fs::access(path, rustix::fs::Access::READ_OK).or_else(|_| File::open(path).map(drop))
@@ -184,7 +186,8 @@ pub fn list_two_levels_of_names(root: &Path) -> Store {
     store
 }
 
-/// Returns true if `place` is a file or folder that [`open`] would list for `root`, or is inside one. Symbolic links are followed.
+/// Returns true if `place` is a file or folder that [`open`] would list for `root`, or is inside
+/// one. Symbolic links are followed.
 pub fn contains_path(root: &Path, place: &Path) -> io::Result<bool> {
     let mut sought = HashSet::new();
     for above in place.canonicalize()?.ancestors() {
@@ -200,8 +203,9 @@ pub fn contains_path(root: &Path, place: &Path) -> io::Result<bool> {
     Ok(reached)
 }
 
-/// Returns `place` and all its ancestor folders, along both the given path and the targets of any symbolic links in that path. The
-/// canonical path alone would miss a store whose subfolder links to another disk.
+/// Returns `place` and all its ancestor folders, along both the given path and the targets of any
+/// symbolic links in that path. The canonical path alone would miss a store whose subfolder links
+/// to another disk.
 pub fn folders_above(place: &Path) -> io::Result<Vec<PathBuf>> {
     // Fail early on a cycle of symbolic links, which `canonicalize` detects.
     place.canonicalize()?;
@@ -211,7 +215,8 @@ pub fn folders_above(place: &Path) -> io::Result<Vec<PathBuf>> {
         if above.contains(&name) {
             continue;
         }
-        // In a path, `..` means the parent of a symbolic link's target. Resolve the components before `..` first.
+        // In a path, `..` means the parent of a symbolic link's target. Resolve the components
+        // before `..` first.
         let is_back = |part: &Component<'_>| *part == Component::ParentDir;
         let head: PathBuf = name
             .components()
@@ -239,12 +244,13 @@ pub fn folders_above(place: &Path) -> io::Result<Vec<PathBuf>> {
 enum WalkEntry {
     Folder(Metadata),
     File(Metadata),
-    /// A path that could not be read. The listing may therefore lack files that the broker would load.
+    /// A path that could not be read. The listing may therefore lack files that the broker would
+    /// load.
     Unreadable(io::Error),
 }
 
-/// The maximum number of symbolic links to one folder that are followed. A real store has one or two. Without a limit, the walk would never
-/// finish on folders that link to each other.
+/// The maximum number of symbolic links to one folder that are followed. A real store has one or
+/// two. Without a limit, the walk would never finish on folders that link to each other.
 const MAX_LINKS_PER_FOLDER: u32 = 8;
 
 /// Visits every file and folder below `root`, and continues after any that cannot be read.
@@ -311,7 +317,8 @@ fn to_store_path(root: &Path, path: &Path) -> StorePath {
     })
 }
 
-/// Converts a path in a store back to a host path below `root`. An escaped name is looked up in its folder. The path need not exist.
+/// Converts a path in a store back to a host path below `root`. An escaped name is looked up in its
+/// folder. The path need not exist.
 pub fn to_host_path(root: &Path, path: &StorePath) -> io::Result<PathBuf> {
     let mut host = root.to_owned();
     for name in path.as_str().split_terminator('/') {
@@ -326,7 +333,8 @@ pub fn to_host_path(root: &Path, path: &StorePath) -> io::Result<PathBuf> {
     Ok(host)
 }
 
-/// Converts a file name to text. Invalid UTF-8 bytes are escaped, so that different names stay different.
+/// Converts a file name to text. Invalid UTF-8 bytes are escaped, so that different names stay
+/// different.
 fn escape_name(name: &OsStr) -> String {
     let mut text = String::new();
     for chunk in name.as_encoded_bytes().utf8_chunks() {
@@ -372,7 +380,8 @@ impl FileId {
     }
 }
 
-/// The most recently used file handles. A process may usually open only 1,024 files, and a store can have more.
+/// The most recently used file handles. A process may usually open only 1,024 files, and a store
+/// can have more.
 #[derive(Default)]
 struct FileHandleCache(Mutex<VecDeque<(FileId, Arc<File>)>>);
 
@@ -421,10 +430,11 @@ impl DiskFile {
 
 /// Returns the number of extra threads that are worth starting to scan `size` bytes.
 fn scan_threads_for(size: u64) -> usize {
-    /// The smallest range that is scanned with extra threads. It is below the size of a consume queue file, so that several such files can
-    /// be scanned in parallel.
+    /// The smallest range that is scanned with extra threads. It is below the size of a consume
+    /// queue file, so that several such files can be scanned in parallel.
     const MIN_BYTES: u64 = 4 << 20;
-    /// The thread limit. With more threads, the single thread that consumes their results would be the bottleneck.
+    /// The thread limit. With more threads, the single thread that consumes their results would be
+    /// the bottleneck.
     const MAX_THREADS: usize = 8;
     /// The number of CPU cores. It is cached because querying it reads several system files.
     static CORES: LazyLock<usize> =
@@ -452,8 +462,9 @@ impl ReadAt for DiskFile {
         if offset >= self.size {
             return None;
         }
-        // Moving the shared file position is harmless, because every read passes its own offset. If the seek fails, assume that there is
-        // data at `offset`, and let a later read report the error.
+        // Moving the shared file position is harmless, because every read passes its own offset. If
+        // the seek fails, assume that there is data at `offset`, and let a later read report the
+        // error.
         match self
             .open_handle()
             .map(|file| seek(&*file, SeekFrom::Data(offset)))
@@ -472,7 +483,8 @@ impl ReadAt for DiskFile {
         Some(self.path.as_os_str())
     }
 
-    /// Asks the operating system whether another process holds a lock on the file, without taking the lock.
+    /// Asks the operating system whether another process holds a lock on the file, without taking
+    /// the lock.
     #[cfg(unix)]
     fn is_locked(&self) -> bool {
         use rustix::process::{FlockType, fcntl_getlk};
@@ -480,7 +492,8 @@ impl ReadAt for DiskFile {
         matches!(self.open_handle().map(holder), Ok(Ok(Some(_))))
     }
 
-    /// Windows cannot be asked who holds a lock, so this takes a shared one and releases it at once.
+    /// Windows cannot be asked who holds a lock, so this takes a shared one and releases it at
+    /// once.
     #[cfg(windows)]
     fn is_locked(&self) -> bool {
         File::open(&self.path).is_ok_and(|file| {
@@ -514,7 +527,8 @@ fn read_exact_at(file: &File, offset: u64, buf: &mut [u8]) -> io::Result<()> {
     std::os::unix::fs::FileExt::read_exact_at(file, buf, offset)
 }
 
-/// Each read passes its own offset, because the scanning threads share one handle and its file position.
+/// Each read passes its own offset, because the scanning threads share one handle and its file
+/// position.
 #[cfg(windows)]
 fn read_exact_at(file: &File, offset: u64, buf: &mut [u8]) -> io::Result<()> {
     use std::io::Read;
@@ -536,7 +550,8 @@ fn read_exact_at(file: &File, offset: u64, buf: &mut [u8]) -> io::Result<()> {
     PositionedReader { file, offset }.read_exact(buf)
 }
 
-/// Reads at an offset on systems without a positioned read. A lock keeps other threads from seeking between the seek and the read.
+/// Reads at an offset on systems without a positioned read. A lock keeps other threads from seeking
+/// between the seek and the read.
 #[cfg(not(any(unix, windows)))]
 fn read_exact_at(mut file: &File, offset: u64, buf: &mut [u8]) -> io::Result<()> {
     use std::io::{Read, Seek, SeekFrom};

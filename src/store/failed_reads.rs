@@ -1,7 +1,8 @@
 //! Records every failed read of an input file, so that no result can hide one.
 //!
-//! Much code treats a file that it cannot read like an absent one, and carries on. The record is taken below all such code. Scan workers
-//! bypass it, but they only skip a range that they cannot read, and the calling thread then reads that range through this wrapper.
+//! Much code treats a file that it cannot read like an absent one, and carries on. The record is
+//! taken below all such code. Scan workers bypass it, but they only skip a range that they cannot
+//! read, and the calling thread then reads that range through this wrapper.
 
 use super::stripes::{ScanTask, StripeResults};
 use super::{ReadAt, ReadError, Store, StorePath};
@@ -40,7 +41,8 @@ impl FailedReads {
         self.0.borrow().by_file.clone().into_iter().collect()
     }
 
-    /// Runs `work`, and fails if any read failed meanwhile, even if `work` carried on without those bytes.
+    /// Runs `work`, and fails if any read failed meanwhile, even if `work` carried on without those
+    /// bytes.
     pub fn require_none_during<T>(
         &self,
         work: impl FnOnce() -> Result<T, ReadError>,
@@ -116,7 +118,8 @@ impl ReadAt for MonitoredFile {
     fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {
         let len = u64_of(buf.len());
         self.inner.read_exact_at(offset, buf).inspect_err(|error| {
-            // Bytes past the end of the file, or outside the ranges that a capsule kept, are known to be absent. Asking is no failure.
+            // Bytes past the end of the file, or outside the ranges that a capsule kept, are known
+            // to be absent. Asking is no failure.
             if offset.saturating_add(len) <= self.size() && len <= self.at_hand(offset) {
                 // The offset in the error of an archive's entry may be one in the archive.
                 let error = ReadError {

@@ -44,7 +44,8 @@ pub fn find(
     Ok(SearchResult::Nowhere)
 }
 
-/// Returns true if all bytes are zero. It tests blocks without branching, so that the loop is vectorized.
+/// Returns true if all bytes are zero. It tests blocks without branching, so that the loop is
+/// vectorized.
 pub fn is_zeros(bytes: &[u8]) -> bool {
     const BLOCK: usize = 256;
     let is_zero = |block: &[u8]| block.iter().fold(0, |all, byte| all | byte) == 0;
@@ -72,13 +73,15 @@ pub fn end_of_data_before(file: &dyn ReadAt, from: u64, end: u64) -> Result<u64,
         if end <= from {
             return Ok(from);
         }
-        // A log file may end in a gigabyte of zeros, and a browser cannot skip holes. The search goes backwards, but a parallel scan only
-        // reads forwards. Each round therefore scans the preceding range, as long as all zeros found so far.
+        // A log file may end in a gigabyte of zeros, and a browser cannot skip holes. The search
+        // goes backwards, but a parallel scan only reads forwards. Each round therefore scans the
+        // preceding range, as long as all zeros found so far.
         let last = |bytes| end.saturating_sub(bytes).max(from)..end;
         let parallel_range = last(MIN_PARALLEL_BYTES.max(zeros));
         let parallel_end =
             (has_workers && zeros > 0).then(|| find_end_in_parallel(file, parallel_range.clone()));
-        // After one failed parallel scan, read sequentially, because the next parallel scan would fail too.
+        // After one failed parallel scan, read sequentially, because the next parallel scan would
+        // fail too.
         has_workers &= parallel_end != Some(None);
         let (start, found) = match parallel_end.flatten() {
             Some(found) => (parallel_range.start, found),
@@ -92,7 +95,8 @@ pub fn end_of_data_before(file: &dyn ReadAt, from: u64, end: u64) -> Result<u64,
     }
 }
 
-/// Like [`end_of_data_before`], for a range that is expected to contain only zeros: one parallel scan reads all of it.
+/// Like [`end_of_data_before`], for a range that is expected to contain only zeros: one parallel
+/// scan reads all of it.
 pub(crate) fn end_of_data_expecting_zeros(
     file: &dyn ReadAt,
     part: Range<u64>,
@@ -127,7 +131,8 @@ fn len_without_trailing_zeros(bytes: &[u8]) -> usize {
     last.map_or(0, |last| last.saturating_add(1))
 }
 
-/// Finds the end of data with a parallel scan. Returns `None` if the host has no workers, or if they do not cover the entire range.
+/// Finds the end of data with a parallel scan. Returns `None` if the host has no workers, or if
+/// they do not cover the entire range.
 fn find_end_in_parallel(file: &dyn ReadAt, part: Range<u64>) -> Option<u64> {
     let mut stripes = ParallelScan::start_in_range(file, part.clone(), DataEndScanner)?;
     let mut at = part.start;
@@ -144,7 +149,8 @@ fn find_end_in_parallel(file: &dyn ReadAt, part: Range<u64>) -> Option<u64> {
     Some(found)
 }
 
-/// A scanner for finding the end of a file's data in parallel. For each block, it outputs the length without the trailing zeros.
+/// A scanner for finding the end of a file's data in parallel. For each block, it outputs the
+/// length without the trailing zeros.
 pub(crate) struct DataEndScanner;
 
 impl StripeScanner for DataEndScanner {
@@ -165,8 +171,8 @@ impl StripeScanner for DataEndScanner {
     }
 }
 
-/// Returns the offset at which the trailing hole of `from..end` starts, to within one page. The host can only seek forward to data, so
-/// this uses a binary search.
+/// Returns the offset at which the trailing hole of `from..end` starts, to within one page. The
+/// host can only seek forward to data, so this uses a binary search.
 fn trailing_hole_start(file: &dyn ReadAt, from: u64, end: u64) -> u64 {
     let has_data_after = |at| file.data_from(at).is_some_and(|data| data < end);
     if !has_data_after(from) {
@@ -184,8 +190,9 @@ fn trailing_hole_start(file: &dyn ReadAt, from: u64, end: u64) -> u64 {
     high
 }
 
-/// Returns the offset of the first match of `find` in `from..end`. A match is `len` bytes long, so consecutive reads overlap by `len - 1`
-/// bytes. Holes are skipped, so a match must contain a non-zero byte.
+/// Returns the offset of the first match of `find` in `from..end`. A match is `len` bytes long, so
+/// consecutive reads overlap by `len - 1` bytes. Holes are skipped, so a match must contain a
+/// non-zero byte.
 pub fn search(
     window: &mut ReadWindow<'_>,
     from: u64,
@@ -211,8 +218,8 @@ pub fn search(
     Ok(None)
 }
 
-/// Parses a search term. `0xda a3 20a7` gives those bytes, and any other text gives its UTF-8 bytes. Returns `None` if it is empty or
-/// invalid hex.
+/// Parses a search term. `0xda a3 20a7` gives those bytes, and any other text gives its UTF-8
+/// bytes. Returns `None` if it is empty or invalid hex.
 pub fn parse_search_term(typed: &str) -> Option<Vec<u8>> {
     let Some(hex) = typed.strip_prefix("0x") else {
         return (!typed.is_empty()).then(|| typed.as_bytes().to_vec());

@@ -1,21 +1,25 @@
-//! Embeds the zip file of a capsule (a saved analysis) in the standalone HTML page, and extracts it again.
+//! Embeds the zip file of a capsule (a saved analysis) in the standalone HTML page, and extracts it
+//! again.
 //!
-//! `build/site/standalone.rs` builds the page with an empty slot, and `build/site/alone.js` reads the slot in the browser.
+//! `build/site/standalone.rs` builds the page with an empty slot, and `build/site/alone.js` reads
+//! the slot in the browser.
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 
-/// The opening tag of the HTML element that holds the embedded zip file. The content ends at the next tag. This text must not occur earlier
-/// in the page.
+/// The opening tag of the HTML element that holds the embedded zip file. The content ends at the
+/// next tag. This text must not occur earlier in the page.
 const SLOT_TAG: &str = r#"<script type="text/plain" id="capsule-inside">"#;
 
-/// Returns the HTML page with `zip` embedded in base64, replacing any earlier zip. Returns `None` if the page has no element for a zip.
+/// Returns the HTML page with `zip` embedded in base64, replacing any earlier zip. Returns `None`
+/// if the page has no element for a zip.
 pub fn embed_zip_in_html(page: &str, zip: &[u8]) -> Option<String> {
     let (before, _, after) = split_html_around_embedded_zip(page)?;
     Some([before, SLOT_TAG, &BASE64_STANDARD.encode(zip), after].concat())
 }
 
-/// Returns the zip file embedded in the HTML page. Returns `None` if the element that holds the zip is missing, empty or not valid base64.
+/// Returns the zip file embedded in the HTML page. Returns `None` if the element that holds the zip
+/// is missing, empty or not valid base64.
 pub fn extract_zip_from_html(page: &str) -> Option<Vec<u8>> {
     let (_, inside, _) = split_html_around_embedded_zip(page)?;
     let zip = BASE64_STANDARD.decode(inside).ok()?;

@@ -1,6 +1,7 @@
 //! The input files, as a read-only tree of named byte sources.
 //!
-//! This module knows nothing about brokers, which each interpret the paths themselves. Simulated writes go to an [`overlay`].
+//! This module knows nothing about brokers, which each interpret the paths themselves. Simulated
+//! writes go to an [`overlay`].
 
 pub(crate) mod access;
 pub mod archive;
@@ -38,14 +39,17 @@ use std::fmt;
 use std::rc::Rc;
 use std::sync::Arc;
 
-/// A path inside a store, `/`-separated and relative to the store's root: `commitlog/00000000000000000000`.
+/// A path inside a store, `/`-separated and relative to the store's root:
+/// `commitlog/00000000000000000000`.
 ///
-/// Not a `std::path::Path`: a store may come from an archive or a browser, and must read the same on every host.
+/// Not a `std::path::Path`: a store may come from an archive or a browser, and must read the same
+/// on every host.
 #[derive(Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct StorePath(Arc<str>);
 
 impl StorePath {
-    /// Normalizes a relative path by removing empty components and `.`, so that `./a//b` becomes `a/b`.
+    /// Normalizes a relative path by removing empty components and `.`, so that `./a//b` becomes
+    /// `a/b`.
     pub fn new(text: &str) -> Self {
         let counts = |part: &str| !part.is_empty() && part != ".";
         if text.split('/').all(counts) {
@@ -55,7 +59,8 @@ impl StorePath {
         Self(parts.join("/").into())
     }
 
-    /// Appends `name` without normalizing it, because a corrupt topic name may contain any character.
+    /// Appends `name` without normalizing it, because a corrupt topic name may contain any
+    /// character.
     pub fn join(&self, name: &str) -> Self {
         if self.0.is_empty() {
             Self(name.into())
@@ -94,8 +99,8 @@ impl StorePath {
     }
 }
 
-/// Orders like `str`, but compares eight bytes at a time for speed. Paths often differ only in the last of twenty digits, and the default
-/// comparison in wasm goes byte by byte.
+/// Orders like `str`, but compares eight bytes at a time for speed. Paths often differ only in the
+/// last of twenty digits, and the default comparison in wasm goes byte by byte.
 impl Ord for StorePath {
     fn cmp(&self, other: &Self) -> Ordering {
         let mut ours = self.0.as_bytes();
@@ -145,17 +150,20 @@ pub struct Store {
     dirs: BTreeSet<StorePath>,
     /// The paths at which files may be missing from the listing, each with its error.
     unlisted: BTreeMap<StorePath, ReadError>,
-    /// Precomputed analysis results for exactly these files. A saved analysis omits most file contents, so its results cannot be
-    /// recomputed.
+    /// Precomputed analysis results for exactly these files. A saved analysis omits most file
+    /// contents, so its results cannot be recomputed.
     attachment: Option<Rc<dyn Any>>,
     disk: Option<DiskUsage>,
-    /// The owners and modes of the files. They are known only for a store opened directly from a folder on disk or a tar archive.
+    /// The owners and modes of the files. They are known only for a store opened directly from a
+    /// folder on disk or a tar archive.
     pub(crate) accesses: access::OwnershipMap,
     /// The stores of other nodes with the same logs. A repair plan may copy data from them.
     pub(crate) replicas: Rc<[Store]>,
-    /// The settings that name the broker, from the file that was found with this store. They show whether another store is a replica.
+    /// The settings that name the broker, from the file that was found with this store. They show
+    /// whether another store is a replica.
     pub(crate) host_settings: Rc<BTreeMap<String, String>>,
-    /// If this store combines several directories, the input path and the files of each one. Empty for a store in a single directory.
+    /// If this store combines several directories, the input path and the files of each one. Empty
+    /// for a store in a single directory.
     pub(crate) directories: Rc<[(StorePath, Store)]>,
     /// The reads that have failed since the input was opened.
     pub(crate) failed_reads: failed_reads::FailedReads,
@@ -207,7 +215,8 @@ impl Store {
         !self.directories.is_empty()
     }
 
-    /// Sets the stores of other nodes with the same logs. A repair plan may then replace damaged ranges with their data.
+    /// Sets the stores of other nodes with the same logs. A repair plan may then replace damaged
+    /// ranges with their data.
     pub fn set_replicas(&mut self, replicas: Vec<Store>) {
         self.replicas = replicas.into();
     }
@@ -249,7 +258,8 @@ impl Store {
         self.attachment = None;
     }
 
-    /// Attaches precomputed results to the store and its clones. Adding or removing a file discards them.
+    /// Attaches precomputed results to the store and its clones. Adding or removing a file discards
+    /// them.
     pub fn attach_precomputed_results(&mut self, results: Rc<dyn Any>) {
         self.attachment = Some(results);
     }
@@ -259,7 +269,8 @@ impl Store {
         self.attachment.as_ref()?.downcast_ref()
     }
 
-    /// Adds a folder and its parents. Empty folders matter, because the broker treats an empty queue folder as a queue.
+    /// Adds a folder and its parents. Empty folders matter, because the broker treats an empty
+    /// queue folder as a queue.
     pub fn insert_dir(&mut self, path: StorePath) {
         let mut dir = path;
         while !dir.as_str().is_empty() && self.dirs.insert(dir.clone()) {
@@ -272,8 +283,8 @@ impl Store {
         self.unlisted.entry(path).or_insert(why);
     }
 
-    /// Fails if some files or folders could not be listed. Recovery depends on which files exist, so it cannot be simulated from an
-    /// incomplete listing.
+    /// Fails if some files or folders could not be listed. Recovery depends on which files exist,
+    /// so it cannot be simulated from an incomplete listing.
     pub fn is_listed(&self) -> Result<(), ReadError> {
         match self.unlisted.first_key_value() {
             Some((_, why)) => Err(why.clone()),
@@ -291,8 +302,8 @@ impl Store {
         self.unlisted.remove(path);
     }
 
-    /// Returns an empty store with the same name, disk usage, listing errors and failed reads. Callers use it to insert the files again
-    /// under other paths.
+    /// Returns an empty store with the same name, disk usage, listing errors and failed reads.
+    /// Callers use it to insert the files again under other paths.
     pub fn emptied(&self) -> Self {
         Self {
             name: self.name.clone(),
@@ -340,7 +351,8 @@ impl Store {
             .fold(0, |sum, file| sum.saturating_add(file.size()))
     }
 
-    /// Returns the files and folders directly in `dir`, in name order, or `None` if there is no such folder.
+    /// Returns the files and folders directly in `dir`, in name order, or `None` if there is no
+    /// such folder.
     pub fn list(&self, dir: &StorePath) -> Option<Vec<DirEntry>> {
         if !self.is_dir(dir) {
             return None;
@@ -351,7 +363,8 @@ impl Store {
                 .filter(|rest| !rest.is_empty() && !rest.contains('/'))
                 .map(str::to_owned)
         };
-        // Everything below a folder sorts between "folder/" and "folder0": '0' is the character after '/'.
+        // Everything below a folder sorts between "folder/" and "folder0": '0' is the character
+        // after '/'.
         let (from, to) = if dir.as_str().is_empty() {
             (StorePath("".into()), None)
         } else {

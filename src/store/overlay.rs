@@ -1,10 +1,13 @@
-//! A copy-on-write layer that records a broker's writes, truncations and deletions without modifying the store below it.
+//! A copy-on-write layer that records a broker's writes, truncations and deletions without
+//! modifying the store below it.
 //!
-//! An overlay can be turned back into a store ([`Overlay::to_store`]), so edits, a recovery and a second recovery can be chained.
+//! An overlay can be turned back into a store ([`Overlay::to_store`]), so edits, a recovery and a
+//! second recovery can be chained.
 //!
-//! Memory use depends on the pages that are written, not on file sizes. A new 400 MB index file costs only the pages that receive entries,
-//! and pages that are filled sequentially are compressed. A clone shares all pages with its original, so a snapshot of each stage costs
-//! only what changes afterwards.
+//! Memory use depends on the pages that are written, not on file sizes. A new 400 MB index file
+//! costs only the pages that receive entries, and pages that are filled sequentially are
+//! compressed. A clone shares all pages with its original, so a snapshot of each stage costs only
+//! what changes afterwards.
 
 use super::compressed_page::CompressedPage;
 use super::stripes::{ScanTask, StripeResults, VerifiedRecordRange};
@@ -15,8 +18,8 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::rc::Rc;
 
-/// The handle of a file in a copy-on-write view of a store. Input files are numbered first, in path order, then the files that the broker
-/// creates.
+/// The handle of a file in a copy-on-write view of a store. Input files are numbered first, in path
+/// order, then the files that the broker creates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct FileNo(usize);
 
@@ -25,10 +28,11 @@ struct OverlayFile {
     path: StorePath,
     /// The size of the input file, or `None` for a file that the simulation created.
     size_before: Option<u64>,
-    /// The content of all pages that have not been written: the input file, or its replacement from [`Overlay::replace_file_content`].
+    /// The content of all pages that have not been written: the input file, or its replacement from
+    /// [`Overlay::replace_file_content`].
     base: Option<Rc<dyn ReadAt>>,
-    /// The length of the part of `base` that is still visible. If the file was truncated and extended again, the bytes after this offset
-    /// are zeros.
+    /// The length of the part of `base` that is still visible. If the file was truncated and
+    /// extended again, the bytes after this offset are zeros.
     base_end: u64,
     is_base_written: bool,
     size: u64,
@@ -41,8 +45,9 @@ struct OverlayFile {
     decompressed: Rc<RecentlyDecompressedPages>,
 }
 
-/// The size of a copy-on-write page. Larger pages would waste memory on each queue's partly filled last page. Smaller pages would need more
-/// reads when an index file's scattered hash slots are written.
+/// The size of a copy-on-write page. Larger pages would waste memory on each queue's partly filled
+/// last page. Smaller pages would need more reads when an index file's scattered hash slots are
+/// written.
 const PAGE: usize = 16 << 10;
 const PAGE_U64: u64 = 16 << 10;
 
@@ -87,7 +92,8 @@ impl OverlayFile {
         if let Some(Some(page)) = self.pages.get_mut(last)
             && page.bytes.len() != len
         {
-            // Copy into an allocation of the exact length to free memory, because Kafka may trim ten thousand indexes to one entry each.
+            // Copy into an allocation of the exact length to free memory, because Kafka may trim
+            // ten thousand indexes to one entry each.
             let mut bytes = page.bytes().iter().copied().take(len).collect::<Vec<u8>>();
             bytes.resize(len, 0);
             *page = Rc::new(Page {
@@ -97,7 +103,8 @@ impl OverlayFile {
         }
     }
 
-    /// Reads the underlying file and ignores the written pages. Bytes after its end are zeros, as when a file is mapped beyond its length.
+    /// Reads the underlying file and ignores the written pages. Bytes after its end are zeros, as
+    /// when a file is mapped beyond its length.
     fn read_base(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {
         debug_assert!(
             self.base_end <= self.size,
@@ -142,7 +149,8 @@ impl OverlayFile {
         }
     }
 
-    /// Writes bytes. The fast path is for a short write in the middle of a page that is already writable.
+    /// Writes bytes. The fast path is for a short write in the middle of a page that is already
+    /// writable.
     #[inline(always)]
     fn write(&mut self, offset: u64, bytes: &[u8]) -> Result<(), ReadError> {
         if let skip @ 1.. = usize_of(offset % PAGE_U64)
@@ -181,7 +189,8 @@ impl OverlayFile {
         Ok(())
     }
 
-    /// Compresses a page that sequential writes have filled, because it is unlikely to be written again.
+    /// Compresses a page that sequential writes have filled, because it is unlikely to be written
+    /// again.
     fn compress_page(&mut self, no: usize) {
         if let Some(Some(page)) = self.pages.get_mut(no)
             && let Some(packed) = CompressedPage::compress(&page.bytes)
@@ -213,7 +222,8 @@ impl ReadAt for OverlayFile {
         self.base.as_ref().map_or(PAGE, |base| base.block())
     }
 
-    /// Starts a parallel scan of the underlying file, and discards the results for ranges that the simulation has overwritten.
+    /// Starts a parallel scan of the underlying file, and discards the results for ranges that the
+    /// simulation has overwritten.
     fn crew(&self, mut task: ScanTask) -> Option<StripeResults> {
         if task.look.has_independent_records() {
             task.part.end = task.part.end.min(self.base_end);
@@ -372,7 +382,8 @@ impl Overlay {
         }
     }
 
-    /// Replaces the entire content of a file. `bytes` can generate its data on demand, so content that is rarely read costs no memory.
+    /// Replaces the entire content of a file. `bytes` can generate its data on demand, so content
+    /// that is rarely read costs no memory.
     pub fn replace_file_content(&mut self, file: FileNo, bytes: Rc<dyn ReadAt>) {
         if let Some(file) = self.files.get_mut(file.0) {
             file.size = bytes.size();
@@ -394,8 +405,9 @@ impl Overlay {
         let Some(file) = self.files.get_mut(file.0) else {
             return Ok(before);
         };
-        // A write that starts at `written_to` counts as sequential and may compress the previous page. Move `written_to` first, because
-        // compressing would slow down scattered writes such as index updates.
+        // A write that starts at `written_to` counts as sequential and may compress the previous
+        // page. Move `written_to` first, because compressing would slow down scattered writes such
+        // as index updates.
         file.written_to = offset.saturating_add(u64_of(N));
         let skip = usize_of(offset % PAGE_U64);
         let page = file.page_mut(usize_of(offset / PAGE_U64))?;
@@ -413,12 +425,14 @@ impl Overlay {
         Ok(before)
     }
 
-    /// Creates a file filled with zeros. It gets a new handle even if a deleted file had the same path.
+    /// Creates a file filled with zeros. It gets a new handle even if a deleted file had the same
+    /// path.
     pub fn create(&mut self, path: StorePath, size: u64) -> FileNo {
         self.add_file(OverlayFile::new(path, None, size))
     }
 
-    /// Adds a scratch file that can be read and written, but is not part of the store: [`Overlay::to_store`] omits it.
+    /// Adds a scratch file that can be read and written, but is not part of the store:
+    /// [`Overlay::to_store`] omits it.
     pub fn add_scratch_file(&mut self, path: StorePath, bytes: Rc<dyn ReadAt>) -> FileNo {
         let no = FileNo(self.files.len());
         let size = bytes.size();
@@ -533,7 +547,8 @@ impl Overlay {
     }
 }
 
-/// Keeps a read buffer for the most recently used file, for random reads that tend to stay in one file.
+/// Keeps a read buffer for the most recently used file, for random reads that tend to stay in one
+/// file.
 #[derive(Default)]
 pub struct LastUsedFileReadBuffer<'o>(Option<(FileNo, ReadWindow<'o>)>);
 

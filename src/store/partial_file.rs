@@ -1,10 +1,12 @@
-//! A file of which only some byte ranges are available, as in a capsule (a saved analysis that keeps only parts of the store).
+//! A file of which only some byte ranges are available, as in a capsule (a saved analysis that
+//! keeps only parts of the store).
 
 use super::{ReadAt, ReadError};
 use crate::decode::num::u64_of;
 use std::rc::Rc;
 
-/// An available range: `length` bytes at `offset` in the file, which are stored at `at` in [`PartialFile::bytes`].
+/// An available range: `length` bytes at `offset` in the file, which are stored at `at` in
+/// [`PartialFile::bytes`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct AvailableRange {
     pub offset: u64,
@@ -80,7 +82,8 @@ mod tests {
             bytes: Rc::new(Vec::from(*b"abcde")),
             why: "not in the capsule",
         };
-        // A `ReadWindow` normally reads more than requested. Here it must stop at the end of the available range.
+        // A `ReadWindow` normally reads more than requested. Here it must stop at the end of the
+        // available range.
         let mut window = ReadWindow::for_point_reads(&file);
         assert_eq!(window.bytes_at(101, 2).unwrap(), b"bc");
         assert_eq!(window.bytes_at(1 << 39, 1).unwrap(), b"de");

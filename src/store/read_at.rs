@@ -1,4 +1,5 @@
-//! The trait for positioned reads, which hides whether a file is in memory, on disk or a `Blob` in a browser.
+//! The trait for positioned reads, which hides whether a file is in memory, on disk or a `Blob` in
+//! a browser.
 
 use super::stripes::{ScanTask, StripeResults};
 use crate::decode::num::{u64_of, usize_of};
@@ -8,28 +9,32 @@ use std::fmt;
 use std::ops::Range;
 use std::rc::Rc;
 
-/// Positioned reads of a file whose size is known. Synchronous on every host: in a browser the library runs in a worker.
+/// Positioned reads of a file whose size is known. Synchronous on every host: in a browser the
+/// library runs in a worker.
 pub trait ReadAt {
     /// Returns the size of the file in bytes.
     fn size(&self) -> u64;
 
-    /// Returns the preferred size of a sequential read. The default fits the CPU cache, and hosts with expensive calls return more.
+    /// Returns the preferred size of a sequential read. The default fits the CPU cache, and hosts
+    /// with expensive calls return more.
     fn block(&self) -> usize {
         256 << 10
     }
 
-    /// Starts a parallel scan of a range, and returns its results. Returns `None` if the host has no workers that are worth starting.
+    /// Starts a parallel scan of a range, and returns its results. Returns `None` if the host has
+    /// no workers that are worth starting.
     fn crew(&self, _task: ScanTask) -> Option<StripeResults> {
         None
     }
 
-    /// Returns the first offset at or after `offset` that may contain data, so that holes need not be read. Returns `None` if only zeros
-    /// remain.
+    /// Returns the first offset at or after `offset` that may contain data, so that holes need not
+    /// be read. Returns `None` if only zeros remain.
     fn data_from(&self, offset: u64) -> Option<u64> {
         (offset < self.size()).then_some(offset)
     }
 
-    /// Returns how many contiguous bytes are available at an offset. The default is unlimited; a partially saved file returns less.
+    /// Returns how many contiguous bytes are available at an offset. The default is unlimited; a
+    /// partially saved file returns less.
     fn at_hand(&self, _offset: u64) -> u64 {
         u64::MAX
     }
@@ -39,7 +44,8 @@ pub trait ReadAt {
         None
     }
 
-    /// Returns true if another process currently holds a lock on the file. Only a file on a local disk can report that.
+    /// Returns true if another process currently holds a lock on the file. Only a file on a local
+    /// disk can report that.
     fn is_locked(&self) -> bool {
         false
     }
@@ -58,14 +64,16 @@ pub trait ReadAt {
     #[doc(hidden)]
     fn expect_repeated_scans(&self) {}
 
-    /// Announces that saving memory matters more than fast repeated reads. A cache then keeps little data for all files of the same store.
+    /// Announces that saving memory matters more than fast repeated reads. A cache then keeps
+    /// little data for all files of the same store.
     fn conserve_memory(&self) {}
 
     /// Fills `buf` with the bytes at `offset`.
     fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError>;
 }
 
-/// A failure to read input bytes. Corrupt content is not a `ReadError`; it is reported in the analysis results.
+/// A failure to read input bytes. Corrupt content is not a `ReadError`; it is reported in the
+/// analysis results.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReadError {
     /// The path of the file, or an empty string if the reader does not know it.
@@ -76,13 +84,14 @@ pub struct ReadError {
     pub why: String,
 }
 
-/// The text in `why` that identifies an unsupported operation. [`ReadError`] has only public fields, so adding a field for the kind of
-/// error would break the API.
+/// The text in `why` that identifies an unsupported operation. [`ReadError`] has only public
+/// fields, so adding a field for the kind of error would break the API.
 const UNSUPPORTED: &str = " is not supported for ";
 
 impl ReadError {
-    /// Returns the error for an operation that storescope does not implement for this broker. Callers use it instead of an empty result,
-    /// which would wrongly suggest that nothing was found.
+    /// Returns the error for an operation that storescope does not implement for this broker.
+    /// Callers use it instead of an empty result, which would wrongly suggest that nothing was
+    /// found.
     pub(crate) fn unsupported(broker: &str, operation: &str) -> Self {
         Self {
             file: ".".to_owned(),
@@ -92,7 +101,8 @@ impl ReadError {
         }
     }
 
-    /// Returns true if the broker does not support the operation, and false if a file could not be read.
+    /// Returns true if the broker does not support the operation, and false if a file could not be
+    /// read.
     pub fn is_unsupported(&self) -> bool {
         self.file == "." && self.why.contains(UNSUPPORTED)
     }

@@ -1,4 +1,5 @@
-//! Compares two versions of a file, reading only the ranges that a simulation has written in either.
+//! Compares two versions of a file, reading only the ranges that a simulation has written in
+//! either.
 
 use super::{ReadAt, ReadError, read_range};
 use std::ops::Range;
@@ -7,7 +8,8 @@ use std::rc::Rc;
 /// The size of the ranges that are compared one at a time.
 const BLOCK_BYTES: u64 = 256 << 10;
 
-/// Returns true if both files get the bytes of `range` from the same underlying file. This reads nothing.
+/// Returns true if both files get the bytes of `range` from the same underlying file. This reads
+/// nothing.
 pub(crate) fn share_bytes(
     one: &Rc<dyn ReadAt>,
     other: &Rc<dyn ReadAt>,

@@ -11,7 +11,8 @@ pub struct NearbyFiles {
     pub is_wanted: fn(&str) -> bool,
 }
 
-/// Where an input is on its host, and what is near it. It is known only for directories on a local disk.
+/// Where an input is on its host, and what is near it. It is known only for directories on a local
+/// disk.
 #[derive(Default)]
 pub(crate) struct Surroundings {
     /// The absolute path of the input's root.
@@ -26,7 +27,8 @@ pub(crate) struct FolderAbove {
     pub path: String,
     /// True if the input is directly in this folder.
     pub is_parent: bool,
-    /// True for a folder such as `/tmp`, a home folder or one with very many entries, whose files need not be related.
+    /// True for a folder such as `/tmp`, a home folder or one with very many entries, whose files
+    /// need not be related.
     pub is_shared: bool,
     /// True if any user may add a file.
     pub is_public: bool,

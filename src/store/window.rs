@@ -1,10 +1,12 @@
-//! A read buffer over one file, so that a scan of any size needs bounded memory and few calls to the host.
+//! A read buffer over one file, so that a scan of any size needs bounded memory and few calls to
+//! the host.
 
 use super::{ReadAt, ReadError};
 use crate::decode::num::{u64_of, usize_of};
 
-/// A sliding read buffer over a file. A read in a browser costs about a millisecond whatever its length, so scans use large blocks
-/// ([`ReadWindow::scan`]) and point reads use small ones ([`ReadWindow::for_point_reads`]).
+/// A sliding read buffer over a file. A read in a browser costs about a millisecond whatever its
+/// length, so scans use large blocks ([`ReadWindow::scan`]) and point reads use small ones
+/// ([`ReadWindow::for_point_reads`]).
 pub struct ReadWindow<'f> {
     file: &'f dyn ReadAt,
     block: usize,
@@ -25,7 +27,8 @@ impl<'f> ReadWindow<'f> {
         Self::with_growing_read_size(file, FIRST_SCAN_BYTES, file.block())
     }
 
-    /// Like [`Self::scan`], but starts with one page. It is for scanning thousands of files that may each hold only a few records.
+    /// Like [`Self::scan`], but starts with one page. It is for scanning thousands of files that
+    /// may each hold only a few records.
     pub fn growing(file: &'f dyn ReadAt) -> Self {
         Self::with_growing_read_size(file, PAGE, file.block())
     }
@@ -49,7 +52,8 @@ impl<'f> ReadWindow<'f> {
         self
     }
 
-    /// Creates a read buffer for one of `files` files that are read side by side. Together, their buffers take about 16 MiB at most.
+    /// Creates a read buffer for one of `files` files that are read side by side. Together, their
+    /// buffers take about 16 MiB at most.
     pub fn with_share_of_memory_budget(file: &'f dyn ReadAt, files: usize) -> Self {
         const TOGETHER: usize = 16 << 20;
         let share = TOGETHER.checked_div(files).unwrap_or(TOGETHER);
@@ -68,7 +72,8 @@ impl<'f> ReadWindow<'f> {
         }
     }
 
-    /// Switches to another file and keeps the buffer's allocation, so that a scan over many files allocates once.
+    /// Switches to another file and keeps the buffer's allocation, so that a scan over many files
+    /// allocates once.
     pub fn reuse_for<'g>(self, file: &'g dyn ReadAt) -> ReadWindow<'g> {
         let mut bytes = self.bytes;
         bytes.clear();
@@ -119,7 +124,8 @@ impl<'f> ReadWindow<'f> {
             return Ok(());
         }
         let at_hand = usize_of(self.file.at_hand(offset));
-        // End the read at a page boundary, because the operating system may have cached the last needed page but not the next one.
+        // End the read at a page boundary, because the operating system may have cached the last
+        // needed page but not the next one.
         let over = usize_of(
             offset
                 .wrapping_add(u64_of(self.block))
@@ -132,7 +138,8 @@ impl<'f> ReadWindow<'f> {
         Ok(())
     }
 
-    /// Loads `len` bytes at `offset` into the buffer. Bytes that are already buffered at the start of that range are not read again.
+    /// Loads `len` bytes at `offset` into the buffer. Bytes that are already buffered at the start
+    /// of that range are not read again.
     fn load_range(&mut self, offset: u64, len: usize) -> Result<(), ReadError> {
         let buffer_end = self.start.saturating_add(u64_of(self.bytes.len()));
         let mut kept = 0;

@@ -32,14 +32,15 @@ impl Page {
     }
 }
 
-/// The compressed pages of one file from which single entries were read last, most recent first. A binary search in an index would
-/// otherwise decompress a page for every entry that it reads.
+/// The compressed pages of one file from which single entries were read last, most recent first. A
+/// binary search in an index would otherwise decompress a page for every entry that it reads.
 #[derive(Default)]
 pub(super) struct RecentlyDecompressedPages(RefCell<VecDeque<(Rc<Page>, Vec<u8>)>>);
 
 /// Enough pages for the path of a binary search through the largest index.
 const MAX_RECENT_PAGES: usize = 12;
-/// The size of the largest index or queue entry. Longer reads are sequential, and do not return to a page.
+/// The size of the largest index or queue entry. Longer reads are sequential, and do not return to
+/// a page.
 const MAX_ENTRY_BYTES: usize = 20;
 
 impl RecentlyDecompressedPages {

@@ -1,4 +1,5 @@
-//! Condenses the [`summary()`] into one paragraph of advice, for the JSON output and the `check` command.
+//! Condenses the [`summary()`] into one paragraph of advice, for the JSON output and the `check`
+//! command.
 
 use super::summary::{stated_premises, summary};
 use crate::language::{Language, Sentence};
@@ -7,7 +8,8 @@ use crate::recovery::result::advice::{Advice, AdvisedAction};
 use crate::recovery::result::basis::Basis;
 use crate::recovery::result::plan::Plan;
 
-/// Returns the `advice` member of the JSON output. `plans` are the repair plans, best first, or `None` if they could not be assessed.
+/// Returns the `advice` member of the JSON output. `plans` are the repair plans, best first, or
+/// `None` if they could not be assessed.
 pub fn advice_for_json(outcome: &Outcome, plans: Option<&[Plan]>) -> Advice {
     let basis = Basis::of(outcome, plans);
     Advice {
@@ -18,7 +20,8 @@ pub fn advice_for_json(outcome: &Outcome, plans: Option<&[Plan]>) -> Advice {
     }
 }
 
-/// Returns the advice to the operator as one paragraph: the headline, the fix, and the conditions under which the advice holds.
+/// Returns the advice to the operator as one paragraph: the headline, the fix, and the conditions
+/// under which the advice holds.
 pub fn sentence(outcome: &Outcome, plans: Option<&[Plan]>, language: Language) -> Sentence {
     let summary = summary(outcome, plans, &[], language);
     let rest = summary

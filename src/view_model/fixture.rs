@@ -1,5 +1,6 @@
-//! A synthetic outcome for the unit tests of the view model. It has three log files of 1000, 2000 and 1000 bytes, a corrupt message at
-//! offset 3000, one queue that is ahead of the log, one that lags, and an index file that recovery deletes.
+//! A synthetic outcome for the unit tests of the view model. It has three log files of 1000, 2000
+//! and 1000 bytes, a corrupt message at offset 3000, one queue that is ahead of the log, one that
+//! lags, and an index file that recovery deletes.
 
 use crate::facts;
 use crate::recovery::replay::map::{Lane, LaneKind, MapFile, StoreMap};
@@ -20,7 +21,8 @@ static BROKER_INFO: BrokerInfo = BrokerInfo {
 
 /// The offset at which the log is truncated.
 pub const TRUNCATION_OFFSET: i64 = 3000;
-/// The index of the queue `Order/1` in `StoreMap::lanes`. That queue has an entry that points past the end of the valid log.
+/// The index of the queue `Order/1` in `StoreMap::lanes`. That queue has an entry that points past
+/// the end of the valid log.
 pub const ORDER_1: usize = 2;
 /// The step that stops the scan.
 pub const STEP_STOP: u32 = 10;
@@ -64,7 +66,8 @@ fn rule_kind(rule: &str) -> StepKind {
     }
 }
 
-/// Returns a recovery trace with one step for each rule ID. All steps are in the load phase and carry no values.
+/// Returns a recovery trace with one step for each rule ID. All steps are in the load phase and
+/// carry no values.
 pub fn trace_of_rules(rules: &[&str]) -> Trace {
     let steps = (1..)
         .zip(rules)
@@ -89,7 +92,8 @@ fn lane(kind: LaneKind, name: &str) -> Lane {
     }
 }
 
-/// Returns a synthetic RocketMQ recovery result, in which a corrupt message at offset 3000 truncates the log.
+/// Returns a synthetic RocketMQ recovery result, in which a corrupt message at offset 3000
+/// truncates the log.
 pub fn crashed_outcome() -> Outcome {
     let log_file = |start: i64, size| MapFile {
         path: StorePath::new(&format!("commitlog/{start:020}")),

@@ -1,8 +1,9 @@
-//! Turns results into the boxes, rows and sentences that the page, the command line and reports show.
-//! This module needs no browser, even for its tests.
+//! Turns results into the boxes, rows and sentences that the page, the command line and reports
+//! show. This module needs no browser, even for its tests.
 //!
-//! This module depends neither on a specific broker, whose rules arrive as data, nor on the DOM. Boxes are plain numbers, and colours are
-//! values such as [`Tone::Lost`]. A view only renders what is computed here.
+//! This module depends neither on a specific broker, whose rules arrive as data, nor on the DOM.
+//! Boxes are plain numbers, and colours are values such as [`Tone::Lost`]. A view only renders what
+//! is computed here.
 //!
 //! A module may import only those above it in this table.
 //!
@@ -36,7 +37,8 @@ pub mod results;
 pub mod summary;
 pub mod text;
 
-/// The meaning of a colour. Views always add a pattern or a label, so that colour is never the only cue.
+/// The meaning of a colour. Views always add a pattern or a label, so that colour is never the only
+/// cue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Tone {
     Plain,

@@ -1,6 +1,8 @@
-//! Renders an outcome as lines of text for the command line, and fills in the English sentences of its JSON.
+//! Renders an outcome as lines of text for the command line, and fills in the English sentences of
+//! its JSON.
 //!
-//! The functions return separate lines because a name may contain a line break, which the caller must escape when it prints the line.
+//! The functions return separate lines because a name may contain a line break, which the caller
+//! must escape when it prints the line.
 
 use super::Tone;
 use super::browse::partitions;
@@ -16,15 +18,16 @@ use crate::recovery::result::check_report::CheckReport;
 use crate::recovery::versions::release::VersionSource;
 use crate::recovery::{Fact, Finding, Outcome, Severity};
 
-/// Stores the English text in the outcome's result and findings, so that a reader of the JSON output does not have to look up text keys.
+/// Stores the English text in the outcome's result and findings, so that a reader of the JSON
+/// output does not have to look up text keys.
 pub fn fill_sentences(outcome: &mut Outcome) {
     let amounts = amounts(outcome, &final_store_state(outcome));
     outcome.end.sentence = plain_text(&headline(outcome, &amounts, Language::English));
     fill_finding_sentences(&mut outcome.findings);
 }
 
-/// Returns the outcome's JSON. For an edited store, the JSON starts with the member `edited`, a notice that the result is not for the
-/// original files.
+/// Returns the outcome's JSON. For an edited store, the JSON starts with the member `edited`, a
+/// notice that the result is not for the original files.
 pub fn outcome_json(outcome: &Outcome) -> String {
     let json = outcome.to_json();
     match (
@@ -48,7 +51,8 @@ pub fn fill_finding_sentences(findings: &mut [Finding]) {
     }
 }
 
-/// Renders the result of a check: each finding, the most serious first, then the losses, the advice and what was examined.
+/// Renders the result of a check: each finding, the most serious first, then the losses, the advice
+/// and what was examined.
 pub fn check_lines(checked: &CheckReport, language: Language) -> Vec<String> {
     let mut lines = Vec::new();
     for finding in &checked.findings {
@@ -87,7 +91,8 @@ pub fn check_lines(checked: &CheckReport, language: Language) -> Vec<String> {
     lines
 }
 
-/// Says how much the check has read and found. Consume queues are mentioned only if the store has entries in them.
+/// Says how much the check has read and found. Consume queues are mentioned only if the store has
+/// entries in them.
 pub fn check_totals(checked: &CheckReport, language: Language) -> Sentence {
     let seen = &checked.seen;
     let facts = facts! {
@@ -147,7 +152,8 @@ pub fn outcome_lines(outcome: &Outcome, language: Language) -> Vec<String> {
     lines
 }
 
-/// Renders the details that the summary leaves out: other versions, the byte totals, the partitions, every finding and every step.
+/// Renders the details that the summary leaves out: other versions, the byte totals, the
+/// partitions, every finding and every step.
 pub fn detail_lines(outcome: &Outcome, language: Language) -> Vec<String> {
     let verdict = verdict(outcome, &final_store_state(outcome), language);
     let mut lines = Vec::new();

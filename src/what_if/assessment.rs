@@ -1,7 +1,8 @@
 //! The single assessment on which every command, view and report is based.
 //!
-//! An assessment is the list of plans for a store, best first. The plan without repairs holds the losses and side effects of starting
-//! the store as it is, and [`crate::recovery::result::advice::AdvisedAction::of`] derives the advice from the list.
+//! An assessment is the list of plans for a store, best first. The plan without repairs holds the
+//! losses and side effects of starting the store as it is, and
+//! [`crate::recovery::result::advice::AdvisedAction::of`] derives the advice from the list.
 
 use super::basis::Assessed;
 use super::plans::PlanSearch;
@@ -24,12 +25,14 @@ use std::collections::BTreeSet;
 pub struct AssessmentScope {
     /// Search all of a large log for losses, and not only the files that startup affects.
     pub whole_log: bool,
-    /// Count the losses of the unrepaired store in all files of a large log. Repair plans are still evaluated only on the files that
-    /// startup affects.
+    /// Count the losses of the unrepaired store in all files of a large log. Repair plans are still
+    /// evaluated only on the files that startup affects.
     pub all_losses: bool,
-    /// Also look for repair plans that only shorten the startup. Such plans never change the recommended action.
+    /// Also look for repair plans that only shorten the startup. Such plans never change the
+    /// recommended action.
     pub faster_plans: bool,
-    /// The current time in Unix milliseconds. Retention is simulated for it unless a startup time was given.
+    /// The current time in Unix milliseconds. Retention is simulated for it unless a startup time
+    /// was given.
     pub now_ms: Option<i64>,
 }
 
@@ -42,15 +45,16 @@ impl AssessmentScope {
         }
     }
 
-    /// Returns true if an assessment in this scope has everything that `other` asks for, whatever their times.
+    /// Returns true if an assessment in this scope has everything that `other` asks for, whatever
+    /// their times.
     pub(crate) fn includes(self, other: Self) -> bool {
         self.whole_log >= other.whole_log
             && self.all_losses >= other.all_losses
             && self.faster_plans >= other.faster_plans
     }
 
-    /// Adjusts the scope for a report or a saved analysis. These also list plans that only shorten the startup, unless the log is large and
-    /// is not read in full.
+    /// Adjusts the scope for a report or a saved analysis. These also list plans that only shorten
+    /// the startup, unless the log is large and is not read in full.
     pub(crate) fn for_report_or_capsule(self, outcome: &Outcome) -> Self {
         Self {
             faster_plans: self.whole_log || outcome.ledger.total.bytes <= LARGE_LOG_BYTES,
@@ -59,7 +63,8 @@ impl AssessmentScope {
     }
 }
 
-/// Counts the losses of a startup as [`evaluate_repair_plans`] does, without trying any plan. `original` is the store before any edit.
+/// Counts the losses of a startup as [`evaluate_repair_plans`] does, without trying any plan.
+/// `original` is the store before any edit.
 pub(crate) fn count_losses(
     original: &Store,
     started: &RecoveryResult,
@@ -85,14 +90,16 @@ pub(crate) fn visit_losses(
         visit,
         progress,
     )?;
-    // Files that were left out of the search look as if retention had deleted them, so the retention count would be wrong.
+    // Files that were left out of the search look as if retention had deleted them, so the
+    // retention count would be wrong.
     Ok(count.map(|count| LossCount {
         cleaned: if skipped.is_empty() { count.cleaned } else { 0 },
         ..count
     }))
 }
 
-/// Counts the losses as [`evaluate_repair_plans`] does, and writes the counts into the outcome. A file that cannot be read adds a finding.
+/// Counts the losses as [`evaluate_repair_plans`] does, and writes the counts into the outcome. A
+/// file that cannot be read adds a finding.
 pub fn record_losses(
     original: &Store,
     started: &mut RecoveryResult,
@@ -118,7 +125,8 @@ fn files_skipped_in_loss_search(
     }
 }
 
-/// Returns the plans for a store, best first. `visit` receives the losses of `started`, the startup on the unrepaired store.
+/// Returns the plans for a store, best first. `visit` receives the losses of `started`, the startup
+/// on the unrepaired store.
 pub fn evaluate_repair_plans(
     store: &Store,
     started: &RecoveryResult,
@@ -139,7 +147,8 @@ pub fn evaluate_repair_plans(
     )
 }
 
-/// Like [`evaluate_repair_plans`]. `other_versions` are the results under the other versions that could have written the files.
+/// Like [`evaluate_repair_plans`]. `other_versions` are the results under the other versions that
+/// could have written the files.
 pub(crate) fn assess(
     store: &Store,
     started: &RecoveryResult,
@@ -149,7 +158,8 @@ pub(crate) fn assess(
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Vec<Plan>, SimulationError> {
-    // A capsule (a saved analysis) without all bytes of the store cannot be assessed again, so return the plans that were saved in it.
+    // A capsule (a saved analysis) without all bytes of the store cannot be assessed again, so
+    // return the plans that were saved in it.
     if let Some(evidence) = Evidence::from_capsule_if_options_match(store, options) {
         evidence.losses.iter().flatten().cloned().for_each(visit);
         return Ok(evidence.plans.clone().unwrap_or_default());
@@ -166,7 +176,8 @@ pub(crate) fn assess(
     let search = PlanSearch {
         simulator: PlanSimulator {
             original: store,
-            // Pin the broker version, because a repair could change the version that is inferred from the files.
+            // Pin the broker version, because a repair could change the version that is inferred
+            // from the files.
             options: RecoveryOptions {
                 release: Some(used.release_option(&used.release)),
                 ..options.clone()
@@ -208,7 +219,8 @@ pub(crate) fn assess(
     Ok(plans)
 }
 
-/// Returns the plans worth offering, best first, after reading the entire log. They always include starting the store unchanged.
+/// Returns the plans worth offering, best first, after reading the entire log. They always include
+/// starting the store unchanged.
 pub fn find_plans(
     store: &Store,
     started: &RecoveryResult,
@@ -225,8 +237,8 @@ pub fn find_plans(
 
 /// Assesses the store, and writes the count of losses and the advice into the outcome.
 ///
-/// If the assessment fails, the outcome gets the advice "unknown" and a finding that says why. If the startup could not be simulated, no
-/// plans are returned.
+/// If the assessment fails, the outcome gets the advice "unknown" and a finding that says why. If
+/// the startup could not be simulated, no plans are returned.
 pub fn assess_and_record_advice(
     store: &Store,
     started: &mut RecoveryResult,

@@ -1,4 +1,5 @@
-//! Records the premises of an assessment, and decides which of the unsettled ones could change its action.
+//! Records the premises of an assessment, and decides which of the unsettled ones could change its
+//! action.
 
 use crate::broker::advisor::BrokerPremises;
 use crate::broker::{RecoveryOptions, RecoveryResult};
@@ -50,8 +51,8 @@ impl Assessed<'_> {
         }
     }
 
-    /// Returns the version. If the result differs under another version, the fact `other` names one, preferably one that needs another
-    /// action.
+    /// Returns the version. If the result differs under another version, the fact `other` names
+    /// one, preferably one that needs another action.
     fn version(&self) -> Premise {
         let outcome = &self.started.outcome;
         let first_where = |differs: &dyn Fn(&AlternativeReleases) -> bool| {
@@ -115,9 +116,11 @@ impl Assessed<'_> {
     }
 }
 
-/// Returns true if only one side gets through its startup, or if the other versions avoid a loss of `outcome`.
+/// Returns true if only one side gets through its startup, or if the other versions avoid a loss of
+/// `outcome`.
 fn needs_another_action(outcome: &Outcome, other: &AlternativeReleases) -> bool {
-    // A version that rejects the settings or the metadata did not run on them, and one that is not simulated shows nothing.
+    // A version that rejects the settings or the metadata did not run on them, and one that is not
+    // simulated shows nothing.
     if other.end.beside || other.end.kind == EndKind::Unreadable {
         return false;
     }
@@ -165,7 +168,8 @@ fn settings(outcome: &Outcome, options: &RecoveryOptions) -> Premise {
     }
 }
 
-/// The premise has no figure, so that the output is repeatable. A finding gives the figure where it matters.
+/// The premise has no figure, so that the output is repeatable. A finding gives the figure where it
+/// matters.
 fn space(store: &Store) -> Premise {
     match store.disk() {
         Some(_) => Premise::new(PremiseState::Read, "space.read"),

@@ -1,4 +1,5 @@
-//! Names the damage at the places that a summary can give as the cause: the first rejected records and the first lost messages.
+//! Names the damage at the places that a summary can give as the cause: the first rejected records
+//! and the first lost messages.
 
 use crate::broker::salvage::Salvager;
 use crate::decode::num::{pos_of, u64_of};
@@ -17,7 +18,8 @@ const SECTOR: u64 = 512;
 const ADJACENT_ZEROS: u64 = 64;
 /// A complete record can end in this many zeros of its own.
 const MAX_TRAILING_ZEROS: u64 = 8;
-/// The number of rejected records that are inspected, besides those in a partition that loses messages.
+/// The number of rejected records that are inspected, besides those in a partition that loses
+/// messages.
 const MAX_REJECTED: usize = 8;
 
 /// Names the damage for each step and each of `losses` at which the bytes show what happened.
@@ -54,7 +56,8 @@ pub(super) fn name_damage(
 type RecordStart<'o> = (&'o Location, &'o StorePath, u64);
 
 fn rejected_record<'o>(outcome: &'o Outcome, step: &'o Step) -> Option<RecordStart<'o>> {
-    // Every healthy commit log ends in zeros, so they are damage only if recovery truncates data after them.
+    // Every healthy commit log ends in zeros, so they are damage only if recovery truncates data
+    // after them.
     let is_gap = step.rule == "check.nothing-written" && outcome.ledger.cut_readable.bytes > 0;
     if step.kind != StepKind::Reject && !is_gap {
         return None;
@@ -92,7 +95,8 @@ fn in_commit_log<'o>(
     })
 }
 
-/// Returns the kind of damage in the record at byte `at`, or `None` if the bytes fit no common kind.
+/// Returns the kind of damage in the record at byte `at`, or `None` if the bytes fit no common
+/// kind.
 fn diagnose(
     salvager: &dyn Salvager,
     store: &Store,
@@ -113,7 +117,8 @@ fn diagnose(
     let end = at.saturating_add(size);
     let data = bytes.iter().rposition(|byte| *byte != 0);
     let data_end = at.saturating_add(data.map_or(0, |last| u64_of(last).saturating_add(1)));
-    // The rest of the file can be a gigabyte of zeros. It is searched only if recovery has found intact messages after some damage.
+    // The rest of the file can be a gigabyte of zeros. It is searched only if recovery has found
+    // intact messages after some damage.
     let is_log_end = data_end <= end
         && !has_later_data(store, path)?
         && (outcome.ledger.cut_readable.bytes == 0 || end_of_data(&**file, data_end)? == data_end);
@@ -149,7 +154,8 @@ fn has_later_data(store: &Store, path: &StorePath) -> Result<bool, ReadError> {
     Ok(false)
 }
 
-/// Finds the first run of zeros that begins in `record` and fills at least one sector. `bytes` are the file's bytes from the record on.
+/// Finds the first run of zeros that begins in `record` and fills at least one sector. `bytes` are
+/// the file's bytes from the record on.
 fn first_zero_run(
     file: &dyn ReadAt,
     bytes: &[u8],
@@ -194,7 +200,8 @@ fn end_of_zeros(file: &dyn ReadAt, mut at: u64) -> Result<u64, ReadError> {
     Ok(at)
 }
 
-/// Returns the length of a run of zeros, in complete sectors if the rest can belong to the data next to it.
+/// Returns the length of a run of zeros, in complete sectors if the rest can belong to the data
+/// next to it.
 fn zeroed_length(zeros: &Range<u64>) -> u64 {
     let len = zeros.end.saturating_sub(zeros.start);
     let sectors = (zeros.end / SECTOR).saturating_sub(zeros.start.div_ceil(SECTOR));

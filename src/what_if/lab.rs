@@ -1,7 +1,8 @@
 //! The crash lab, which applies simulated writes and faults to a copy of a store, in order.
 //!
-//! Each action is evaluated on the result of the previous one. For example, an action that fixes a checksum computes it over the bytes that
-//! earlier actions damaged. If those actions are removed from the list, it yields the checksum of the intact record.
+//! Each action is evaluated on the result of the previous one. For example, an action that fixes a
+//! checksum computes it over the bytes that earlier actions damaged. If those actions are removed
+//! from the list, it yields the checksum of the intact record.
 
 use super::SimulationError;
 use crate::broker::{BrokerModel, RecoveryOptions};
@@ -21,7 +22,8 @@ use crate::store::{ReadAt, ReadError, Store, StorePath};
 #[derive(Clone)]
 pub struct FaultInjectionResult {
     pub store: Store,
-    /// The store against which losses are counted: the state after the last simulated writes, or else the initial store.
+    /// The store against which losses are counted: the state after the last simulated writes, or
+    /// else the initial store.
     pub held: Store,
 }
 
@@ -53,7 +55,8 @@ pub fn apply_actions(
     })
 }
 
-/// Simulates a broker that starts, appends messages and stops. If it does not start, the store stays unchanged.
+/// Simulates a broker that starts, appends messages and stops. If it does not start, the store
+/// stays unchanged.
 fn simulate_writes(
     broker: &dyn BrokerModel,
     store: &Store,
@@ -69,7 +72,8 @@ fn simulate_writes(
     Ok(left.unwrap_or_else(|| store.clone()))
 }
 
-/// Translates a simulated fault into byte-level edits. The list is empty if the fault's file or offset does not exist.
+/// Translates a simulated fault into byte-level edits. The list is empty if the fault's file or
+/// offset does not exist.
 fn action_to_edits(
     broker: &dyn BrokerModel,
     store: &Store,
@@ -211,7 +215,8 @@ enum EncodedField {
     Line(String),
 }
 
-/// Encodes `value` for a field, with numbers in big-endian order at the field's width. Returns `None` if the field cannot hold it.
+/// Encodes `value` for a field, with numbers in big-endian order at the field's width. Returns
+/// `None` if the field cannot hold it.
 fn encode_field(row: &FieldRow, value: &str) -> Option<EncodedField> {
     let number = match row.value {
         Value::Int(_) | Value::Time(_) => value.trim().parse::<i64>().ok()?,
@@ -252,10 +257,12 @@ fn replace_line(
     }])
 }
 
-/// The number of unflushed pages per file that may survive a simulated power failure. All later pages are always lost.
+/// The number of unflushed pages per file that may survive a simulated power failure. All later
+/// pages are always lost.
 const MAX_PAGES: usize = 4096;
 
-/// Returns the edits that discard the unflushed pages of a file, except those for which `is_kept` returns true.
+/// Returns the edits that discard the unflushed pages of a file, except those for which `is_kept`
+/// returns true.
 fn discard_unflushed_pages(
     file: &UnflushedRange,
     store: &Store,

@@ -1,7 +1,9 @@
-//! Compares the logs of two stores entry by entry: where they first differ, and what only one of them has.
+//! Compares the logs of two stores entry by entry: where they first differ, and what only one of
+//! them has.
 //!
-//! An entry is a commit log message or a partition's batch, identified by its offset and its bytes. Every readable entry is compared,
-//! whether or not recovery would keep it. Entries after damage cannot be read, and are not compared.
+//! An entry is a commit log message or a partition's batch, identified by its offset and its bytes.
+//! Every readable entry is compared, whether or not recovery would keep it. Entries after damage
+//! cannot be read, and are not compared.
 
 use crate::broker::RecoveryOptions;
 use crate::brokers;

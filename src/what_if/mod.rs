@@ -76,7 +76,8 @@ pub struct OutcomeSummary {
     pub end: StartupEnd,
     pub ledger: Ledger,
     pub counts: EntryCounts,
-    /// How the verdict differs from that of the baseline startup, which is the left side of each difference.
+    /// How the verdict differs from that of the baseline startup, which is the left side of each
+    /// difference.
     pub differs: Vec<ComparedVerdictField>,
 }
 
@@ -121,8 +122,8 @@ impl WhatIf {
     ) -> Result<RecoveryComparison, SimulationError> {
         let mut other = self.recover(store, progress)?;
         let options = options_with_setting_edits(&self.asked, &self.edits);
-        // Count the losses of this scenario too, so that they can be compared with the baseline's. For a small log, a read error becomes a
-        // finding.
+        // Count the losses of this scenario too, so that they can be compared with the baseline's.
+        // For a small log, a read error becomes a finding.
         match other.outcome.ledger.total.bytes {
             ..=LARGE_LOG_BYTES => drop(brokers::count_losses(
                 store, &mut other, &options, &mut drop,
@@ -147,7 +148,8 @@ impl WhatIf {
     }
 }
 
-/// Returns the options with every `Edit::Set` in `edits` applied. These edits change broker settings, which are not in the store's files.
+/// Returns the options with every `Edit::Set` in `edits` applied. These edits change broker
+/// settings, which are not in the store's files.
 pub fn options_with_setting_edits(options: &RecoveryOptions, edits: &[Edit]) -> RecoveryOptions {
     let mut options = options.clone();
     for edit in edits {
@@ -166,7 +168,8 @@ pub fn options_with_setting_edits(options: &RecoveryOptions, edits: &[Edit]) -> 
     options
 }
 
-/// Returns the other groups of broker versions that could have written the files, or none if the options name a version.
+/// Returns the other groups of broker versions that could have written the files, or none if the
+/// options name a version.
 fn other_release_groups(
     store: &Store,
     options: &RecoveryOptions,
@@ -207,7 +210,8 @@ impl OtherVersions {
 
 /// Simulates the startup under every other broker version that could have written the files.
 ///
-/// The result is empty if the options name a version, if the store has no verdict, or if it has a large log or thousands of files.
+/// The result is empty if the options name a version, if the store has no verdict, or if it has a
+/// large log or thousands of files.
 pub fn try_other_releases(
     store: &Store,
     options: &RecoveryOptions,
@@ -237,8 +241,9 @@ pub(crate) fn simulate_other_versions(
         return Ok(others);
     }
     for group in other_release_groups(store, options, &outcome.broker) {
-        // Versions with identical recovery can differ in their earlier checks, such as those of settings. If such a check stops one version
-        // from starting, the rest of its group is simulated separately.
+        // Versions with identical recovery can differ in their earlier checks, such as those of
+        // settings. If such a check stops one version from starting, the rest of its group is
+        // simulated separately.
         let mut rest = group.as_slice();
         while let Some((release, later)) = rest.split_first() {
             let version = outcome.broker.release_option(release);

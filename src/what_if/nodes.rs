@@ -1,5 +1,6 @@
-//! Reads another node's queues and consumer offsets for a comparison. The input may be its store, the output of
-//! `storescope offsets --json`, or the broker's own consumer offset file, which does not describe the queues.
+//! Reads another node's queues and consumer offsets for a comparison. The input may be its store,
+//! the output of `storescope offsets --json`, or the broker's own consumer offset file, which does
+//! not describe the queues.
 
 use crate::broker::RecoveryOptions;
 use crate::brokers;
@@ -53,7 +54,8 @@ fn read_error_reason(error: ReadError) -> Explanation {
 /// The size limit for a JSON file of queues and groups.
 const MAX_JSON_BYTES: u64 = 1 << 30;
 
-/// Parses the input as a single JSON file of consumer offsets. Returns `None` if it is not JSON, and so may be a store or an archive.
+/// Parses the input as a single JSON file of consumer offsets. Returns `None` if it is not JSON,
+/// and so may be a store or an archive.
 fn parse_offsets_json(
     input: &Store,
 ) -> Result<Option<Result<ConsumerOffsets, Explanation>>, ReadError> {

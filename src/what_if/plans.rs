@@ -1,7 +1,8 @@
 //! Searches for the repairs that serve applications best.
 //!
-//! The search starts with the unrepaired store and tries few repairs before many. Each combination is applied to a copy in memory and
-//! recovered by the same code as the store itself. The search ends at the first plan that cannot be improved, or after 32 combinations.
+//! The search starts with the unrepaired store and tries few repairs before many. Each combination
+//! is applied to a copy in memory and recovered by the same code as the store itself. The search
+//! ends at the first plan that cannot be improved, or after 32 combinations.
 
 use super::damage::name_damage;
 use super::ranking::{dominates, has_no_avoidable_harm, rank_plans};
@@ -22,10 +23,11 @@ use std::collections::BTreeSet;
 use std::mem::take;
 use std::rc::Rc;
 
-/// The maximum number of required repairs in one plan. Files that stop a startup are found and repaired one at a time.
+/// The maximum number of required repairs in one plan. Files that stop a startup are found and
+/// repaired one at a time.
 const MAX_REQUIRED_REPAIRS: usize = 64;
-/// The maximum number of repair combinations to simulate. Six repairs have 63 combinations, but small ones are tried first, and two or
-/// three repairs suffice wherever any repair helps.
+/// The maximum number of repair combinations to simulate. Six repairs have 63 combinations, but
+/// small ones are tried first, and two or three repairs suffice wherever any repair helps.
 const MAX_COMBINATIONS: usize = 32;
 
 /// Returns the single repairs that a user can combine by hand.
@@ -51,7 +53,8 @@ pub fn available_repairs(
     )
 }
 
-/// Returns the broker's optional repairs for `store`. `examined` is that store without the log files that need not be searched.
+/// Returns the broker's optional repairs for `store`. `examined` is that store without the log
+/// files that need not be searched.
 fn propose_repairs(
     broker: &dyn BrokerModel,
     store: &Store,
@@ -77,7 +80,8 @@ pub struct RepairScriptDirectory<'s> {
     pub plan: Plan,
 }
 
-/// Returns the directory that a plan changes. It is an error if the plan changes several; [`salvage::copy_layout`] covers that too.
+/// Returns the directory that a plan changes. It is an error if the plan changes several;
+/// [`salvage::copy_layout`] covers that too.
 pub fn repair_script_directory<'s>(
     store: &'s Store,
     options: &RecoveryOptions,
@@ -129,7 +133,8 @@ pub(super) fn collect_if_damaged(damaged: &mut Vec<Loss>, loss: &Loss) {
 
 /// Returns true if the lost message was stored in one of these log files.
 fn is_loss_in_files(loss: &Loss, store: &Store, files: &BTreeSet<StorePath>) -> bool {
-    // A destroyed message has only a log offset. The name of a log file is the offset at which it starts.
+    // A destroyed message has only a log offset. The name of a log file is the offset at which it
+    // starts.
     let last_end = || {
         let last = files.last()?;
         let start: i64 = last.name().parse().ok()?;
@@ -145,15 +150,17 @@ fn is_loss_in_files(loss: &Loss, store: &Store, files: &BTreeSet<StorePath>) -> 
 /// The search for the best plans for one store.
 pub(super) struct PlanSearch<'s> {
     pub simulator: PlanSimulator<'s>,
-    /// The other broker versions under which plans are tested. Versions that could have written the files are grouped by recovery
-    /// behaviour, and each group contributes one.
+    /// The other broker versions under which plans are tested. Versions that could have written the
+    /// files are grouped by recovery behaviour, and each group contributes one.
     pub other_versions: Vec<String>,
     /// The startups on the unrepaired store that were already simulated under those versions.
     pub other_startups: StartupsByVersion,
-    /// Whether a startup that loses nothing is also tested against a second crash. That costs another recovery.
+    /// Whether a startup that loses nothing is also tested against a second crash. That costs
+    /// another recovery.
     pub is_thorough: bool,
     pub faster_plans: bool,
-    /// Whether to count the unrepaired store's losses in all files of a large log; see [`super::assessment::AssessmentScope::all_losses`].
+    /// Whether to count the unrepaired store's losses in all files of a large log; see
+    /// [`super::assessment::AssessmentScope::all_losses`].
     pub all_losses: bool,
     /// The repairs that were simulated last, with their startup. They are usually the best plan,
     /// whose verification needs that startup again.
@@ -161,7 +168,8 @@ pub(super) struct PlanSearch<'s> {
 }
 
 impl PlanSearch<'_> {
-    /// Returns the plans, best first. `visit` receives the losses of `started`, the startup on the unrepaired store.
+    /// Returns the plans, best first. `visit` receives the losses of `started`, the startup on the
+    /// unrepaired store.
     pub fn find_best_plans(
         mut self,
         started: &RecoveryResult,
@@ -175,8 +183,9 @@ impl PlanSearch<'_> {
             self.simulator
                 .evaluate_startup(original, started, &request, &[], &mut |loss| {
                     collect_if_damaged(&mut damaged, &loss);
-                    // If a loss is in a file that the repair simulations would skip, make them search all files. Otherwise they would miss
-                    // that loss, and every repair would seem to save the message.
+                    // If a loss is in a file that the repair simulations would skip, make them
+                    // search all files. Otherwise they would miss that loss, and every repair would
+                    // seem to save the message.
                     if loss.fate.is_loss() && is_loss_in_files(&loss, original, &postponed) {
                         postponed.clear();
                     }
@@ -229,10 +238,12 @@ impl PlanSearch<'_> {
         Ok(plans)
     }
 
-    /// Extends `base` with the repairs that the broker needs in order to serve clients, and then tries optional repairs. Each plan with
-    /// repairs is added to `tried`. `damaged` is updated to the losses that remain after the last required repair.
+    /// Extends `base` with the repairs that the broker needs in order to serve clients, and then
+    /// tries optional repairs. Each plan with repairs is added to `tried`. `damaged` is updated to
+    /// the losses that remain after the last required repair.
     ///
-    /// Returns the number of lost messages that no repair can save, and whether a replica probably has them.
+    /// Returns the number of lost messages that no repair can save, and whether a replica probably
+    /// has them.
     pub(super) fn search_repairs(
         &mut self,
         mut base: SimulatedPlan,
@@ -240,7 +251,8 @@ impl PlanSearch<'_> {
         tried: &mut Vec<Plan>,
     ) -> Result<(u64, bool), SimulationError> {
         let mut needed = base.plan.remedies.clone();
-        // Stop if the broker asks for the same repair a second time, because that repair has not helped.
+        // Stop if the broker asks for the same repair a second time, because that repair has not
+        // helped.
         while let Some(remedy) = base
             .needs
             .take()
@@ -261,7 +273,8 @@ impl PlanSearch<'_> {
         Ok((unavoidable, base.prefers_restore))
     }
 
-    /// Tries combinations of optional repairs on top of `base`. Returns the number of lost messages that no repair can save.
+    /// Tries combinations of optional repairs on top of `base`. Returns the number of lost messages
+    /// that no repair can save.
     fn try_combinations(
         &mut self,
         simulated: &SimulatedPlan,
@@ -302,8 +315,9 @@ impl PlanSearch<'_> {
         Ok(unavoidable)
     }
 
-    /// Simulates a startup after these repairs, and a second crash after that. If the plan loses only the `unavoidable` number of messages,
-    /// it is also tried under the other possible versions.
+    /// Simulates a startup after these repairs, and a second crash after that. If the plan loses
+    /// only the `unavoidable` number of messages, it is also tried under the other possible
+    /// versions.
     pub(super) fn simulate_plan(
         &mut self,
         remedies: &[Repair],
@@ -320,8 +334,9 @@ impl PlanSearch<'_> {
         Ok(attempt)
     }
 
-    /// Simulates the plan under the other possible broker versions, and records those under which it loses more messages. This is done only
-    /// for a plan that cannot otherwise be improved. `started` is the plan's startup under the chosen version.
+    /// Simulates the plan under the other possible broker versions, and records those under which
+    /// it loses more messages. This is done only for a plan that cannot otherwise be improved.
+    /// `started` is the plan's startup under the chosen version.
     fn try_other_versions(
         &mut self,
         plan: &mut Plan,
@@ -356,8 +371,8 @@ impl PlanSearch<'_> {
         Ok(())
     }
 
-    /// Looks for a variant of `best` whose startup reads less of the log and is no worse in any other respect. Returns the variant that
-    /// reads the least.
+    /// Looks for a variant of `best` whose startup reads less of the log and is no worse in any
+    /// other respect. Returns the variant that reads the least.
     fn find_faster_plan(&mut self, best: &Plan) -> Result<Option<Plan>, SimulationError> {
         let (edited, request) = self.simulator.apply_repairs(&best.remedies)?;
         let unavoidable = best.expect.permanently_lost().unwrap_or(0);
@@ -396,8 +411,8 @@ impl PlanSearch<'_> {
     }
 }
 
-/// Returns false if other nodes were provided, and none of them has as much data in one of `files` as this node. Restoring that file would
-/// lose messages.
+/// Returns false if other nodes were provided, and none of them has as much data in one of `files`
+/// as this node. Restoring that file would lose messages.
 fn replicas_may_have_files(store: &Store, files: &BTreeSet<StorePath>) -> Result<bool, ReadError> {
     let data_end = |node: &Store, path| {
         node.get(path)
@@ -416,10 +431,11 @@ fn replicas_may_have_files(store: &Store, files: &BTreeSet<StorePath>) -> Result
     Ok(true)
 }
 
-/// Adds the plan to get `files` from a replica or a backup, unless the best local plan loses nothing.
+/// Adds the plan to get `files` from a replica or a backup, unless the best local plan loses
+/// nothing.
 ///
-/// The restore plan comes first if it is the recommended one. Otherwise it comes second, as an alternative for operators who have such a
-/// copy. Unless `replicas_help`, it names only a backup.
+/// The restore plan comes first if it is the recommended one. Otherwise it comes second, as an
+/// alternative for operators who have such a copy. Unless `replicas_help`, it names only a backup.
 fn add_restore_from_backup_plan(
     plans: &mut Vec<Plan>,
     mut files: BTreeSet<StorePath>,
@@ -439,7 +455,8 @@ fn add_restore_from_backup_plan(
     if files.is_empty() {
         return;
     }
-    // A plan that has copied a replica's data was simulated, and gets everything that restoring the replica's files would.
+    // A plan that has copied a replica's data was simulated, and gets everything that restoring the
+    // replica's files would.
     let prefers_restore = prefers_restore && replicas_help && !best.copies_from_replica();
     let is_advised = prefers_restore && missing.is_none() || !best.is_served();
     let edits = files.into_iter().map(|path| Edit::Restore { path });
@@ -459,7 +476,8 @@ fn add_restore_from_backup_plan(
     plans.insert(usize::from(!is_advised), restore);
 }
 
-/// Returns true if `shortcut`, a repair that only speeds up the startup, edits the same file as `step`.
+/// Returns true if `shortcut`, a repair that only speeds up the startup, edits the same file as
+/// `step`.
 fn edits_same_file(step: &Edit, shortcut: &Repair) -> bool {
     step.path().is_some() && shortcut.edits.iter().any(|edit| edit.path() == step.path())
 }

@@ -1,11 +1,13 @@
-//! Orders plans by the harm that they do to applications. It drops unsafe plans, and those that another plan matches or beats in every
-//! respect.
+//! Orders plans by the harm that they do to applications. It drops unsafe plans, and those that
+//! another plan matches or beats in every respect.
 
 use crate::recovery::result::plan::{ExpectedPlanResult, Plan};
 
-/// Returns the sort key of a plan: its amounts of harm, the most serious kind first. Less is better in every position.
+/// Returns the sort key of a plan: its amounts of harm, the most serious kind first. Less is better
+/// in every position.
 ///
-/// Redelivery is not ranked. Both brokers deliver at least once, and a plan that saves more messages also redelivers more.
+/// Redelivery is not ranked. Both brokers deliver at least once, and a plan that saves more
+/// messages also redelivers more.
 fn ranking_key(plan: &Plan) -> [u64; 13] {
     let expect = &plan.expect;
     let effects = expect.effects.unwrap_or_default();
@@ -28,7 +30,8 @@ fn ranking_key(plan: &Plan) -> [u64; 13] {
     ]
 }
 
-/// Returns true if no plan can be better: this one loses at most `unavoidable` messages, and has no side effect that a repair could remove.
+/// Returns true if no plan can be better: this one loses at most `unavoidable` messages, and has no
+/// side effect that a repair could remove.
 pub(super) fn has_no_avoidable_harm(plan: &Plan, unavoidable: u64) -> bool {
     let expect = &plan.expect;
     let effects = expect.effects.unwrap_or_default();
@@ -51,15 +54,16 @@ pub(super) fn has_no_avoidable_harm(plan: &Plan, unavoidable: u64) -> bool {
             .is_some_and(|lost| lost <= unavoidable)
 }
 
-/// Returns true if `plan` delivers more aborted records, or shifts more internal queue offsets, than starting without repairs. No number of
-/// saved messages justifies either.
+/// Returns true if `plan` delivers more aborted records, or shifts more internal queue offsets,
+/// than starting without repairs. No number of saved messages justifies either.
 fn causes_unacceptable_harm(plan: &Plan, unrepaired: &Plan) -> bool {
     let [after, before] = [plan, unrepaired].map(|plan| plan.expect.effects.unwrap_or_default());
     after.aborted_delivered > before.aborted_delivered
         || after.internal_offsets_shifted > before.internal_offsets_shifted
 }
 
-/// Returns true if `plan` makes a follower fetch damaged records again, which it would keep without a repair.
+/// Returns true if `plan` makes a follower fetch damaged records again, which it would keep without
+/// a repair.
 fn refetches_damage(plan: &Plan, unrepaired: &Plan) -> bool {
     let [after, before] = [plan, unrepaired].map(|plan| plan.expect);
     let diverged = |expect: ExpectedPlanResult| expect.effects.map(|it| it.replicas_diverge);
@@ -83,8 +87,9 @@ pub(super) fn rank_plans(unrepaired: Plan, mut repairs: Vec<Plan>) -> Vec<Plan> 
                 && dominates(plan, &unrepaired);
         plan.expect.starts && helps && !causes_unacceptable_harm(plan, &unrepaired)
     });
-    // If two plans do equal harm, prefer the one that copies data from a replica's files. The repaired node then has the data even if no
-    // other node is running. After that, prefer the smallest repair.
+    // If two plans do equal harm, prefer the one that copies data from a replica's files. The
+    // repaired node then has the data even if no other node is running. After that, prefer the
+    // smallest repair.
     repairs.sort_by_key(|plan| {
         (
             ranking_key(plan),

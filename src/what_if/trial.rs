@@ -16,7 +16,8 @@ use crate::recovery::result::plan::{
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeSet;
 
-/// Runs startups on repaired copies of one store, and counts their losses against the unrepaired store.
+/// Runs startups on repaired copies of one store, and counts their losses against the unrepaired
+/// store.
 pub(super) struct PlanSimulator<'s> {
     pub original: &'s Store,
     pub options: RecoveryOptions,
@@ -35,14 +36,16 @@ pub(super) struct SimulatedPlan {
     pub plan: Plan,
     /// The next repair that the broker still needs before it can serve clients, if any.
     pub needs: Option<Repair>,
-    /// True if restoring files from another replica is the better advice; see [`StartupImpact::prefers_restore`].
+    /// True if restoring files from another replica is the better advice; see
+    /// [`StartupImpact::prefers_restore`].
     pub prefers_restore: bool,
     /// See [`StartupImpact::unlisted_damage`].
     pub unlisted_damage: Vec<Loss>,
 }
 
 impl SimulatedPlan {
-    /// Returns true if no other plan can be better, given that `unavoidable` messages are lost under every plan.
+    /// Returns true if no other plan can be better, given that `unavoidable` messages are lost
+    /// under every plan.
     pub fn is_optimal(&self, unavoidable: u64) -> bool {
         has_no_avoidable_harm(&self.plan, unavoidable) && self.unlisted_damage.is_empty()
     }
@@ -51,10 +54,11 @@ impl SimulatedPlan {
 /// What a crash directly after a startup would cost.
 #[derive(Default)]
 pub(super) struct CrashAfterStartupCost {
-    /// The number of bytes that the second recovery truncates. Truncated zeros count too, because new messages would be stored after them
-    /// and be lost.
+    /// The number of bytes that the second recovery truncates. Truncated zeros count too, because
+    /// new messages would be stored after them and be lost.
     pub truncated: u64,
-    /// The number of messages that the second recovery loses in addition to those that the first one lost.
+    /// The number of messages that the second recovery loses in addition to those that the first
+    /// one lost.
     pub lost: u64,
 }
 
@@ -72,7 +76,8 @@ impl PlanSimulator<'_> {
         Ok((edited, options_with_setting_edits(&self.options, &steps)))
     }
 
-    /// Simulates one startup. Its progress is reported as a part of the overall search for repair plans.
+    /// Simulates one startup. Its progress is reported as a part of the overall search for repair
+    /// plans.
     pub fn recover(
         &mut self,
         store: &Store,
@@ -86,7 +91,8 @@ impl PlanSimulator<'_> {
             &options.for_trial(),
             false,
             &mut |one| {
-                // The number of startups in the search is not known in advance, so the total assumes that one more follows this one.
+                // The number of startups in the search is not known in advance, so the total
+                // assumes that one more follows this one.
                 let of = one.of.saturating_mul(before.saturating_add(2));
                 let bytes = one.of.saturating_mul(before).saturating_add(one.bytes);
                 progress(Progress { bytes, of });
@@ -106,7 +112,8 @@ impl PlanSimulator<'_> {
         Ok((attempt, started))
     }
 
-    /// Builds the plan, with its losses and side effects, from a startup that was simulated on the repaired store `edited`.
+    /// Builds the plan, with its losses and side effects, from a startup that was simulated on the
+    /// repaired store `edited`.
     pub fn evaluate_startup(
         &mut self,
         edited: &Store,
@@ -123,8 +130,8 @@ impl PlanSimulator<'_> {
         if outcome.end.is_loaded() {
             let mut count = LossCount::from_torn_bytes(outcome);
             let visit = &mut |loss: Loss| {
-                // If any file was skipped, do not count deletions by retention. Skipped files would wrongly look as if retention had
-                // deleted them.
+                // If any file was skipped, do not count deletions by retention. Skipped files would
+                // wrongly look as if retention had deleted them.
                 if loss.fate.is_loss() || self.skipped.is_empty() {
                     count.add(&loss);
                     if remedies.is_empty() {
@@ -200,7 +207,8 @@ impl PlanSimulator<'_> {
         })
     }
 
-    /// Returns the input files to search for losses. A file is left out only if it is in `skipped` and this startup does not affect it.
+    /// Returns the input files to search for losses. A file is left out only if it is in `skipped`
+    /// and this startup does not affect it.
     fn files_to_examine(&self, started: &RecoveryResult) -> Result<Store, ReadError> {
         match self
             .broker
@@ -218,8 +226,9 @@ impl PlanSimulator<'_> {
         }
     }
 
-    /// Counts the messages that a startup loses and that no replica sends again. Returns `None` if the broker does not start. `known` is a
-    /// plan with its own startup, whose count applies if both serve the same messages.
+    /// Counts the messages that a startup loses and that no replica sends again. Returns `None` if
+    /// the broker does not start. `known` is a plan with its own startup, whose count applies if
+    /// both serve the same messages.
     pub fn count_permanently_lost_messages(
         &self,
         started: &RecoveryResult,
@@ -251,7 +260,8 @@ impl PlanSimulator<'_> {
         .permanently_lost())
     }
 
-    /// Simulates a crash directly after `started`, the startup under `plan`, and returns what the second recovery truncates and loses.
+    /// Simulates a crash directly after `started`, the startup under `plan`, and returns what the
+    /// second recovery truncates and loses.
     pub fn simulate_second_crash(
         &mut self,
         plan: &Plan,
@@ -261,7 +271,8 @@ impl PlanSimulator<'_> {
             .stages
             .iter()
             .rfind(|stage| stage.name != StageName::Shutdown);
-        // The simulated files lack the metadata that the node fetches before it serves, so a second startup on them would show nothing.
+        // The simulated files lack the metadata that the node fetches before it serves, so a second
+        // startup on them would show nothing.
         let refetches_metadata = plan.notes.iter().any(|note| note.id == NEEDS_CONTROLLERS);
         let Some(running) = running.filter(|_| plan.is_served() && !refetches_metadata) else {
             return Ok(CrashAfterStartupCost::default());

@@ -1,7 +1,8 @@
-//! Verifies the advised repair by assessing its result as a store of its own, as an operator would after applying it.
+//! Verifies the advised repair by assessing its result as a store of its own, as an operator would
+//! after applying it.
 //!
-//! A plan's losses are counted against the unrepaired files, so a plan can look complete although its result has new damage, or damage
-//! that only shows once the first is repaired.
+//! A plan's losses are counted against the unrepaired files, so a plan can look complete although
+//! its result has new damage, or damage that only shows once the first is repaired.
 
 use super::plans::{PlanSearch, collect_if_damaged};
 use super::ranking::rank_plans;
@@ -15,8 +16,9 @@ use crate::recovery::{Finding, Severity, ids};
 const MAX_EXTENSIONS: usize = 3;
 
 impl PlanSearch<'_> {
-    /// Extends the first of `plans` until its result needs no further repair. If that fails, or if the result loses more messages than the
-    /// plan promises, the plan gets a note that says so. No plan can save `unavoidable` of the lost messages.
+    /// Extends the first of `plans` until its result needs no further repair. If that fails, or if
+    /// the result loses more messages than the plan promises, the plan gets a note that says so. No
+    /// plan can save `unavoidable` of the lost messages.
     pub(super) fn verify_best_plan(
         &mut self,
         plans: &mut [Plan],

@@ -1,4 +1,5 @@
-//! Answers the browsing queries: messages, consume queue entries, index entries and simulated look-ups.
+//! Answers the browsing queries: messages, consume queue entries, index entries and simulated
+//! look-ups.
 
 use crate::broker::{BrowseContext, RecoveryOptions};
 use crate::brokers;
@@ -9,7 +10,8 @@ use crate::recovery::Outcome;
 use crate::store::find::{self, SearchResult};
 use crate::store::{ReadError, Store};
 
-/// The state of the browsing queries. It keeps the current message search, so that the next query can resume it.
+/// The state of the browsing queries. It keeps the current message search, so that the next query
+/// can resume it.
 #[derive(Default)]
 pub struct BrowseState {
     recovered_log: RecoveredLogState,
@@ -22,8 +24,8 @@ impl BrowseState {
     pub fn new(outcome: &Outcome, options: &RecoveryOptions) -> Self {
         Self {
             recovered_log: RecoveredLogState::of(outcome),
-            // Pin the version and settings that were inferred from the input files, so that browsing the recovered files uses the same
-            // ones.
+            // Pin the version and settings that were inferred from the input files, so that
+            // browsing the recovered files uses the same ones.
             options: RecoveryOptions {
                 release: Some(outcome.broker.release_option(&outcome.broker.release)),
                 settings: outcome.options.settings_as_strings(),
@@ -33,7 +35,8 @@ impl BrowseState {
         }
     }
 
-    /// Answers a browsing query on `store`, which holds the files before or after recovery. Any other kind of question is an error.
+    /// Answers a browsing query on `store`, which holds the files before or after recovery. Any
+    /// other kind of question is an error.
     pub fn answer(&mut self, store: &Store, question: Question) -> Result<Answer, String> {
         let (recovered_log, request) = (&self.recovered_log, &self.options);
         let broker = brokers::model_for(store, request);
@@ -63,7 +66,8 @@ impl BrowseState {
                     .as_ref()
                     .filter(|hits| *hits.filter() == *filter);
                 let rows = hits.map(|hits| hits.get(store, recovered_log, from, count));
-                // Only the latest search is kept. A query with another filter has been superseded, so it gets no rows.
+                // Only the latest search is kept. A query with another filter has been superseded,
+                // so it gets no rows.
                 Answer::Rows(rows.unwrap_or_else(|| Ok(Vec::new())))
             }
             Question::RowOf { filter, place } => {

@@ -1,5 +1,6 @@
-//! The back end of the web page: receives requests, calls the library and sends responses. It runs outside the page's thread because a
-//! request can take arbitrarily long, and the page terminates it when the result is no longer needed.
+//! The back end of the web page: receives requests, calls the library and sends responses. It runs
+//! outside the page's thread because a request can take arbitrarily long, and the page terminates
+//! it when the result is no longer needed.
 //!
 //! | module | responsibility |
 //! |---|---|
@@ -7,7 +8,8 @@
 //! | `browse` | Answers the browsing queries, and resumes message searches. |
 //! | `verify` | Reads the unused space of the files after a provisional result. |
 //!
-//! A [`Host`] supplies the environment: a web worker (`src/bin/reader`), or the machine that has the store (`storescope open`).
+//! A [`Host`] supplies the environment: a web worker (`src/bin/reader`), or the machine that has
+//! the store (`storescope open`).
 
 mod browse;
 mod compat;
@@ -53,8 +55,9 @@ pub trait Host: 'static {
     fn now(&self) -> i64;
     /// Returns the memory that this program uses, in bytes.
     fn memory(&self) -> f64;
-    /// Returns true if the host calls [`RequestHandler::verify_next_trailing_zeros_chunk`] between requests. The handler may then send an
-    /// early result that assumes zeros in preallocated file space, and verify the zeros later.
+    /// Returns true if the host calls [`RequestHandler::verify_next_trailing_zeros_chunk`] between
+    /// requests. The handler may then send an early result that assumes zeros in preallocated file
+    /// space, and verify the zeros later.
     fn has_idle_time(&self) -> bool {
         false
     }
@@ -64,14 +67,17 @@ pub trait Host: 'static {
 pub struct RequestHandler<H: Host> {
     host: Rc<H>,
     open: Option<StoreSession>,
-    /// The chunks of another worker's recovery result that have arrived so far. [`Request::Learn`] signals that they are complete.
+    /// The chunks of another worker's recovery result that have arrived so far. [`Request::Learn`]
+    /// signals that they are complete.
     received_outcome: Option<Outcome>,
-    /// The offset at which each file's trailing zeros start. Another worker found them, or this one did before the store was edited.
+    /// The offset at which each file's trailing zeros start. Another worker found them, or this one
+    /// did before the store was edited.
     zero_tails: Option<Box<TrailingZeroOffsets>>,
 }
 
 const NOTHING_OPEN: &str = "no store is open";
-/// The minimum interval between progress messages. Each one makes the page redraw, which takes CPU time from the scan.
+/// The minimum interval between progress messages. Each one makes the page redraw, which takes CPU
+/// time from the scan.
 const PROGRESS_INTERVAL_MS: i64 = 300;
 
 impl<H: Host> RequestHandler<H> {
@@ -89,12 +95,14 @@ impl<H: Host> RequestHandler<H> {
         self.host.post(response, None);
     }
 
-    /// Handles one request, and posts the responses to the host. `text` is the string that was attached to the request.
+    /// Handles one request, and posts the responses to the host. `text` is the string that was
+    /// attached to the request.
     pub fn answer(&mut self, request: Request, text: &str) -> Result<(), String> {
         match request {
             Request::Open { build, .. } => {
                 if build != BUILD {
-                    // Send this worker's build id. The page then detects the version mismatch, and tells the user.
+                    // Send this worker's build id. The page then detects the version mismatch, and
+                    // tells the user.
                     self.send(&Response::Ready {
                         build: BUILD.to_owned(),
                     });
@@ -155,7 +163,8 @@ impl<H: Host> RequestHandler<H> {
     }
 
     fn answer_question(&mut self, id: u32, question: Question) -> Result<(), String> {
-        // The current result may assume zeros in preallocated file space. Verify them before an export, which cannot be corrected later.
+        // The current result may assume zeros in preallocated file space. Verify them before an
+        // export, which cannot be corrected later.
         if matches!(
             question,
             Question::Json
@@ -193,7 +202,8 @@ impl<H: Host> RequestHandler<H> {
                 (Answer::OtherNode(pair.map(Box::new)), None)
             }
             Question::Replicas => {
-                // Each replica has its own settings file, so only the broker release is taken from the open store's options.
+                // Each replica has its own settings file, so only the broker release is taken from
+                // the open store's options.
                 let options = RecoveryOptions {
                     release: self
                         .open
@@ -229,7 +239,8 @@ impl<H: Host> RequestHandler<H> {
         self.open_with_options(&options, false)
     }
 
-    /// Returns the store that the options select, and opens it if necessary. `read_all` is true if a recovery will read the files next.
+    /// Returns the store that the options select, and opens it if necessary. `read_all` is true if
+    /// a recovery will read the files next.
     fn open_with_options(
         &mut self,
         options: &RecoveryOptions,
@@ -340,7 +351,8 @@ impl<H: Host> RequestHandler<H> {
         let recovered = recovered.map_err(|bad| bad.to_string())?.clone();
         let outcome = &mut recovered.outcome.clone();
         text::fill_sentences(outcome);
-        // Send the recovery result first, so that the page can show it while the lost messages are counted.
+        // Send the recovery result first, so that the page can show it while the lost messages are
+        // counted.
         OutcomeChunk::split(outcome, &mut |part| {
             self.host.post(&Response::Part(part), None)
         });
@@ -392,7 +404,8 @@ impl<H: Host> RequestHandler<H> {
         }
     }
 
-    /// Reads the entire log to count the lost messages, and sends the counts to the page. Does nothing if they are already counted.
+    /// Reads the entire log to count the lost messages, and sends the counts to the page. Does
+    /// nothing if they are already counted.
     fn count_losses(&mut self) {
         let mut report_progress = throttled_progress(self.host.clone(), progress_response);
         let counted = self

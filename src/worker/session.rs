@@ -47,20 +47,24 @@ pub struct StoreSession {
     pub lost: Result<LossTable, ReadError>,
     pub browse_state: BrowseState,
     pub cache: Cache,
-    /// The progress of verifying preallocated file space that was assumed to be zeros. `None` if there is nothing to verify.
+    /// The progress of verifying preallocated file space that was assumed to be zeros. `None` if
+    /// there is nothing to verify.
     pub verification: Option<TrailingZerosCheckProgress>,
 }
 
-/// The maximum number of intermediate states to record for animating one recovery step. The timeline cannot show more than one per pixel.
+/// The maximum number of intermediate states to record for animating one recovery step. The
+/// timeline cannot show more than one per pixel.
 const MAX_SUB_STEPS: u32 = 1000;
 /// The number of topics in the summary above the table of lost messages.
 const MAX_LOST_TOPICS: usize = 50;
 
 impl StoreSession {
-    /// Stores the result of a recovery that another worker ran, so that this worker can answer questions about it.
+    /// Stores the result of a recovery that another worker ran, so that this worker can answer
+    /// questions about it.
     pub fn set_outcome_from_other_worker(&mut self, outcome: Outcome, options: &RecoveryOptions) {
         let with_conf = options.with_config(self.analysis.opened().conf.as_ref());
-        // With unchanged options, `outcome` only adds detail to the current result, so the cached search and recovery stay valid.
+        // With unchanged options, `outcome` only adds detail to the current result, so the cached
+        // search and recovery stay valid.
         if self.outcome.is_none() || *self.analysis.options() != with_conf {
             self.browse_state = BrowseState::new(&outcome, options);
             self.analysis.restart(options);
@@ -68,8 +72,9 @@ impl StoreSession {
         self.outcome = Some(outcome);
     }
 
-    /// Counts the lost messages in the entire log, and returns the counts with the updated summary sentence. Returns `None` if they were
-    /// already counted, or if another worker ran the recovery.
+    /// Counts the lost messages in the entire log, and returns the counts with the updated summary
+    /// sentence. Returns `None` if they were already counted, or if another worker ran the
+    /// recovery.
     pub fn count_losses(
         &mut self,
         progress: &mut dyn FnMut(Progress),
@@ -94,8 +99,8 @@ impl StoreSession {
         Some(self.update_outcome_with_losses(losses))
     }
 
-    /// Counts the lost messages only in the files that startup affects. The rest of a large log is read when the user opens the list of
-    /// losses.
+    /// Counts the lost messages only in the files that startup affects. The rest of a large log is
+    /// read when the user opens the list of losses.
     pub fn count_losses_skipping_unaffected_files(
         &mut self,
         progress: &mut dyn FnMut(Progress),
@@ -142,7 +147,8 @@ impl StoreSession {
             .map_err(|error| error.to_string())
     }
 
-    /// Returns the outcome with its advice as JSON. The losses are those that the page shows, which include an edit's.
+    /// Returns the outcome with its advice as JSON. The losses are those that the page shows, which
+    /// include an edit's.
     fn outcome_json(
         &mut self,
         now: i64,
@@ -159,7 +165,8 @@ impl StoreSession {
         Ok(text::outcome_json(&outcome))
     }
 
-    /// Returns warnings about the data that retention will delete in the first hour after a startup at time `at`.
+    /// Returns warnings about the data that retention will delete in the first hour after a startup
+    /// at time `at`.
     pub fn retention_hazards(&self, at: i64) -> Vec<Finding> {
         let mut findings = self.analysis.retention(at).unwrap_or_default().findings;
         findings.retain(|finding| finding.hazard.is_some());
@@ -179,7 +186,8 @@ impl StoreSession {
         }
     }
 
-    /// Answers a question. `now` is the default startup time. If the answer is a download, its content is stored in `file`.
+    /// Answers a question. `now` is the default startup time. If the answer is a download, its
+    /// content is stored in `file`.
     pub fn answer<F: Write + Default>(
         &mut self,
         question: Question,
@@ -333,7 +341,8 @@ impl StoreSession {
                 as_it_is,
                 language,
             } => {
-                // The browser does not reveal the store's path on disk, so the repair script is generated without a path.
+                // The browser does not reveal the store's path on disk, so the repair script is
+                // generated without a path.
                 let layout = salvage::copy_layout(
                     self.analysis.store(),
                     self.analysis.options(),
@@ -380,7 +389,8 @@ impl StoreSession {
                 Answer::Link(packed.map(|_| BASE64_URL_SAFE_NO_PAD.encode(zip)))
             }
             browse_question => {
-                // If the startup failed before it reached the requested stage, browse an empty store.
+                // If the startup failed before it reached the requested stage, browse an empty
+                // store.
                 let none = Store::default();
                 let store = match browse_question.required_snapshot() {
                     StoreSnapshotPoint::Before => self.analysis.store(),
@@ -393,7 +403,8 @@ impl StoreSession {
         })
     }
 
-    /// Runs the query `ask` on the table of lost messages. For rows that are not in memory, `ask` gets a callback that reads the log again.
+    /// Runs the query `ask` on the table of lost messages. For rows that are not in memory, `ask`
+    /// gets a callback that reads the log again.
     fn query_losses<T>(
         &mut self,
         progress: &mut dyn FnMut(Progress),
@@ -425,7 +436,8 @@ impl StoreSession {
         let mut top = notice.as_deref().into_iter().chain(lines.head());
         let mut written = top.try_for_each(|line| writeln!(text, "{line}"));
         let write = &mut |run: Loss| {
-            // The file is for the producers. Like `losses --user-messages`, it omits the broker's own records and aborted ones.
+            // The file is for the producers. Like `losses --user-messages`, it omits the broker's
+            // own records and aborted ones.
             if written.is_ok() && run.is_user_message() {
                 written = run
                     .each()
@@ -437,7 +449,8 @@ impl StoreSession {
         written.map_err(|error| error.to_string())
     }
 
-    /// Writes the selected messages as JSON Lines. They are read from the files as they were before any edit.
+    /// Writes the selected messages as JSON Lines. They are read from the files as they were before
+    /// any edit.
     fn export_messages(
         &mut self,
         selection: &ExportSelection,
@@ -470,7 +483,8 @@ impl StoreSession {
         Ok(String::new())
     }
 
-    /// Returns the notice that the store was edited, which is put at the top of exports. Returns `None` for an unedited store.
+    /// Returns the notice that the store was edited, which is put at the top of exports. Returns
+    /// `None` for an unedited store.
     fn edited_notice(&self, language: Language) -> Option<Sentence> {
         summary::edited_notice_from_findings(&self.analysis.opened().findings, language)
     }
@@ -496,7 +510,8 @@ impl StoreSession {
         Ok((String::new(), names))
     }
 
-    /// Returns the fields of the record at `place`, and `length` bytes from `from` or else from the start of the record.
+    /// Returns the fields of the record at `place`, and `length` bytes from `from` or else from the
+    /// start of the record.
     fn inspect_bytes(
         &self,
         place: Location,

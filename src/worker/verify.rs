@@ -1,14 +1,15 @@
-//! Verifies provisional results. The first recovery of a large store assumes that the unused space of its files holds only zeros. The
-//! worker verifies that between requests, and recovers again if it was wrong.
+//! Verifies provisional results. The first recovery of a large store assumes that the unused space
+//! of its files holds only zeros. The worker verifies that between requests, and recovers again if
+//! it was wrong.
 
 use super::{Host, RequestHandler};
 use crate::protocol::{Response, TrailingZeroOffsets};
 
-/// The smallest store for which preallocated space is assumed to be zeros at first and verified later. A smaller store is read completely
-/// without a noticeable delay.
+/// The smallest store for which preallocated space is assumed to be zeros at first and verified
+/// later. A smaller store is read completely without a noticeable delay.
 pub(super) const MIN_STORE_BYTES: u64 = 128 << 20;
-/// The number of assumed zero bytes to verify between two requests. A request waits for at most one such slice. Shorter slices would spend
-/// too much time on opening the browser's read streams.
+/// The number of assumed zero bytes to verify between two requests. A request waits for at most one
+/// such slice. Shorter slices would spend too much time on opening the browser's read streams.
 const SLICE_BYTES: u64 = 128 << 20;
 
 /// The progress of verifying that the preallocated space in the store's files contains only zeros.
@@ -19,14 +20,15 @@ pub(super) struct TrailingZerosCheckProgress {
 }
 
 impl<H: Host> RequestHandler<H> {
-    /// Returns true while the result assumes zeros in file space that has not been read. The host then calls
-    /// [`Self::verify_next_trailing_zeros_chunk`] whenever no request is waiting.
+    /// Returns true while the result assumes zeros in file space that has not been read. The host
+    /// then calls [`Self::verify_next_trailing_zeros_chunk`] whenever no request is waiting.
     pub fn is_provisional(&self) -> bool {
         let open = self.open.as_ref();
         open.is_some_and(|open| open.verification.is_some())
     }
 
-    /// Reads the next part of the file space that was assumed to be zeros, and reports progress. After the last part the result is final.
+    /// Reads the next part of the file space that was assumed to be zeros, and reports progress.
+    /// After the last part the result is final.
     pub fn verify_next_trailing_zeros_chunk(&mut self) -> Result<(), String> {
         let Some(open) = &mut self.open else {
             return Ok(());
@@ -53,7 +55,8 @@ impl<H: Host> RequestHandler<H> {
         Ok(())
     }
 
-    /// Reads all remaining file space that was assumed to be zeros, so that the recovery result is final.
+    /// Reads all remaining file space that was assumed to be zeros, so that the recovery result is
+    /// final.
     pub(super) fn finish_verification(&mut self) -> Result<(), String> {
         while self.is_provisional() {
             self.verify_next_trailing_zeros_chunk()?;
@@ -61,7 +64,8 @@ impl<H: Host> RequestHandler<H> {
         Ok(())
     }
 
-    /// If some file space is still only assumed to be zeros, tells the page that the result is provisional and how much has been verified.
+    /// If some file space is still only assumed to be zeros, tells the page that the result is
+    /// provisional and how much has been verified.
     pub(super) fn report_verification(&mut self) {
         let Some(open) = &mut self.open else { return };
         let unverified = open.cache.assumed_zero_byte_count();
@@ -72,7 +76,8 @@ impl<H: Host> RequestHandler<H> {
         }
     }
 
-    /// Sends the offsets at which each file's trailing zeros start, so that the page's other workers need not read that space.
+    /// Sends the offsets at which each file's trailing zeros start, so that the page's other
+    /// workers need not read that space.
     pub(super) fn send_trailing_zero_offsets(&self) {
         let Some(open) = self.open.as_ref().filter(|_| self.host.has_idle_time()) else {
             return;

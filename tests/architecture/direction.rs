@@ -1,4 +1,5 @@
-//! Checks the order of dependencies between modules, and the rules that every source file must meet.
+//! Checks the order of dependencies between modules, and the rules that every source file must
+//! meet.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -39,7 +40,8 @@ fn code_lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
         .filter(|(_, line)| !line.trim_start().starts_with("//"))
 }
 
-/// Asserts that none of `words` occurs in the code under `folders`, except in the files of `except`.
+/// Asserts that none of `words` occurs in the code under `folders`, except in the files of
+/// `except`.
 pub fn assert_absent(folders: &[&str], except: &[&str], words: &[&str]) {
     let mut found = Vec::new();
     for (name, text) in folders.iter().flat_map(|folder| sources(folder)) {
@@ -108,14 +110,16 @@ fn module_tables() -> Vec<ModuleTable> {
     ORDERED_FOLDERS.into_iter().map(read_table).collect()
 }
 
-/// Converts a file's path to its module path: `src/kafka/format/batch.rs` becomes `["kafka", "format", "batch"]`.
+/// Converts a file's path to its module path: `src/kafka/format/batch.rs` becomes
+/// `["kafka", "format", "batch"]`.
 fn module_path(name: &str) -> Vec<String> {
     let name = name.trim_start_matches("src/").trim_end_matches(".rs");
     let name = name.trim_end_matches("/mod");
     name.split('/').map(str::to_owned).collect()
 }
 
-/// Returns every path in `code` that begins with `crate` or `super`, made absolute and with brace groups expanded.
+/// Returns every path in `code` that begins with `crate` or `super`, made absolute and with brace
+/// groups expanded.
 fn used_paths(code: &str, module: &[String]) -> Vec<Vec<String>> {
     /// Parses the rest of a path after a `::`.
     fn read(rest: &str, path: &[String], found: &mut Vec<Vec<String>>) {

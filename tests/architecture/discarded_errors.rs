@@ -1,9 +1,11 @@
 //! Forbids discarding the error of a read or of a decoder.
 //!
-//! Clippy cannot forbid `Result::ok` for some error types only, so this test finds the functions that return such an error by their
-//! signatures, and then looks at their calls. It sees a direct call, but not a result that is first kept in a variable.
+//! Clippy cannot forbid `Result::ok` for some error types only, so this test finds the functions
+//! that return such an error by their signatures, and then looks at their calls. It sees a direct
+//! call, but not a result that is first kept in a variable.
 //!
-//! The parsers of single fields and records are not covered. Their error means "no valid record here", which is what the analysis asks.
+//! The parsers of single fields and records are not covered. Their error means "no valid record
+//! here", which is what the analysis asks.
 
 use crate::direction::sources;
 use std::collections::BTreeSet;

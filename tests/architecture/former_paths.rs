@@ -1,4 +1,5 @@
-//! Library items that have moved are still available at their former paths; see `docs/upgrading.md`.
+//! Library items that have moved are still available at their former paths; see
+//! `docs/upgrading.md`.
 
 use std::any::TypeId;
 use storescope::{broker, brokers, contents, evidence, report, rocketmq};

@@ -125,7 +125,8 @@ fn chinese() -> Vec<(String, String)> {
     texts(Language::Chinese, "zh")
 }
 
-/// Returns the lowercase words of a text between single spaces, without code, filter syntax, slot names, links and allowed phrases.
+/// Returns the lowercase words of a text between single spaces, without code, filter syntax, slot
+/// names, links and allowed phrases.
 fn prose(text: &str, also_allowed: &[&str]) -> String {
     let outside_blocks: String = text.split("```").step_by(2).collect();
     let outside_code: Vec<&str> = outside_blocks.split('`').step_by(2).collect();
@@ -218,7 +219,8 @@ fn chinese_has_one_word_for_one_thing() {
     }
 }
 
-/// Chinese has no spaces between its characters. A `count` slot ends in a Chinese measure word, so no space may follow it either.
+/// Chinese has no spaces between its characters. A `count` slot ends in a Chinese measure word, so
+/// no space may follow it either.
 #[test]
 fn chinese_has_no_spaces_between_characters() {
     let is_han =

@@ -1,8 +1,10 @@
-//! Tests of the project's structure: module dependencies, public interfaces, texts and documentation.
+//! Tests of the project's structure: module dependencies, public interfaces, texts and
+//! documentation.
 
 #[path = "../support/mod.rs"]
 mod support;
 
+mod comments;
 mod direction;
 mod discarded_errors;
 mod docs;

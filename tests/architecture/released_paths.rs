@@ -1,7 +1,8 @@
 //! Names every public path of the released commit d348825a, so that removing one does not compile.
 //!
 //! Each module lists its items in braces, and their associated functions and constants in brackets.
-//! Generic functions are left out of the brackets, because they cannot be named without their types.
+//! Generic functions are left out of the brackets, because they cannot be named without their
+//! types.
 
 #![allow(unused_imports, reason = "the imports are the test")]
 

@@ -1,4 +1,5 @@
-//! A version is marked as tested only if `cargo xtask matrix` recorded a run without differences for it in `docs/releases`.
+//! A version is marked as tested only if `cargo xtask matrix` recorded a run without differences
+//! for it in `docs/releases`.
 
 use storescope::broker::Broker;
 use storescope::recovery::versions::matrix::ReleaseTestResult;

@@ -1,4 +1,5 @@
-//! A third-party broker works through the same public interface as RocketMQ and Kafka. It only has to be added to a list of brokers.
+//! A third-party broker works through the same public interface as RocketMQ and Kafka. It only has
+//! to be added to a list of brokers.
 
 use crate::support::{case, recovery_options, store_of};
 use crate::toy::Toy;

@@ -1,5 +1,6 @@
-//! An example broker that uses only the public API. Its log is one file with a record on each line: the sum of a text's bytes, then the
-//! text. The file `stopped` marks a clean shutdown. Without it, recovery truncates the log at the first invalid record.
+//! An example broker that uses only the public API. Its log is one file with a record on each line:
+//! the sum of a text's bytes, then the text. The file `stopped` marks a clean shutdown. Without it,
+//! recovery truncates the log at the first invalid record.
 
 use storescope::broker::{BadRequest, Broker, BrowseContext, RecoveryOptions, RecoveryResult};
 use storescope::contents::filter::Filter;

@@ -1,4 +1,5 @@
-//! Tests the advice and the counts on stores of complete brokers. Each comment says what the real broker did with the store.
+//! Tests the advice and the counts on stores of complete brokers. Each comment says what the real
+//! broker did with the store.
 
 use crate::scratch::{Scratch, json_lines, stdout};
 use serde_json::Value;
@@ -143,7 +144,8 @@ fn stray_partitions_are_reported_and_a_full_disk_is_not() {
     assert_eq!(action(&store), "restore");
 }
 
-/// Returns the base offsets of the ABORT markers in a segment. A control batch has one record, whose key ends in the type.
+/// Returns the base offsets of the ABORT markers in a segment. A control batch has one record,
+/// whose key ends in the type.
 fn abort_markers(segment: &Path) -> Vec<u64> {
     let log = fs::read(segment).unwrap();
     let is_marker =
@@ -157,7 +159,8 @@ fn abort_markers(segment: &Path) -> Vec<u64> {
         .collect()
 }
 
-/// With an empty batch in place of an ABORT marker, `read_committed` consumers received aborted records.
+/// With an empty batch in place of an ABORT marker, `read_committed` consumers received aborted
+/// records.
 #[test]
 fn a_repair_writes_destroyed_abort_markers_again() {
     let mut store = incident("kafka-abort-markers-zeroed");
@@ -224,7 +227,8 @@ fn user_messages_are_counted_apart_from_internal_records() {
     assert!((13_900..=14_500).contains(&user), "{user}");
 }
 
-/// With shifted offsets in the broker's own queues, open transactions were never checked and delays fired at once.
+/// With shifted offsets in the broker's own queues, open transactions were never checked and delays
+/// fired at once.
 #[test]
 fn the_first_plan_shifts_no_queue_offset() {
     let ends = |store: &Scratch| -> BTreeMap<String, Value> {
@@ -242,7 +246,8 @@ fn the_first_plan_shifts_no_queue_offset() {
     assert_eq!(ends(&store), intact);
 }
 
-/// With only `storePathRootDir` changed, 4.9.3 opened the original commit log and deleted five of its six files.
+/// With only `storePathRootDir` changed, 4.9.3 opened the original commit log and deleted five of
+/// its six files.
 #[test]
 fn the_script_prints_every_path_setting() {
     let store = incident("rocketmq-4.9.7-killed").with("--broker rocketmq-4.9.3");
@@ -251,7 +256,8 @@ fn the_script_prints_every_path_setting() {
     assert!(printed.contains(&setting), "{printed}");
 }
 
-/// A broker that runs as another user cannot open a file that the script creates with the modes of whoever runs it.
+/// A broker that runs as another user cannot open a file that the script creates with the modes of
+/// whoever runs it.
 #[test]
 fn the_script_keeps_modes_and_gives_a_new_file_those_of_its_folder() {
     let mode = |path: &Path| fs::metadata(path).unwrap().permissions().mode() & 0o777;
@@ -276,7 +282,8 @@ fn a_store_that_was_shut_down_twice_has_no_warning() {
     assert_eq!(output.status.code(), Some(0), "{}", stdout(&output));
 }
 
-/// The broker flushes the offsets of its delay queues and of its transaction check only every few seconds.
+/// The broker flushes the offsets of its delay queues and of its transaction check only every few
+/// seconds.
 #[test]
 fn staged_messages_are_delivered_twice_after_a_kill() {
     let store = incident("rocketmq-5.3.3-killed");

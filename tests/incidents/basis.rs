@@ -1,4 +1,5 @@
-//! The advice states its premises, and changes with them. Each comment says what the real broker did with the store.
+//! The advice states its premises, and changes with them. Each comment says what the real broker
+//! did with the store.
 
 use crate::advice::{action, incident, json, local_plans, problems, steps};
 use crate::scratch::{Scratch, stdout};
@@ -65,7 +66,8 @@ fn a_healthy_store_states_every_premise_and_stays_green() {
     }
 }
 
-/// The other replicas of moving-0 have 666 of its 12,000 records. The repair lost 36, and restoring from a replica lost 11,334.
+/// The other replicas of moving-0 have 666 of its 12,000 records. The repair lost 36, and restoring
+/// from a replica lost 11,334.
 #[test]
 fn the_only_replica_in_sync_is_repaired() {
     let store = folder_of("kafka-sole-isr", "sole-isr/n3/data", "--broker kafka-4.1.1");
@@ -76,7 +78,8 @@ fn the_only_replica_in_sync_is_repaired() {
     assert_eq!(planned["plans"][0]["expect"]["userLost"], 36);
 }
 
-/// The settings give topics three replicas. Started as it is, the node lost nothing. Repaired, it lost 26 records.
+/// The settings give topics three replicas. Started as it is, the node lost nothing. Repaired, it
+/// lost 26 records.
 #[test]
 fn a_zookeeper_broker_takes_its_role_from_the_settings_or_the_option() {
     let name = "kafka-zookeeper-rf3-follower";
@@ -102,7 +105,8 @@ fn a_zookeeper_broker_takes_its_role_from_the_settings_or_the_option() {
     expect(&store, "repair", "given", json!([]));
 }
 
-/// n0 was the master, and 21 acknowledged messages were intact only there. Truncating it lost 474 of 1,001 messages.
+/// n0 was the master, and 21 acknowledged messages were intact only there. Truncating it lost 474
+/// of 1,001 messages.
 #[test]
 fn a_node_in_controller_mode_is_never_truncated() {
     let store = folder_of(
@@ -191,7 +195,8 @@ fn after_a_crash_the_advice_says_what_the_files_cannot_show() {
     ));
 }
 
-/// Returns the advice and the ids of the problems that `check` finds, for a store on a disk of 300 MiB that is full to `percent`.
+/// Returns the advice and the ids of the problems that `check` finds, for a store on a disk of 300
+/// MiB that is full to `percent`.
 fn on_disk(store: &Scratch, release: &str, percent: u64) -> (Advice, Vec<String>) {
     let mut files = disk::open(&store.store, &mut drop).unwrap();
     let (used, free) = ((3 * percent) << 20, (3 * (100 - percent)) << 20);
@@ -236,7 +241,8 @@ fn rocketmq_refuses_messages_above_its_write_limit() {
     );
 }
 
-/// root copied the directory of a broker that runs as user 1001. The broker exited on a snapshot that only root may read.
+/// root copied the directory of a broker that runs as user 1001. The broker exited on a snapshot
+/// that only root may read.
 #[test]
 fn a_store_that_root_owns_names_the_user_that_the_broker_needs() {
     let mut store = incident("kafka-copied-by-root").with("--broker kafka-3.5.1");
@@ -245,8 +251,8 @@ fn a_store_that_root_owns_names_the_user_that_the_broker_needs() {
     assert_eq!(action(&store.with("--user 1001")), "configure");
 }
 
-/// The topic Again was deleted and created again, and a page of its old messages is zeroed. As it is, the broker lost nothing. With
-/// rebuilt queues, the old messages displaced all 18 new ones.
+/// The topic Again was deleted and created again, and a page of its old messages is zeroed. As it
+/// is, the broker lost nothing. With rebuilt queues, the old messages displaced all 18 new ones.
 #[test]
 fn the_messages_of_a_deleted_topic_are_no_loss() {
     let store = incident("rocketmq-recreated-topic").with("--broker rocketmq-4.9.7 --replicas 1");
@@ -258,14 +264,16 @@ fn the_messages_of_a_deleted_topic_are_no_loss() {
     );
 }
 
-/// RocketMQ's own DLedger configuration has `storePathCommitLog`, although that directory never exists.
+/// RocketMQ's own DLedger configuration has `storePathCommitLog`, although that directory never
+/// exists.
 #[test]
 fn a_dledger_node_is_complete_without_a_commitlog_folder() {
     let store = incident("rocketmq-dledger-after-retention").with("--broker rocketmq-4.9.7");
     assert_eq!(state(&advice(&store), "files"), "read");
 }
 
-/// One bit is flipped in a cleaned segment of profiles-0. Started as it is, the broker left a consumer stuck at offset 340.
+/// One bit is flipped in a cleaned segment of profiles-0. Started as it is, the broker left a
+/// consumer stuck at offset 340.
 #[test]
 fn damage_in_a_compacted_log_blocks_consumers_and_is_repaired() {
     let store = incident("kafka-compacted-bit-flipped").with("--broker kafka-4.4.0");
@@ -276,7 +284,8 @@ fn damage_in_a_compacted_log_blocks_consumers_and_is_repaired() {
     assert!(steps(&plans[0]).any(|step| step["path"] == "profiles-0/00000000000000000000.log"));
 }
 
-/// A bit is flipped in a closed log file. Started as it is, the node lost that message. With the file of another node, it lost none.
+/// A bit is flipped in a closed log file. Started as it is, the node lost that message. With the
+/// file of another node, it lost none.
 #[test]
 fn a_dledger_node_restores_damage_that_it_would_not_fetch_again() {
     let store = incident("rocketmq-dledger-bit-flipped").with("--broker rocketmq-4.9.7");
@@ -284,7 +293,8 @@ fn a_dledger_node_restores_damage_that_it_would_not_fetch_again() {
     assert_eq!(advice(&store.with("--replicas 1"))["action"], "start");
 }
 
-/// The master has lost two pages and its queues. Copying the pages from the slave lost 16 messages, and restoring one file lost 527.
+/// The master has lost two pages and its queues. Copying the pages from the slave lost 16 messages,
+/// and restoring one file lost 527.
 #[test]
 fn a_simulated_copy_from_the_slave_comes_before_restoring_its_files() {
     let options = "--broker rocketmq-5.3.3 --replicas 2";
@@ -294,7 +304,8 @@ fn a_simulated_copy_from_the_slave_comes_before_restoring_its_files() {
     assert_eq!(planned["plans"][0]["expect"]["fillers"], 0);
 }
 
-/// The zeroed page begins in the properties of a message whose body is intact. Copied without them, the log differed from the leader's.
+/// The zeroed page begins in the properties of a message whose body is intact. Copied without them,
+/// the log differed from the leader's.
 #[test]
 fn a_copy_from_a_replica_begins_where_the_zeros_do() {
     let store = folder_of(

@@ -7,7 +7,8 @@ use base64::prelude::BASE64_STANDARD;
 use serde_json::Value;
 use std::fs;
 
-/// A 5.3.3 client sent a batch of ten, three delayed messages with one `Message` object, and a forwarded message. Two were retried.
+/// A 5.3.3 client sent a batch of ten, three delayed messages with one `Message` object, and a
+/// forwarded message. Two were retried.
 fn shared_ids() -> Scratch {
     incident("rocketmq-5.3.3-shared-ids").with("--broker rocketmq-5.3.3")
 }
@@ -46,7 +47,8 @@ fn lost_messages_that_share_an_id_are_each_counted_and_exported() {
     assert_eq!(of_users.count(), exported.len() + 1);
 }
 
-/// The body and its checksum are copied from the first delayed message to the second, as if the same object had been sent again.
+/// The body and its checksum are copied from the first delayed message to the second, as if the
+/// same object had been sent again.
 #[test]
 fn two_sends_with_the_same_id_and_body_are_two_messages() {
     let (store, first, second) = (shared_ids(), 3872, 4143);

@@ -62,7 +62,8 @@ fn list(folder: &Path) -> Store {
     disk::open(folder, &mut |_| {}).unwrap()
 }
 
-/// Assesses the store in `folder` while the bytes `bad` of one file are unreadable. Returns `None` if they were never read.
+/// Assesses the store in `folder` while the bytes `bad` of one file are unreadable. Returns `None`
+/// if they were never read.
 fn assess_with_bad_sectors(folder: &Path, path: &str, bad: Range<u64>) -> Option<Outcome> {
     let file = FailingFile {
         file: File::open(folder.join(path)).unwrap().into(),
@@ -106,7 +107,8 @@ fn assess_with_bad_sectors(folder: &Path, path: &str, bad: Range<u64>) -> Option
     Some(outcome)
 }
 
-/// Returns the kind of a file: its name without digits, and its folder if that is one of the broker's own.
+/// Returns the kind of a file: its name without digits, and its folder if that is one of the
+/// broker's own.
 fn kind_of(path: &StorePath) -> String {
     const FOLDERS: [&str; 6] = [
         "commitlog",
@@ -125,7 +127,8 @@ fn kind_of(path: &StorePath) -> String {
     )
 }
 
-/// Each kind of file fails in the smallest store that has it. The first log file fails in every store.
+/// Each kind of file fails in the smallest store that has it. The first log file fails in every
+/// store.
 #[test]
 fn a_failed_read_is_named_in_every_recorded_store() {
     const LARGE: [&str; 3] = ["three-gib", "128-mib", "disk-full-slow"];

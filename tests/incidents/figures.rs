@@ -1,4 +1,5 @@
-//! Compares each headline figure across the views of the page, the terminal and the report. `invariants` applies this to every store.
+//! Compares each headline figure across the views of the page, the terminal and the report.
+//! `invariants` applies this to every store.
 
 use crate::scratch::{Scratch, stdout};
 use storescope::broker::salvage::ExportSelection;

@@ -1,4 +1,5 @@
-//! Rules that hold for every recorded store, and that need no broker to judge. `failed_reads` has the rule for unreadable files.
+//! Rules that hold for every recorded store, and that need no broker to judge. `failed_reads` has
+//! the rule for unreadable files.
 
 use crate::advice::incident;
 use crate::figures::figures_agree;
@@ -57,8 +58,9 @@ fn status_agrees_with_advice(store: &Scratch, analysis: &Analysis) -> Verdict {
     Ok(true)
 }
 
-/// The repaired store starts and needs no further repair. Its new losses and the plan's fillers are within the promise. The promise can be
-/// higher, because it also counts messages of which the repair leaves no trace, such as those of a torn tail.
+/// The repaired store starts and needs no further repair. Its new losses and the plan's fillers are
+/// within the promise. The promise can be higher, because it also counts messages of which the
+/// repair leaves no trace, such as those of a torn tail.
 fn repair_keeps_its_promise(_: &Scratch, analysis: &Analysis) -> Verdict {
     if action(analysis) != AdvisedAction::Repair {
         return Ok(false);
@@ -92,7 +94,8 @@ fn repair_keeps_its_promise(_: &Scratch, analysis: &Analysis) -> Verdict {
     Ok(true)
 }
 
-/// `export --lost` has a message for each intact user message that is lost. It may also rescue a destroyed one from another copy.
+/// `export --lost` has a message for each intact user message that is lost. It may also rescue a
+/// destroyed one from another copy.
 fn export_accounts_for_losses(_: &Scratch, analysis: &Analysis) -> Verdict {
     let (mut intact, mut lost, mut exported) = (0, 0, 0);
     let count = &mut |loss: Loss| {

@@ -1,4 +1,5 @@
-//! Tests Kafka directories with a production history or host. Each comment says what the real broker did with the store.
+//! Tests Kafka directories with a production history or host. Each comment says what the real
+//! broker did with the store.
 
 use crate::advice::{incident, json, overwrite, read, repair, steps};
 use crate::scratch::{Scratch, json_lines, run, stdout};

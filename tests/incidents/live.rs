@@ -1,7 +1,9 @@
-//! Stores that `cargo xtask live` recorded, compared with what clients read from the real broker after a restart without repairs.
+//! Stores that `cargo xtask live` recorded, compared with what clients read from the real broker
+//! after a restart without repairs.
 //!
-//! Each archive holds `store/`, the node's `broker.conf` if it has replicas, and `observed.tsv`. That file has one line for each
-//! acknowledged plain message: its queue, its offset, and `served` or `missing`.
+//! Each archive holds `store/`, the node's `broker.conf` if it has replicas, and `observed.tsv`.
+//! That file has one line for each acknowledged plain message: its queue, its offset, and `served`
+//! or `missing`.
 
 use crate::advice::{LOG, action, json, local_plans, overwrite, read, steps, zero_middle_page};
 use crate::scratch::{Scratch, json_lines};
@@ -25,7 +27,8 @@ fn recording(name: &str, release: &str) -> Scratch {
     scratch
 }
 
-/// Asserts that the `user` rows are exactly the plain messages that the real broker did not serve, and returns their number.
+/// Asserts that the `user` rows are exactly the plain messages that the real broker did not serve,
+/// and returns their number.
 fn assert_losses_as_observed(store: &Scratch) -> usize {
     let place = |row: &Value| {
         let queue = row.get("queueId").unwrap_or(&row["partition"]);
@@ -44,7 +47,8 @@ fn assert_losses_as_observed(store: &Scratch) -> usize {
     observed.matches("missing").count()
 }
 
-/// The zeroed page begins in the properties of Pay/1 #56. Recovery accepted the record, and clients got it without keys or tag.
+/// The zeroed page begins in the properties of Pay/1 #56. Recovery accepted the record, and clients
+/// got it without keys or tag.
 #[test]
 fn a_message_whose_keys_are_zeroed_is_listed() {
     let store = recording("rocketmq-5.3.3-properties-zeroed", "rocketmq-5.3.3");
@@ -77,7 +81,8 @@ fn a_synchronous_master_restores_from_its_slave_and_gets_no_filler() {
     );
 }
 
-/// The broker resets `brokerId` to 0 unless the role is SLAVE, so nothing would send the truncated messages again.
+/// The broker resets `brokerId` to 0 unless the role is SLAVE, so nothing would send the truncated
+/// messages again.
 #[test]
 fn a_broker_id_alone_does_not_make_a_slave() {
     let store =
@@ -85,7 +90,8 @@ fn a_broker_id_alone_does_not_make_a_slave() {
     assert_eq!(action(&store), "repair");
 }
 
-/// The slave was killed before it had copied topics and offsets from its master. It started and lost nothing.
+/// The slave was killed before it had copied topics and offsets from its master. It started and
+/// lost nothing.
 #[test]
 fn an_undamaged_slave_starts_and_redelivers_nothing() {
     let store = recording("rocketmq-5.3.3-slave", "rocketmq-5.3.3");
@@ -112,7 +118,8 @@ fn a_damaged_slave_truncates_and_fetches_from_its_master() {
     assert!(expect["refetched"].as_u64() > Some(1000), "{expect}");
 }
 
-/// Started as it is, a slave kept a record with zeroed properties, and its log differed from the master's from then on.
+/// Started as it is, a slave kept a record with zeroed properties, and its log differed from the
+/// master's from then on.
 #[test]
 fn a_slave_also_fetches_the_damaged_record_that_recovery_accepts() {
     let store = recording("rocketmq-5.3.3-slave", "rocketmq-5.3.3");
@@ -134,7 +141,8 @@ fn a_slave_also_fetches_the_damaged_record_that_recovery_accepts() {
     assert_eq!(local_plans(&store)[1]["expect"]["replicasDiverge"], 1);
 }
 
-/// With a bit flipped in a transaction marker, one node of three truncated, fetched again, and ended identical to the others.
+/// With a bit flipped in a transaction marker, one node of three truncated, fetched again, and
+/// ended identical to the others.
 #[test]
 fn a_kafka_follower_fetches_a_damaged_marker_again() {
     let store = recording("kafka-3.9.2-follower", "kafka-3.9.2");

@@ -1,4 +1,5 @@
-//! Tests the advice for faults that the live trials found. Each comment says what the real broker did.
+//! Tests the advice for faults that the live trials found. Each comment says what the real broker
+//! did.
 
 use crate::advice::{incident, json, local_plans, overwrite, read, repair, steps};
 use crate::scratch::{Scratch, run};
@@ -30,7 +31,8 @@ fn power_failure() -> Scratch {
     node("rocketmq-5.5.0-power-failure", "rocketmq-5.5.0")
 }
 
-/// The wheel was flushed after the timer log. 5.5.0 followed its pointers in a cycle until the heap was full.
+/// The wheel was flushed after the timer log. 5.5.0 followed its pointers in a cycle until the heap
+/// was full.
 #[test]
 fn timer_slots_past_the_end_of_the_timer_log_are_cleared() {
     let store = power_failure();
@@ -45,7 +47,8 @@ fn timer_slots_past_the_end_of_the_timer_log_are_cleared() {
     assert_eq!(plans[1]["expect"]["goesOn"], false);
 }
 
-/// Recovery truncates the timer log at its first invalid record, which leaves more slots without a record.
+/// Recovery truncates the timer log at its first invalid record, which leaves more slots without a
+/// record.
 #[test]
 fn damage_inside_the_timer_log_loses_no_timed_message() {
     let mut store = power_failure();
@@ -55,7 +58,8 @@ fn damage_inside_the_timer_log_loses_no_timed_message() {
     assert!(steps(&best).count() > 8);
     assert_eq!(best["expect"]["userLost"], 0);
 
-    // Without any record, the timer does not read its queue again, so the slots are all that is left.
+    // Without any record, the timer does not read its queue again, so the slots are all that is
+    // left.
     fs::remove_file(log).unwrap();
     store = store.with("--replicas 1");
     assert_eq!(advice(&store)["action"], "restore");
@@ -68,7 +72,8 @@ fn without_idle_queues(release: &str) -> Scratch {
     store
 }
 
-/// Retention has deleted every message of `Seq`. Without its files, the queues restarted at 0, and a group skipped 68 new messages.
+/// Retention has deleted every message of `Seq`. Without its files, the queues restarted at 0, and
+/// a group skipped 68 new messages.
 #[test]
 fn idle_queues_without_files_are_recreated_at_their_committed_offsets() {
     let mut store = without_idle_queues("4.9.7");
@@ -85,7 +90,8 @@ fn idle_queues_without_files_are_recreated_at_their_committed_offsets() {
     assert_eq!(after["plans"][0]["expect"]["blocking"], 0);
 }
 
-/// A committed offset is only a lower bound, and a node that copies from a master needs the exact end.
+/// A committed offset is only a lower bound, and a node that copies from a master needs the exact
+/// end.
 #[test]
 fn an_elected_node_takes_idle_queues_from_another_node_and_a_slave_needs_none() {
     let elected = advice(&without_idle_queues("5.3.3").with("--set enableControllerMode=true"));
@@ -161,7 +167,8 @@ fn a_leader_that_keeps_damage_diverges_from_its_followers() {
     assert_eq!(expected("lostByCrash"), [0, 0]);
 }
 
-/// Restoring the partition from the replica that had failed earlier lost 130 records. Starting as it is lost none.
+/// Restoring the partition from the replica that had failed earlier lost 130 records. Starting as
+/// it is lost none.
 #[test]
 fn the_only_in_sync_replica_is_never_sent_to_another_replica() {
     let store = node("kafka-4.4.0-only-in-sync", "kafka-4.4.0");

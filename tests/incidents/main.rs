@@ -1,4 +1,5 @@
-//! Runs the command line on stores that complete brokers wrote, and on the files of released versions.
+//! Runs the command line on stores that complete brokers wrote, and on the files of released
+//! versions.
 
 #[cfg(unix)]
 mod advice;

@@ -1,4 +1,5 @@
-//! How often a command passes over a log that does not fit in the cache, by the kernel's count of bytes read. No call names a version.
+//! How often a command passes over a log that does not fit in the cache, by the kernel's count of
+//! bytes read. No call names a version.
 
 use crate::advice::{LOG, incident, overwrite};
 use crate::reads::mib_read;

@@ -1,4 +1,5 @@
-//! How many bytes the command line and the page's worker read of default-size stores. These are counts, so they hold on any machine.
+//! How many bytes the command line and the page's worker read of default-size stores. These are
+//! counts, so they hold on any machine.
 
 use crate::advice::{LOG, incident, overwrite, zero_middle_page};
 use crate::scratch::Scratch;
@@ -139,7 +140,8 @@ impl Worker {
         self.host.bytes_read.load(Ordering::Relaxed)
     }
 
-    /// Returns the responses that change what the page shows, without repetitions, and the bytes read before each.
+    /// Returns the responses that change what the page shows, without repetitions, and the bytes
+    /// read before each.
     fn events(&self) -> (Vec<&'static str>, Vec<u64>) {
         let name = |response: &Response| match response {
             Response::Verifying { .. } => Some("verifying"),

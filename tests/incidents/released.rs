@@ -1,7 +1,8 @@
 //! What a released version wrote or printed keeps working.
 //!
-//! Each folder of `tests/cases/released/` that is named after a commit holds that version's capsules, its `offsets` files and
-//! `expected.json`, which records its JSON members and results. Additions are allowed; nothing recorded may be missing or different.
+//! Each folder of `tests/cases/released/` that is named after a commit holds that version's
+//! capsules, its `offsets` files and `expected.json`, which records its JSON members and results.
+//! Additions are allowed; nothing recorded may be missing or different.
 
 use crate::scratch::{Scratch, cases, json_lines, run, stdout};
 use serde_json::{Value, json};
@@ -152,7 +153,8 @@ fn released_capsules_open_with_the_same_result() {
     }
 }
 
-/// A capsule stores ids and facts. A text that has lost its key prints the key, and one that needs a new fact prints `{name}`.
+/// A capsule stores ids and facts. A text that has lost its key prints the key, and one that needs
+/// a new fact prints `{name}`.
 #[test]
 fn released_capsules_are_shown_in_sentences() {
     for (folder, _) in releases() {

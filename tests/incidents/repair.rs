@@ -1,4 +1,5 @@
-//! Runs `storescope repair` on the stores of complete brokers. The unit tests of `store_writer` interrupt it.
+//! Runs `storescope repair` on the stores of complete brokers. The unit tests of `store_writer`
+//! interrupt it.
 
 use crate::advice::{LOG, incident, json};
 use crate::scratch::{Scratch, cases, run, stdout};
@@ -101,8 +102,8 @@ fn small_store() -> Scratch {
     damaged_rocketmq_store().with("--replicas 1")
 }
 
-/// The copy, the repair in place and the script give the same files, and reverting gives the original. `invariants` applies this rule to
-/// every recorded store whose advice is to repair it.
+/// The copy, the repair in place and the script give the same files, and reverting gives the
+/// original. `invariants` applies this rule to every recorded store whose advice is to repair it.
 pub fn all_ways_agree(store: &Scratch, analysis: &Analysis) -> Result<(), String> {
     let apply = |flags: &str, name: &str| {
         let output = repair(store, &format!("--plan 1 {flags}"), name);
@@ -112,7 +113,8 @@ pub fn all_ways_agree(store: &Scratch, analysis: &Analysis) -> Result<(), String
     let original = state(&store.store);
     apply("--copy", "copy")?;
     let copy = contents(&beside(store, "copy"));
-    // The script links the directories that it does not change, so its copy is read before the store changes.
+    // The script links the directories that it does not change, so its copy is read before the
+    // store changes.
     let by_script = contents(&run_script(store, analysis)?);
     // The script copies a single directory without the folders above it.
     if !copy.keys().any(|folder| below(&copy, folder) == by_script) {
@@ -143,8 +145,9 @@ fn below(contents: &Contents, folder: &Path) -> Contents {
     contents.iter().filter_map(inside).collect()
 }
 
-/// Runs the script of the first plan, and returns its copy. Its checksums would take gigabytes of holes to compute, and other tests cover
-/// them. So it is generated for empty files of the same names, and does not compare them.
+/// Runs the script of the first plan, and returns its copy. Its checksums would take gigabytes of
+/// holes to compute, and other tests cover them. So it is generated for empty files of the same
+/// names, and does not compare them.
 fn run_script(store: &Scratch, analysis: &Analysis) -> Result<PathBuf, String> {
     let plan = &analysis.plans(&mut drop).unwrap()[0];
     let mut layout =

@@ -1,4 +1,5 @@
-//! Tests RocketMQ stores with a history: retention has run, a repair was made, or power failed. Each comment says what the real broker did.
+//! Tests RocketMQ stores with a history: retention has run, a repair was made, or power failed.
+//! Each comment says what the real broker did.
 
 use crate::advice::{action, incident, json, local_plans, problems, repair, steps};
 use crate::scratch::{Scratch, json_lines, stdout};
@@ -44,13 +45,14 @@ fn delayed_messages_that_are_due_or_wait_for_earlier_ones_are_not_early() {
     assert!(as_it_is(&store)["deliveredEarly"].as_u64() > Some(0));
 }
 
-/// Retention has deleted every message of `Seq`. Without its queue files, 4.9.7 restarted it at 0, and a group skipped 68 new messages.
+/// Retention has deleted every message of `Seq`. Without its queue files, 4.9.7 restarted it at 0,
+/// and a group skipped 68 new messages.
 #[test]
 fn rebuilding_the_queues_keeps_those_that_retention_has_emptied() {
     let mut store = recent("rocketmq-idle-queue-expired", "4.9.7");
     fs::remove_file(path(&store, "abort")).unwrap();
-    // A file of the wrong size stops startup. This queue cannot be kept, and no committed offset shows its end, so the plan must count
-    // its 19 offsets.
+    // A file of the wrong size stops startup. This queue cannot be kept, and no committed offset
+    // shows its end, so the plan must count its 19 offsets.
     let offsets = path(&store, "config/consumerOffset.json");
     let committed = fs::read_to_string(&offsets).unwrap();
     fs::write(&offsets, committed.replace("2:15,3:19", "2:15,3:0")).unwrap();
@@ -61,7 +63,8 @@ fn rebuilding_the_queues_keeps_those_that_retention_has_emptied() {
     assert_eq!(best["expect"]["userLost"], 0);
     assert_eq!(best["expect"]["offsetsShifted"], 19);
     assert!(stdout(&store.run("plan")).contains("will restart at offset 0"));
-    // Dispatch reads the entire log of 1.5 MiB, although the recovery scan reads only its last files.
+    // Dispatch reads the entire log of 1.5 MiB, although the recovery scan reads only its last
+    // files.
     assert!(best["expect"]["bytesRead"].as_u64() > Some(1_500_000));
 
     store.store = path(&store, "");
@@ -70,7 +73,8 @@ fn rebuilding_the_queues_keeps_those_that_retention_has_emptied() {
     assert_eq!(json(&store, "recover")["advice"]["action"], "start");
 }
 
-/// A log page and a queue page are lost together. At a filler without a body, the 4.9.7 client threw and skipped 42 intact messages.
+/// A log page and a queue page are lost together. At a filler without a body, the 4.9.7 client
+/// threw and skipped 42 intact messages.
 #[test]
 fn fillers_have_a_body_and_are_no_loss_at_the_next_startup() {
     let mut store = recent("rocketmq-empty-body-filler", "4.9.7");
@@ -108,7 +112,8 @@ fn a_torn_record_without_a_topic_is_listed() {
     assert_eq!(offsets, [1_187_658]);
 }
 
-/// Both copies of `consumerOffset.json` are empty. On 4.5.1 a group with default settings received all 460 messages again.
+/// Both copies of `consumerOffset.json` are empty. On 4.5.1 a group with default settings received
+/// all 460 messages again.
 #[test]
 fn a_group_without_offsets_receives_everything_again() {
     let store = recent("rocketmq-consumer-offsets-emptied", "4.5.1");
@@ -187,7 +192,8 @@ fn no_duplicates_are_claimed_without_the_config_directory() {
     assert_eq!(claims(), 0);
 }
 
-/// fastjson 1.2.83 reads the edited files as the same tables, and throws on a word in place of an offset.
+/// fastjson 1.2.83 reads the edited files as the same tables, and throws on a word in place of an
+/// offset.
 #[test]
 fn edited_metadata_is_read_as_the_broker_reads_it() {
     let store = recent("rocketmq-retention-healthy", "4.9.7");
@@ -207,7 +213,8 @@ fn edited_metadata_is_read_as_the_broker_reads_it() {
     assert!(offsets().contains("consumerOffset.json: The file is corrupt"));
 }
 
-/// 4.4.0 ignores the newer spelling of the setting. It skipped the log files, started empty, and served none of the 138 messages.
+/// 4.4.0 ignores the newer spelling of the setting. It skipped the log files, started empty, and
+/// served none of the 138 messages.
 #[test]
 fn log_files_that_an_old_version_ignores_need_their_size_configured() {
     let store = incident("rocketmq-4.4.0-clean-shutdown");

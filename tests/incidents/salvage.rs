@@ -1,4 +1,5 @@
-//! Exporting messages, and recognising what earlier startups have truncated, on stores of whole brokers.
+//! Exporting messages, and recognising what earlier startups have truncated, on stores of whole
+//! brokers.
 
 use crate::advice::{LOG, incident, json, overwrite, read, zero_middle_page};
 use crate::scratch::{Scratch, json_lines};
@@ -12,7 +13,8 @@ fn export(store: &Scratch, options: &str) -> Vec<Value> {
     json_lines(&store.run(format!("export {options}").trim_end()))
 }
 
-/// Returns the IDs in the bodies. The test producer starts each body with the CRC-32 of the rest, in hex.
+/// Returns the IDs in the bodies. The test producer starts each body with the CRC-32 of the rest,
+/// in hex.
 fn verified_ids(messages: &[Value]) -> BTreeSet<String> {
     let id = |message: &Value| {
         let body = BASE64_STANDARD
@@ -131,7 +133,8 @@ fn dump_says_where_it_stops_at_damage() {
     assert!(notes(&incident("kafka-replica-3-page-zeroed")).contains("orders-2/"));
 }
 
-/// The earlier startup truncated `orders-0` at 1653 and lost 2,523 acknowledged records, of which a group had read 2,521. 3,000 new ones followed.
+/// The earlier startup truncated `orders-0` at 1653 and lost 2,523 acknowledged records, of which a
+/// group had read 2,521. 3,000 new ones followed.
 #[test]
 fn an_earlier_truncation_of_a_partition_is_found_from_committed_offsets() {
     let store = incident("kafka-restarted-after-truncation");
@@ -143,7 +146,8 @@ fn an_earlier_truncation_of_a_partition_is_found_from_committed_offsets() {
     assert_eq!(store.run("recover").status.code(), Some(1));
 }
 
-/// A single 3.9.2 node truncated `payments-0` at 540, after a group had committed 684, and kept leader epoch 0.
+/// A single 3.9.2 node truncated `payments-0` at 540, after a group had committed 684, and kept
+/// leader epoch 0.
 #[test]
 fn an_earlier_truncation_is_found_without_a_new_leader_epoch() {
     let store = incident("kafka-restarted-in-the-same-epoch");
@@ -154,7 +158,8 @@ fn an_earlier_truncation_is_found_without_a_new_leader_epoch() {
     );
 }
 
-/// The earlier startup truncated the log at 11734463, and 1,944 new messages overwrote 1,289 old ones.
+/// The earlier startup truncated the log at 11734463, and 1,944 new messages overwrote 1,289 old
+/// ones.
 #[test]
 fn an_earlier_truncation_of_a_commit_log_is_found_with_and_without_survivors() {
     let store = incident("rocketmq-restarted-after-zeroed-page");
@@ -176,7 +181,8 @@ fn an_earlier_truncation_of_a_commit_log_is_found_with_and_without_survivors() {
     );
 }
 
-/// A startup after a crash rebuilds the key index, which then no longer shows the overwritten copies.
+/// A startup after a crash rebuilds the key index, which then no longer shows the overwritten
+/// copies.
 #[test]
 fn a_delayed_message_whose_delivered_copy_was_overwritten_is_exported_from_its_staged_form() {
     let store = incident("rocketmq-restarted-after-zeroed-page");
@@ -229,7 +235,8 @@ fn a_truncation_in_the_brokers_own_log_is_reported() {
     );
 }
 
-/// The fuzzer found that such a header made the count take seconds, and report twenty million lost entries.
+/// The fuzzer found that such a header made the count take seconds, and report twenty million lost
+/// entries.
 #[test]
 fn an_index_header_cannot_claim_entries_that_were_never_written() {
     let store = incident("rocketmq-4.9.7-killed");

@@ -14,7 +14,8 @@ pub fn cases() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/cases")
 }
 
-/// Runs storescope on a store or a capsule. `call` is the command and its flags, separated by spaces.
+/// Runs storescope on a store or a capsule. `call` is the command and its flags, separated by
+/// spaces.
 pub fn run(call: &str, path: &Path, options: &[String]) -> Output {
     let has_time = options.iter().any(|option| option == "--at");
     let mut words = call.split(' ');

@@ -44,7 +44,8 @@ fn the_result_of_every_store_fits_one_screen_and_says_what_to_type_next() {
                     .split_once("\nCause")
                     .unwrap_or_else(|| panic!("{name}:\n{text}"));
                 let (cause, _) = cause.split_once("\nFix").unwrap();
-                // A store can be in any folder of its archive. An empty directory has no file to name.
+                // A store can be in any folder of its archive. An empty directory has no file to
+                // name.
                 let files = disk::open(&store.store, &mut drop).unwrap();
                 let is_file = |word: &str| {
                     let name = format!("/{}", word.trim_end_matches([',', '.']));

@@ -54,7 +54,8 @@ fn replace_tool(store: &Scratch, command: &mut Command, name: &str, text: &str) 
     command.env("PATH", format!("{}:{path}", bin.display()));
 }
 
-/// With `log.dirs` pointed at the copy of the metadata, the real broker started with every partition empty.
+/// With `log.dirs` pointed at the copy of the metadata, the real broker started with every
+/// partition empty.
 #[test]
 fn a_repair_of_the_metadata_directory_leaves_log_dirs_alone() {
     let store = kafka("metadata-dir-script");

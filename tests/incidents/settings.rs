@@ -1,4 +1,5 @@
-//! Settings files are read as that version of the broker reads them, and are found where people put them.
+//! Settings files are read as that version of the broker reads them, and are found where people put
+//! them.
 
 use crate::advice::{action, incident, json};
 use crate::scratch::{Scratch, stdout};
@@ -12,7 +13,8 @@ pub fn rocketmq(release: &str, lines: &str) -> Scratch {
     with_lines(store, "broker.conf", lines).with(&format!("--broker rocketmq-{release}"))
 }
 
-/// A cleanly stopped Kafka 3.8 node that is broker and controller 1, beside its `server.properties`.
+/// A cleanly stopped Kafka 3.8 node that is broker and controller 1, beside its
+/// `server.properties`.
 pub fn kafka(release: &str, lines: &str) -> Scratch {
     let store = incident("kafka-downgrade-below-metadata-version-in-log");
     with_lines(store, "server.properties", lines).with(&format!("--broker kafka-{release}"))

@@ -1,12 +1,15 @@
-//! Snapshots of the terminal output and the Markdown report, so that a change of wording is reviewed as a reader sees it.
+//! Snapshots of the terminal output and the Markdown report, so that a change of wording is
+//! reviewed as a reader sees it.
 //!
-//! `INSTA_UPDATE=always cargo test --test incidents snapshots::` rewrites the files in `snapshots/`.
+//! `INSTA_UPDATE=always cargo test --test incidents snapshots::` rewrites the files in
+//! `snapshots/`.
 
 use crate::scratch::{STARTUP_TIME, Scratch};
 use std::fs;
 use std::process::Command;
 
-/// Runs storescope in the store's parent directory, and returns its exit status and both output streams.
+/// Runs storescope in the store's parent directory, and returns its exit status and both output
+/// streams.
 fn terminal(store: &Scratch, language: &str, arguments: &[&str]) -> String {
     let output = Command::new(env!("CARGO_BIN_EXE_storescope"))
         .current_dir(store.folder.path())
@@ -50,7 +53,8 @@ fn mask_owner(text: &str) -> String {
     format!("{}; [owner]{}", &text[..owner], &text[end..])
 }
 
-/// Replaces the time at which a report was created. That is the only time in it that is on or after `started`, and not in the future.
+/// Replaces the time at which a report was created. That is the only time in it that is on or after
+/// `started`, and not in the future.
 fn mask_clock(report: &str, started: jiff::Timestamp) -> String {
     const LENGTH: usize = "2026-12-25 23:30:00.000".len();
     let run = started.as_millisecond()..=jiff::Timestamp::now().as_millisecond();

@@ -1,4 +1,5 @@
-//! What stops a startup, or goes wrong after it, outside the log itself. Each comment says what the real broker did.
+//! What stops a startup, or goes wrong after it, outside the log itself. Each comment says what the
+//! real broker did.
 
 use crate::advice::{action, incident, json, problems, repair};
 use crate::scratch::{Scratch, cases};
@@ -9,14 +10,16 @@ use std::time::{Duration, UNIX_EPOCH};
 
 const DELAY_OFFSETS: &str = "config/delayOffset.json";
 
-/// Returns an incident without the `broker.conf` beside its store, so that a script can copy the store.
+/// Returns an incident without the `broker.conf` beside its store, so that a script can copy the
+/// store.
 fn store_of(name: &str, release: &str) -> Scratch {
     let mut store = incident(name).with(&format!("--broker rocketmq-{release}"));
     store.store.push("store");
     store
 }
 
-/// `config/timermetrics` is gone and its backup is torn. 5.3.1 exited, and started once the file was removed.
+/// `config/timermetrics` is gone and its backup is torn. 5.3.1 exited, and started once the file
+/// was removed.
 #[test]
 fn torn_timer_metrics_stop_the_startup_until_they_are_removed() {
     let mut store = store_of("rocketmq-timermetrics-torn-stops-start", "5.3.1");
@@ -26,7 +29,8 @@ fn torn_timer_metrics_stop_the_startup_until_they_are_removed() {
     assert_eq!(assert_starts(&store)["losses"]["cut"], 0);
 }
 
-/// With half of `timerwheel` missing, 5.3.3 exited with "Timer wheel length:19284752 != expected:38707200".
+/// With half of `timerwheel` missing, 5.3.3 exited with "Timer wheel length:19284752 !=
+/// expected:38707200".
 #[test]
 fn a_timer_file_of_the_wrong_size_stops_the_startup_if_the_timer_is_enabled() {
     for name in ["timerwheel", "timerlog/00000000000000000000"] {
@@ -39,7 +43,8 @@ fn a_timer_file_of_the_wrong_size_stops_the_startup_if_the_timer_is_enabled() {
     }
 }
 
-/// The file says 25477 for a queue that ends at 12. 4.5.2 delivered nothing more of that level, and 4.9.7 skipped 7 messages.
+/// The file says 25477 for a queue that ends at 12. 4.5.2 delivered nothing more of that level, and
+/// 4.9.7 skipped 7 messages.
 #[test]
 fn a_delay_offset_after_its_queue_is_set_to_the_last_delivery() {
     for (release, id) in [
@@ -101,7 +106,8 @@ fn a_commit_log_file_from_the_future_blocks_retention() {
     assert!(blocked(&store).is_some());
 }
 
-/// The metadata log of a 3.8.0 node has level 20. 3.7.0 exited, with or without `bootstrap.checkpoint`.
+/// The metadata log of a 3.8.0 node has level 20. 3.7.0 exited, with or without
+/// `bootstrap.checkpoint`.
 #[test]
 fn kafka_exits_at_a_metadata_version_of_a_later_release() {
     let store = kafka("3.7.0", "");
@@ -129,7 +135,8 @@ fn a_zookeeper_directory_under_kraft_loses_every_partition() {
     assert_eq!(action(&store), "configure");
 }
 
-/// The first record of clicks-0 has its time in microseconds. Retention emptied control-0 and left clicks-0 as it was.
+/// The first record of clicks-0 has its time in microseconds. Retention emptied control-0 and left
+/// clicks-0 as it was.
 #[test]
 fn a_future_timestamp_blocks_retention() {
     let checked = json(
@@ -171,7 +178,8 @@ fn set_mode(store: &Scratch, path: &str, mode: u32) {
     fs::set_permissions(store.store.join(path), Permissions::from_mode(mode)).unwrap();
 }
 
-/// After `chown -R 0:0` on the entire store, 4.9.7 and 3.9.2 exited as uid 3000. The files look like those of a broker that runs as root.
+/// After `chown -R 0:0` on the entire store, 4.9.7 and 3.9.2 exited as uid 3000. The files look
+/// like those of a broker that runs as root.
 #[test]
 fn a_store_that_belongs_to_another_user_is_reported_if_the_user_is_named() {
     for store in [incident("rocketmq-4.9.7-killed"), kafka("3.8.0", "")] {
@@ -243,7 +251,8 @@ fn kafka_opens_the_index_of_an_old_segment_only_after_startup() {
     assert!(has("owners-unsaved") && !has("owners-mixed"));
 }
 
-/// 4.9.7 started with a read-only `config/`. 5.3.3 exited because it could not write its process id into `abort`.
+/// 4.9.7 started with a read-only `config/`. 5.3.3 exited because it could not write its process id
+/// into `abort`.
 #[test]
 fn rocketmq_starts_without_saving_its_metadata_but_not_without_writing_abort() {
     let store = incident("rocketmq-4.9.7-killed").with("--broker rocketmq-4.9.7");
@@ -259,8 +268,9 @@ fn rocketmq_starts_without_saving_its_metadata_but_not_without_writing_abort() {
     assert!(has("owners-mixed"));
 }
 
-/// 4.9.7 started with a read-only index file, and with a `commitlog/` that it could not list. It exited if it could list `commitlog/` but
-/// not enter it, or could not write to `index/`. It hung without access to `consumequeue/`.
+/// 4.9.7 started with a read-only index file, and with a `commitlog/` that it could not list. It
+/// exited if it could list `commitlog/` but not enter it, or could not write to `index/`. It hung
+/// without access to `consumequeue/`.
 #[test]
 fn whether_rocketmq_starts_without_access_depends_on_the_path_and_the_version() {
     let store = incident("rocketmq-4.9.7-killed");
@@ -309,7 +319,8 @@ fn a_byte_order_mark_in_a_metadata_file_is_skipped() {
     );
 }
 
-/// With the file zeroed, 3.9.2 took its only log directory offline and exited. Without the file, it started.
+/// With the file zeroed, 3.9.2 took its only log directory offline and exited. Without the file, it
+/// started.
 #[test]
 fn corrupt_high_watermarks_stop_kafka_until_the_file_is_removed() {
     let store = incident("kafka-replica-1-intact");

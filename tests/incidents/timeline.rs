@@ -1,4 +1,5 @@
-//! The timeline of a store of the default size: its list of steps is short, its phases are few, and its playback shows the work.
+//! The timeline of a store of the default size: its list of steps is short, its phases are few, and
+//! its playback shows the work.
 
 use crate::advice::incident;
 use std::collections::BTreeSet;

@@ -1,4 +1,5 @@
-//! Tests the command line on Kafka log directories: its output, its exit statuses, and that it modifies nothing.
+//! Tests the command line on Kafka log directories: its output, its exit statuses, and that it
+//! modifies nothing.
 
 use crate::losses::too_large_to_open;
 use crate::support::compare;
@@ -175,12 +176,14 @@ fn every_command_reports_unreadable_files_and_none_succeeds() {
     let _ = fs::remove_dir_all(&folder);
 }
 
-/// A KRaft broker treats the partition as stray. No record is truncated and no plan repairs it, so both outputs must say it explicitly.
+/// A KRaft broker treats the partition as stray. No record is truncated and no plan repairs it, so
+/// both outputs must say it explicitly.
 #[test]
 fn losses_and_plans_report_that_a_partition_without_a_topic_id_is_not_served() {
     let on_disk = OnDisk::of("kafka_no_topic_id", "clean-shutdown");
     let said = |command: &str, more: &[&str]| {
-        // The case has no metadata log, which suggests another directory unless the settings list only one.
+        // The case has no metadata log, which suggests another directory unless the settings list
+        // only one.
         let done = on_disk.call(command, &[more, &["--set", "log.dirs=/data"]].concat());
         let text = String::from_utf8_lossy(&done.stdout).into_owned();
         (text.contains("partition.metadata"), done.status.code())

@@ -1,5 +1,6 @@
-//! A KRaft node opens its metadata log before anything else. These tests compare with the real classes whether it succeeds, what remains of
-//! the log, and which partitions and settings the log describes.
+//! A KRaft node opens its metadata log before anything else. These tests compare with the real
+//! classes whether it succeeds, what remains of the log, and which partitions and settings the log
+//! describes.
 
 use crate::support::kafka::{Case, of_subject};
 use crate::support::{assert_none, compare, parallel_map};
@@ -165,14 +166,17 @@ fn difference(case: &Case, started: &RecoveryResult) -> Option<String> {
             let (_, id) = text.split_once("topic_id: ").unwrap();
             check(partition, (!image.has(id.trim(), 0, NODE)).into(), golden);
         }
-        // Recovery must warn of stray partitions. An empty log causes none, because the node fetches all metadata.
+        // Recovery must warn of stray partitions. An empty log causes none, because the node
+        // fetches all metadata.
         if !strays.is_empty() && golden["logEndOffset"] != 0 {
             let told = finding("k-not-here").and_then(|told| told.facts.get("partitions"));
             let told = told.map_or(0, |partitions| partitions.to_string().parse().unwrap());
             let strays = strays.values().filter(|is_stray| **is_stray == true);
-            // A node that lost the end of its metadata log fetches it from the other controllers before it looks for strays.
+            // A node that lost the end of its metadata log fetches it from the other controllers
+            // before it looks for strays.
             let refetches = has_other_voters(case) && is_shortened(&case.store(), &after);
-            // A controller that exits on a torn snapshot never gets as far as the strays. The harness runs no controller.
+            // A controller that exits on a torn snapshot never gets as far as the strays. The
+            // harness runs no controller.
             let exits = finding("k-snapshot-torn")
                 .or(finding("k-only-snapshot-torn"))
                 .is_some();

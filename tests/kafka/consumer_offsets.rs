@@ -55,7 +55,8 @@ fn read_consumer_offsets(case: &Case, asked: &RecoveryOptions) -> ConsumerOffset
     broker.positions(&store, &started, asked).unwrap()
 }
 
-/// Compares each partition's end offsets, each group's committed offsets, which of them expire, and what a consumer receives next.
+/// Compares each partition's end offsets, each group's committed offsets, which of them expire, and
+/// what a consumer receives next.
 #[test]
 fn every_group_resumes_as_with_the_real_coordinator_and_consumer() {
     let cases = cases();
@@ -203,8 +204,8 @@ fn newest_commits(case: &Case) -> String {
     segments.rfind(of_groups).unwrap().clone()
 }
 
-/// A bit is flipped in the newest commits. Recovery truncates them and all later ones, so messages are consumed again for no visible
-/// reason.
+/// A bit is flipped in the newest commits. Recovery truncates them and all later ones, so messages
+/// are consumed again for no visible reason.
 #[test]
 fn truncated_commits_are_reported_with_their_offsets() {
     for release in ["0.10.2.2", "2.8.2", "3.9.2", "4.4.0"] {
@@ -240,7 +241,8 @@ fn truncated_commits_are_reported_with_their_offsets() {
     }
 }
 
-/// The consumers were offline for a month, and the broker deletes their offsets minutes after startup.
+/// The consumers were offline for a month, and the broker deletes their offsets minutes after
+/// startup.
 #[test]
 fn offsets_that_expire_after_startup_are_reported() {
     const DAY: i64 = 86_400_000;
@@ -271,7 +273,8 @@ fn offsets_that_expire_after_startup_are_reported() {
     assert_eq!(expiring(None, "10080"), 0, "nobody said when");
 }
 
-/// Retention deleted records that a group had not read, or the log was truncated below its offset. Offsets within the log are not reported.
+/// Retention deleted records that a group had not read, or the log was truncated below its offset.
+/// Offsets within the log are not reported.
 #[test]
 fn out_of_range_offsets_are_reported_with_the_cost_of_each_reset() {
     let mut case = undamaged("3.9.2");
@@ -302,7 +305,8 @@ fn out_of_range_offsets_are_reported_with_the_cost_of_each_reset() {
     assert!(of_orders(&cleaned, "k-position-before-log").contains(&name));
 }
 
-/// A producer died and its coordinator lost the transaction, so `read_committed` consumers are blocked permanently.
+/// A producer died and its coordinator lost the transaction, so `read_committed` consumers are
+/// blocked permanently.
 #[test]
 fn a_hanging_transaction_is_reported_and_a_recent_one_is_not() {
     let holds = |case: &Case| {
@@ -331,7 +335,8 @@ fn a_hanging_transaction_is_reported_and_a_recent_one_is_not() {
     assert_eq!(of_txn(&read_consumer_offsets(&case, &asked)), None);
 }
 
-/// KAFKA-16814: a partition without `partition.metadata` becomes stray, and its records are not served.
+/// KAFKA-16814: a partition without `partition.metadata` becomes stray, and its records are not
+/// served.
 #[test]
 fn a_partition_without_a_topic_id_is_reported_if_the_version_treats_it_as_stray() {
     for (release, is_told) in [("2.8.2", false), ("4.4.0", true)] {
@@ -374,7 +379,8 @@ fn a_directory_is_reported_only_if_it_is_from_another_cluster() {
     assert_eq!(beside("oracle-cluster-000000A"), 0);
 }
 
-/// Adds a copy of the log directory with a modified `meta.properties`, and counts the findings with `id`.
+/// Adds a copy of the log directory with a modified `meta.properties`, and counts the findings with
+/// `id`.
 fn findings_with_second_directory(case: &Case, id: &str, says: impl Fn(&str) -> String) -> usize {
     let mut dropped = Store::new("dropped");
     for (path, bytes) in &case.unpacked.files {
@@ -392,8 +398,8 @@ fn findings_with_second_directory(case: &Case, id: &str, says: impl Fn(&str) -> 
     findings.filter(|finding| finding.id == id).count()
 }
 
-/// KAFKA-16234: a disk was offline, its partitions were recreated on another disk, and then it came back. The real loader throws `Duplicate
-/// log directories`.
+/// KAFKA-16234: a disk was offline, its partitions were recreated on another disk, and then it came
+/// back. The real loader throws `Duplicate log directories`.
 #[test]
 fn a_partition_in_two_directories_is_reported_unless_they_belong_to_different_brokers() {
     let case = undamaged("3.9.2");
@@ -406,7 +412,8 @@ fn a_partition_in_two_directories_is_reported_unless_they_belong_to_different_br
     assert_eq!(findings_with_second_directory(&case, id, of_another), 0);
 }
 
-/// If the disk fills up during recovery, the real loader leaves an empty producer snapshot or a temporary checkpoint file.
+/// If the disk fills up during recovery, the real loader leaves an empty producer snapshot or a
+/// temporary checkpoint file.
 #[test]
 fn traces_of_a_full_disk_are_reported_with_the_files_that_can_be_deleted() {
     let told = |case: &Case, id: &str| -> Vec<String> {

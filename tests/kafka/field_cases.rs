@@ -1,5 +1,5 @@
-//! Reproduces publicly reported Kafka incidents on stores of the real broker, and checks what storescope reports. `oracle.rs` verifies that
-//! these outcomes match the real broker.
+//! Reproduces publicly reported Kafka incidents on stores of the real broker, and checks what
+//! storescope reports. `oracle.rs` verifies that these outcomes match the real broker.
 
 use crate::support::kafka::{Case, RELEASES, cases};
 use std::collections::BTreeSet;

@@ -1,4 +1,5 @@
-//! Compares with the real broker which `meta.properties` and `bootstrap.checkpoint` files let a KRaft node start.
+//! Compares with the real broker which `meta.properties` and `bootstrap.checkpoint` files let a
+//! KRaft node start.
 
 use crate::support::program::{OnDisk, exit_status, storescope};
 use crate::support::{assert_none, parallel_map, root};
@@ -12,7 +13,8 @@ use storescope::kafka::open::ids::{LogDirMeta, find_meta_properties_error, findi
 use storescope::recovery::edit::HexBytes;
 use storescope::store::{Store, StorePath};
 
-/// `IDS=FOLDER` selects newly recorded goldens: `FOLDER/ids-3.9.2.jsonl` and `FOLDER/bootstraps-3.9.2.jsonl`.
+/// `IDS=FOLDER` selects newly recorded goldens: `FOLDER/ids-3.9.2.jsonl` and
+/// `FOLDER/bootstraps-3.9.2.jsonl`.
 fn goldens(of: &str) -> Vec<(&'static str, Value)> {
     let folder = std::env::var_os("IDS").map(PathBuf::from);
     let folder = folder.unwrap_or_else(|| root().join("tests/cases/kafka"));
@@ -53,7 +55,8 @@ fn a_broker_starts_with_the_ids_that_the_real_one_starts_with() {
     assert_none(labels, found);
 }
 
-/// When several log directories are opened together, a mismatch is reported whichever of them is wrong.
+/// When several log directories are opened together, a mismatch is reported whichever of them is
+/// wrong.
 #[test]
 fn mismatched_ids_are_reported_for_directories_that_are_opened_together() {
     let mut goldens = goldens("ids");

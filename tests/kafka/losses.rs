@@ -1,4 +1,5 @@
-//! The records that storescope lists as lost are those that a real consumer does not receive from the real Kafka broker.
+//! The records that storescope lists as lost are those that a real consumer does not receive from
+//! the real Kafka broker.
 
 use crate::support::kafka::{Case, RELEASES, case, of_release};
 use crate::support::{self, assert_none, parallel_map};
@@ -64,7 +65,8 @@ fn exactly_the_lost_records_are_listed_and_the_headline_counts_them() {
         let known = of_release(release).into_iter();
         cases.extend(known.filter_map(|case| Some((truths.remove(&case.name)?, case))));
     }
-    // The recorded results come from the log manager only. A complete KRaft broker does not serve a partition without a topic id.
+    // The recorded results come from the log manager only. A complete KRaft broker does not serve a
+    // partition without a topic id.
     let is_stray = |case: &Case| case.label() == "kafka-4.4.0/topic-id-missing";
     let (_, stray) = cases.remove(cases.iter().position(|(_, case)| is_stray(case)).unwrap());
     let listed = support::losses::lost_messages(&stray.store(), &stray.recovery_options());
@@ -73,7 +75,8 @@ fn exactly_the_lost_records_are_listed_and_the_headline_counts_them() {
     assert_none(cases.iter().map(|(_, case)| case.label()), found);
 }
 
-/// The file was misplaced or its name is corrupt, so the gap before it does not stand for billions of records.
+/// The file was misplaced or its name is corrupt, so the gap before it does not stand for billions
+/// of records.
 #[test]
 fn a_segment_far_after_all_others_implies_no_lost_records() {
     let case = case("3.9.2", "crash-undamaged");
@@ -95,7 +98,8 @@ fn records_in_a_batch_too_large_to_decompress_are_not_counted() {
     assert!(counted.is_err(), "{counted:?}");
 }
 
-/// Returns a few kilobytes that decompress beyond storescope's limit. A consumer may get millions of records from them, or none.
+/// Returns a few kilobytes that decompress beyond storescope's limit. A consumer may get millions
+/// of records from them, or none.
 pub fn too_large_to_open() -> Vec<u8> {
     const RECORDS: i32 = 2_000_000;
     // No key, no value, no headers.
@@ -105,7 +109,8 @@ pub fn too_large_to_open() -> Vec<u8> {
     batch(4, RECORDS, &packed)
 }
 
-/// The batch has 61 bytes and claims billions of records. It is tried with a valid and an invalid checksum.
+/// The batch has 61 bytes and claims billions of records. It is tried with a valid and an invalid
+/// checksum.
 #[test]
 fn records_that_cannot_fit_in_their_batch_are_not_enumerated() {
     let good = batch(0, i32::MAX, &[]);

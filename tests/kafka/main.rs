@@ -1,4 +1,5 @@
-//! Kafka tests: the simulated startup matches the real broker, and the views show what a log directory contains.
+//! Kafka tests: the simulated startup matches the real broker, and the views show what a log
+//! directory contains.
 
 #[path = "../support/mod.rs"]
 mod support;

@@ -1,4 +1,5 @@
-//! Every Kafka case matches the real broker, every rule affects some case, and no damage to a log directory causes a panic.
+//! Every Kafka case matches the real broker, every rule affects some case, and no damage to a log
+//! directory causes a panic.
 
 use crate::support;
 use crate::support::kafka::{Case, case, cases};
@@ -12,7 +13,8 @@ use storescope::recovery::Outcome;
 use storescope::recovery::result::outcome::EndKind;
 use storescope::store::{Store, StorePath};
 
-/// Compares the state after loading, the bytes of every file, and `afterClose`, which is what a clean shutdown writes.
+/// Compares the state after loading, the bytes of every file, and `afterClose`, which is what a
+/// clean shutdown writes.
 #[test]
 fn every_startup_and_shutdown_matches_the_real_broker() {
     let cases = cases();
@@ -22,7 +24,8 @@ fn every_startup_and_shutdown_matches_the_real_broker() {
     assert!(closed.count() > 300, "the stop is compared too");
     let found = parallel_map(&cases, |case| {
         let outcome = case.recover();
-        // The harness loads the logs without the rest of the broker, so it also runs Kafka 4 on a directory of ZooKeeper mode.
+        // The harness loads the logs without the rest of the broker, so it also runs Kafka 4 on a
+        // directory of ZooKeeper mode.
         let lacks_kraft = outcome.end.rule.as_deref() == Some("k-zookeeper-removed");
         if (outcome.end.kind == EndKind::Started || lacks_kraft) != case.starts() {
             return Some(format!(
@@ -36,7 +39,8 @@ fn every_startup_and_shutdown_matches_the_real_broker() {
     assert_none(cases.iter().map(|case| case.label()), found);
 }
 
-/// Covers what random cases rarely produce: a negative count, non-ASCII digits, a 0.7 file, and a transaction index after a clean shutdown.
+/// Covers what random cases rarely produce: a negative count, non-ASCII digits, a 0.7 file, and a
+/// transaction index after a clean shutdown.
 #[test]
 fn rare_damage_ends_as_it_does_for_the_real_broker() {
     let cases = support::kafka::of_subject("rare");
@@ -62,8 +66,8 @@ fn every_batch_is_read_as_the_real_classes_read_it() {
     assert_none(cases.iter().map(|case| case.label()), found);
 }
 
-/// Whether the broker starts is predicted without a version or settings. The `own-` cases and 0.x are left out, because they depend on
-/// versions and settings that the files do not reveal.
+/// Whether the broker starts is predicted without a version or settings. The `own-` cases and 0.x
+/// are left out, because they depend on versions and settings that the files do not reveal.
 #[test]
 fn a_directory_is_recognised_and_analysed_without_a_version_or_settings() {
     let mut cases = cases();
@@ -79,7 +83,8 @@ fn a_directory_is_recognised_and_analysed_without_a_version_or_settings() {
         if started(&RecoveryOptions::default()) == case.starts() {
             return None;
         }
-        // If the files do not determine the version, the page must show that another candidate behaves differently.
+        // If the files do not determine the version, the page must show that another candidate
+        // behaves differently.
         let broker = brokers::broker_for(&opened.store, &RecoveryOptions::default());
         let others = broker.courses(&opened.store).allowed;
         let told = others.into_iter().flatten().any(|number| {
@@ -148,8 +153,8 @@ fn every_rule_fires_and_without_any_one_of_them_some_case_comes_out_differently(
     );
 }
 
-/// Returns the store with one file replaced. Other partitions are unaffected by a partition's file, so they are left out, which is six
-/// times faster.
+/// Returns the store with one file replaced. Other partitions are unaffected by a partition's file,
+/// so they are left out, which is six times faster.
 fn with_file(case: &Case, path: &str, bytes: Vec<u8>) -> Store {
     let mut unpacked = case.unpacked.clone();
     if let Some((partition, _)) = path.split_once('/') {

@@ -1,4 +1,5 @@
-//! If only the last segments of each partition are provided, the verdict matches the complete directory's or names the missing files.
+//! If only the last segments of each partition are provided, the verdict matches the complete
+//! directory's or names the missing files.
 
 use crate::support::case::StoreFiles;
 use crate::support::kafka::{Case, case, cases};
@@ -22,7 +23,8 @@ fn bases(case: &Case, dir: &str) -> Vec<i64> {
     bases
 }
 
-/// Keeps the last segments of each partition, without the files that have one of the suffixes in `without`.
+/// Keeps the last segments of each partition, without the files that have one of the suffixes in
+/// `without`.
 fn keep_last_segments(segments: usize, without: &[&str], case: &Case) -> StoreFiles {
     let mut part = case.unpacked.clone();
     part.files.retain(|path, _| {
@@ -53,7 +55,8 @@ fn names(finding: &Finding, path: &str, case: &Case) -> bool {
     }
 }
 
-/// Adds the files that the findings name until none is left to add. The verdict must then equal that of the complete directory.
+/// Adds the files that the findings name until none is left to add. The verdict must then equal
+/// that of the complete directory.
 fn verdict_difference(case: &&Case) -> Option<String> {
     let whole = recover_copy(case, &case.unpacked);
     let cut = |outcome: &Outcome| {
@@ -72,10 +75,12 @@ fn verdict_difference(case: &&Case) -> Option<String> {
             if cut(&outcome) == cut(&whole) {
                 return None;
             }
-            // The broker also opens segments that it does not scan, and the finding warns that this can fail.
+            // The broker also opens segments that it does not scan, and the finding warns that this
+            // can fail.
             let refused = whole.end.facts.get("path").and_then(Fact::as_text);
             let is_left = |path: &str| path.ends_with("index") && !part.files.contains_key(path);
-            // 0.11 discards producers whose records are not in the log, and their transactions with them.
+            // 0.11 discards producers whose records are not in the log, and their transactions with
+            // them.
             let is_forgotten = case.release.starts_with("0.11")
                 && whole.end.rule.as_deref() == Some("k.transaction-not-found");
             if (refused.is_some_and(is_left) || is_forgotten)
@@ -103,7 +108,8 @@ fn verdict_difference(case: &&Case) -> Option<String> {
     })
 }
 
-/// Returns the ids of the findings about missing files, and asserts that their sentences have no empty slot.
+/// Returns the ids of the findings about missing files, and asserts that their sentences have no
+/// empty slot.
 fn missing_file_findings(outcome: &Outcome) -> Vec<&str> {
     let told = outcome
         .findings

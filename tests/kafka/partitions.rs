@@ -1,4 +1,5 @@
-//! Tests the partition list: each row matches the real log loader, and the worst come first, also among thousands.
+//! Tests the partition list: each row matches the real log loader, and the worst come first, also
+//! among thousands.
 
 use crate::support;
 use crate::support::kafka::{Case, case, cases};
@@ -25,7 +26,8 @@ fn truncated_bytes(golden: &Value) -> u64 {
         .sum()
 }
 
-/// Compares the end offsets, the recovery point, the segments, the rebuilt indexes and the truncated bytes.
+/// Compares the end offsets, the recovery point, the segments, the rebuilt indexes and the
+/// truncated bytes.
 #[test]
 fn every_row_is_what_the_real_loader_made_of_the_partition() {
     let cases = cases();

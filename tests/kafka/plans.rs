@@ -13,7 +13,8 @@ use storescope::store::{ReadAt, Store, StorePath};
 /// A set of records, each identified by topic, partition and offset.
 type Records = BTreeSet<(String, i32, i64)>;
 
-/// Damages one segment of a directory that was copied from a running broker. Its recovery points are 0, so recovery checks every batch.
+/// Damages one segment of a directory that was copied from a running broker. Its recovery points
+/// are 0, so recovery checks every batch.
 fn with_damage(damage: impl Fn(&mut Vec<u8>)) -> (Store, RecoveryOptions, StorePath, Vec<u8>) {
     let case = case("3.9.2", "crash-rp-zero");
     let mut store = case.store();
@@ -45,7 +46,8 @@ fn a_flipped_bit_is_turned_back_and_nothing_is_lost() {
     assert!(bytes == written, "the log is not what it was");
 }
 
-/// A forged clean shutdown would shorten the startup, but retention would then delete segments that hold data.
+/// A forged clean shutdown would shorten the startup, but retention would then delete segments that
+/// hold data.
 #[test]
 fn no_plan_skips_the_recovery() {
     let ways = |release, name| {
@@ -74,7 +76,8 @@ fn a_destroyed_batch_loses_only_its_own_records() {
     assert_eq!(best.expect.decoder_failures(), 0);
 }
 
-/// The batch has a valid checksum, but its offsets overlap the next batch, so every recovery would truncate the log there.
+/// The batch has a valid checksum, but its offsets overlap the next batch, so every recovery would
+/// truncate the log there.
 #[test]
 fn a_batch_whose_offsets_overlap_the_next_is_shortened() {
     let case = case("2.8.2", "last-delta-crc-fixed");
@@ -169,7 +172,8 @@ fn emptied(store: &Store) -> Store {
     empty
 }
 
-/// Returns how many intact records a plain startup loses, and how many of them the best plan does not save.
+/// Returns how many intact records a plain startup loses, and how many of them the best plan does
+/// not save.
 fn unsaved(case: &Case) -> (usize, usize) {
     let store = case.store();
     let (best, plain) = best_and_plain(&store, &case.recovery_options());
@@ -184,7 +188,8 @@ fn unsaved(case: &Case) -> (usize, usize) {
     (plainly.len(), plainly.intersection(&still).count())
 }
 
-/// A compacted log has offset gaps, so a batch's offset cannot be inferred from its neighbours. Each batch in turn gets a wrong offset.
+/// A compacted log has offset gaps, so a batch's offset cannot be inferred from its neighbours.
+/// Each batch in turn gets a wrong offset.
 #[test]
 fn a_wrong_offset_in_a_compacted_log_invents_no_record_and_costs_none() {
     let case = case("3.9.2", "crash-undamaged");
@@ -209,7 +214,8 @@ fn a_wrong_offset_in_a_compacted_log_invents_no_record_and_costs_none() {
     }
 }
 
-/// Uses the simulated recovery for every case. `tests/brokers/kafka/plans.py` does the same with the real broker.
+/// Uses the simulated recovery for every case. `tests/brokers/kafka/plans.py` does the same with
+/// the real broker.
 #[test]
 fn the_best_plans_save_almost_all_intact_records_that_a_plain_startup_loses() {
     let mut cases = representative_cases();

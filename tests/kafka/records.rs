@@ -1,5 +1,5 @@
-//! Records of `__consumer_offsets`, `__cluster_metadata` and control batches are decoded as the classes of Kafka 2.8, 3.9 and 4.4 decode
-//! them.
+//! Records of `__consumer_offsets`, `__cluster_metadata` and control batches are decoded as the
+//! classes of Kafka 2.8, 3.9 and 4.4 decode them.
 
 use crate::support;
 use serde_json::{Map, Value, json};

@@ -1,4 +1,5 @@
-//! After a late startup, retention deletes the same segments and expires the same producers as in the real Kafka broker.
+//! After a late startup, retention deletes the same segments and expires the same producers as in
+//! the real Kafka broker.
 
 use crate::support::kafka_archive::Case;
 use crate::support::{self, assert_none, parallel_map};
@@ -109,7 +110,8 @@ fn differences(case: &Case) -> Option<String> {
     (!found.is_empty()).then(|| found.join("\n    "))
 }
 
-/// With ZooKeeper, topic settings are not in the directory. The log cleaner's checkpoint shows which topics are compacted.
+/// With ZooKeeper, topic settings are not in the directory. The log cleaner's checkpoint shows
+/// which topics are compacted.
 #[test]
 fn a_topic_in_the_cleaner_checkpoint_is_not_reported_as_deleted() {
     let case = support::kafka_archive::named(support::root(), "3.9.2", "clean-shutdown");
@@ -132,7 +134,8 @@ fn a_topic_in_the_cleaner_checkpoint_is_not_reported_as_deleted() {
     assert!(goes(false) && !goes(true));
 }
 
-/// A backup that is older than the retention time would be deleted completely. An hour of downtime needs no warning.
+/// A backup that is older than the retention time would be deleted completely. An hour of downtime
+/// needs no warning.
 #[test]
 fn restoring_an_old_directory_gives_a_retention_warning() {
     let case = support::kafka_archive::named(support::root(), "3.9.2", "clean-shutdown");

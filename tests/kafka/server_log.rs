@@ -1,4 +1,5 @@
-//! Matches the lines that real Kafka brokers wrote to `server.log` at startup with the simulated steps.
+//! Matches the lines that real Kafka brokers wrote to `server.log` at startup with the simulated
+//! steps.
 
 use crate::support::kafka::{case, cases};
 use crate::support::kafka_archive::server_logs;
@@ -7,8 +8,8 @@ use storescope::brokers;
 use storescope::recovery::Fact;
 use storescope::recovery::server_log::{LineMatch, compare_server_log};
 
-/// Lines that belong to no step: those of background tasks about deleted files, and those about producers and epochs that the log
-/// contradicts.
+/// Lines that belong to no step: those of background tasks about deleted files, and those about
+/// producers and epochs that the log contradicts.
 const UNMATCHED_LINES: [&str; 5] = [
     "Failed atomic move of",
     "Failed to rename producer state snapshot",
@@ -51,7 +52,8 @@ const EARLIER: &str = "\
 [2026-07-31 23:10:00,004] INFO [GroupMetadataManager brokerId=1] Removed 7 expired offsets in 3 milliseconds. (kafka.coordinator.group.GroupMetadataManager)
 ";
 
-/// A follower truncated to its leader, and a group's offsets expired. The store has no trace of either.
+/// A follower truncated to its leader, and a group's offsets expired. The store has no trace of
+/// either.
 #[test]
 fn older_lines_reveal_earlier_truncation_and_expiry() {
     let case = case("3.9.2", "crash-undamaged");

@@ -1,4 +1,5 @@
-//! The views of a Kafka directory list the same records and filter matches as the real broker's dump.
+//! The views of a Kafka directory list the same records and filter matches as the real broker's
+//! dump.
 
 use crate::support::kafka::{Case, case, cases, representative_cases};
 use crate::support::{assert_none, parallel_map};
@@ -119,12 +120,14 @@ fn difference(
     ))
 }
 
-/// Returns true for bytes that are not a batch. The real broker stops reading there, but the table continues.
+/// Returns true for bytes that are not a batch. The real broker stops reading there, but the table
+/// continues.
 fn is_gap(row: &MessageRow) -> bool {
     matches!(&row.what, RowContent::End(word) if word == "no-batch" || word == "zeros")
 }
 
-/// Every dumped record, in every format and codec, is a row that can be opened. Extra rows occur only after the real reader has stopped.
+/// Every dumped record, in every format and codec, is a row that can be opened. Extra rows occur
+/// only after the real reader has stopped.
 #[test]
 fn the_records_table_matches_the_real_brokers_dump() {
     let cases = representative_cases();
@@ -193,7 +196,8 @@ fn records_after_a_corrupt_range_are_found() {
     assert_eq!(opened.heading, Some(heading));
 }
 
-/// Any byte of a record or batch header leads to the record's row. In a compressed batch it leads to the requested record.
+/// Any byte of a record or batch header leads to the record's row. In a compressed batch it leads
+/// to the requested record.
 #[test]
 fn every_record_is_found_by_its_location() {
     for case in [
@@ -434,8 +438,8 @@ fn every_entry_of_an_intact_index_matches_its_batch() {
     assert_none(sound.iter().map(|case| case.label()), wrong);
 }
 
-/// `check` finds every entry that the list marks as wrong. It can find more in a damaged log, because it scans and the list only looks up.
-/// In an intact log both agree.
+/// `check` finds every entry that the list marks as wrong. It can find more in a damaged log,
+/// because it scans and the list only looks up. In an intact log both agree.
 #[test]
 fn wrong_entries_are_those_that_a_check_finds() {
     let cases = cases();
@@ -470,7 +474,8 @@ fn wrong_entries_are_those_that_a_check_finds() {
     assert!(marked.iter().filter(|marked| **marked > 0).count() > 100);
 }
 
-/// Looks up every record by offset through the index, and by time as the first record that is not older.
+/// Looks up every record by offset through the index, and by time as the first record that is not
+/// older.
 #[test]
 fn every_record_is_read_as_a_consumer_reads_it() {
     let mut sound = cases();

@@ -1,5 +1,5 @@
-//! A store gives the same outcome in a directory and in every kind of archive. Archives are untrusted: escaping paths, links, false sizes
-//! and truncation only produce findings.
+//! A store gives the same outcome in a directory and in every kind of archive. Archives are
+//! untrusted: escaping paths, links, false sizes and truncation only produce findings.
 
 use crate::support::case::StoreFiles;
 use crate::support::program::{OnDisk, exit_status, storescope};
@@ -294,7 +294,8 @@ fn escaping_paths_links_and_duplicates_are_ignored_and_reported() {
     );
 }
 
-/// The limits apply to memory use and to data that must be decompressed in advance, not to the archive's size.
+/// The limits apply to memory use and to data that must be decompressed in advance, not to the
+/// archive's size.
 #[test]
 fn what_takes_too_much_memory_is_refused_and_what_is_only_large_is_not() {
     let limits = Limits {
@@ -393,7 +394,8 @@ fn a_gz_of_many_members_reads_as_one() {
     assert_eq!(input_findings(&opened), [] as [&str; 0]);
 }
 
-/// After `cat commitlog.tar queues.tar > store.tar`, ordinary tools silently stop at the end of the first archive.
+/// After `cat commitlog.tar queues.tar > store.tar`, ordinary tools silently stop at the end of the
+/// first archive.
 #[test]
 fn concatenated_archives_are_all_read() {
     let first = tar_of(&[("store/commitlog/00000000000000000000", Some(&[1; 700]))]);
@@ -430,7 +432,8 @@ fn a_truncated_archive_shows_its_complete_entries() {
             );
         }
     }
-    // The zstd decoder holds back its window until the frame continues, so a short truncated frame yields nothing.
+    // The zstd decoder holds back its window until the frame continues, so a short truncated frame
+    // yields nothing.
     let cut = zst(&tar)[..200_000].to_vec();
     let opened = brokers::open(input_files(&[("a.tar.zst", cut)]));
     assert!(
@@ -448,7 +451,8 @@ fn a_truncated_archive_shows_its_complete_entries() {
     );
 }
 
-/// The archive is truncated, encrypted or in an unsupported format. Startup could depend on any file that was not read.
+/// The archive is truncated, encrypted or in an unsupported format. Startup could depend on any
+/// file that was not read.
 #[test]
 fn an_incompletely_read_archive_gets_no_verdict() {
     let case = case("clean-shutdown");
@@ -530,7 +534,8 @@ fn nested_archives_and_compressed_files_are_opened() {
     );
 }
 
-/// A flipped bit in the archive must not be mistaken for damage to the store, whether or not recovery would notice it.
+/// A flipped bit in the archive must not be mistaken for damage to the store, whether or not
+/// recovery would notice it.
 #[test]
 fn a_zip_entry_with_a_wrong_checksum_gives_no_verdict() {
     let case = case("crash-tiny");
@@ -546,7 +551,8 @@ fn a_zip_entry_with_a_wrong_checksum_gives_no_verdict() {
             (input_findings(&opened), end == EndKind::Unreadable)
         };
         assert_eq!(told_of(zip.clone()), (Vec::new(), false));
-        // The entry's data follows its name. In compressed data, a flipped bit can also change the length.
+        // The entry's data follows its name. In compressed data, a flipped bit can also change the
+        // length.
         let name = memchr::memmem::find(&zip, log.as_bytes()).unwrap();
         for at in 40..100 {
             let mut flipped = zip.clone();
@@ -782,7 +788,8 @@ fn random_damage_to_an_archive_is_survived() {
         for trial in 0..300 {
             let mut bytes = archive.clone();
             for _ in 0..=roll(3) {
-                // Headers and directories are at the two ends, so each end is hit as often as the middle.
+                // Headers and directories are at the two ends, so each end is hit as often as the
+                // middle.
                 let at = match roll(3) {
                     0 => roll(600).min(bytes.len() - 1),
                     1 => bytes.len() - 1 - roll(600).min(bytes.len() - 1),

@@ -267,7 +267,8 @@ fn verbose_adds_the_steps() {
     assert!(has_steps(&["recover", store.path(), "--verbose"]));
 }
 
-/// Gives a lost message another key, which no checksum covers. Returns the plain CSV and the one for a spreadsheet.
+/// Gives a lost message another key, which no checksum covers. Returns the plain CSV and the one
+/// for a spreadsheet.
 fn csv_with_key(key: &str) -> [String; 2] {
     let store = OnDisk::of(DAMAGED);
     let row = out(&storescope(&["losses", store.path(), "--json"]));

@@ -1,5 +1,5 @@
-//! Tests input that is not a store, or only part of one. A finding names the file and the problem, the rest is still shown, and nothing
-//! panics.
+//! Tests input that is not a store, or only part of one. A finding names the file and the problem,
+//! the rest is still shown, and nothing panics.
 
 use crate::support::case::StoreFiles;
 use crate::support::texts::shows;
@@ -95,7 +95,8 @@ fn files_that_are_no_store_are_reported() {
     assert_finding(&outcome, "file-unknown", &["beach.jpg"]);
 }
 
-/// A broker would create an empty store in any directory, but that says nothing about the store that the user meant.
+/// A broker would create an empty store in any directory, but that says nothing about the store
+/// that the user meant.
 #[test]
 fn where_there_is_no_store_there_is_no_verdict() {
     let folders: [&[(&str, &[u8])]; 5] = [
@@ -215,7 +216,8 @@ fn any_single_file_of_a_store_is_accepted() {
 fn loose_files_are_assembled_into_a_store() {
     let whole = case("crash-intact").store();
     let mut loose = Store::new("loose");
-    // Different queues use the same file names, so only the log, the index and one queue can share a directory.
+    // Different queues use the same file names, so only the log, the index and one queue can share
+    // a directory.
     for (path, bytes) in &whole.files {
         if !path.starts_with("consumequeue/") {
             loose.insert(

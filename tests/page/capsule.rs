@@ -109,7 +109,8 @@ fn with_ballast(mut store: Store) -> Store {
     store
 }
 
-/// Compares a store's results with those of three capsules: a complete one, a partial one, and a redacted one with its names file.
+/// Compares a store's results with those of three capsules: a complete one, a partial one, and a
+/// redacted one with its names file.
 fn difference(store: Store, asked: &RecoveryOptions) -> Option<String> {
     // A capsule that is opened a year later must still show the original startup.
     let asked = &RecoveryOptions {
@@ -234,7 +235,8 @@ fn a_redacted_capsule_gives_the_same_results_under_aliases() {
     assert_eq!(again.outcome.files, truth.outcome.files);
 }
 
-/// Opens a capsule beside some names files. Returns the IDs of its warnings about them, and whether the real names are back.
+/// Opens a capsule beside some names files. Returns the IDs of its warnings about them, and whether
+/// the real names are back.
 fn open_with_names_files(mut dropped: Store, files: &[(&str, &str)]) -> (Vec<String>, bool) {
     for (name, text) in files {
         dropped.insert(StorePath::new(name), Rc::new(text.as_bytes().to_vec()));

@@ -1,4 +1,5 @@
-//! The verdict, the lists and the views claim only what was actually read. Unread data is never reported as intact.
+//! The verdict, the lists and the views claim only what was actually read. Unread data is never
+//! reported as intact.
 
 use crate::support::advice::advised;
 use crate::support::case::StoreFiles;
@@ -120,8 +121,8 @@ fn a_time_of_zero_is_none_and_not_1970() {
     }
 }
 
-/// `DefaultMessageStore#getMessage` returns `nextOffsetCorrection(offset, minOffset)` up to 4.9.3 if the queue begins at 0. From 4.9.4 on
-/// it always returns `maxOffset`.
+/// `DefaultMessageStore#getMessage` returns `nextOffsetCorrection(offset, minOffset)` up to 4.9.3
+/// if the queue begins at 0. From 4.9.4 on it always returns `maxOffset`.
 #[test]
 fn a_consumer_beyond_the_end_starts_over_up_to_4_9_3_and_resumes_at_the_end_later() {
     let case = case_of("4.9.3", "crash-intact");
@@ -152,7 +153,8 @@ fn a_consumer_beyond_the_end_starts_over_up_to_4_9_3_and_resumes_at_the_end_late
     }
 }
 
-/// Zeros after the last batch were never written. The headline, diagram, totals, steps and files must agree on that.
+/// Zeros after the last batch were never written. The headline, diagram, totals, steps and files
+/// must agree on that.
 #[test]
 fn zeros_that_kafka_truncates_are_never_called_a_loss() {
     for release in kafka::RELEASES {
@@ -221,7 +223,8 @@ fn parts_that_were_not_provided_are_named_and_not_counted_as_losses() {
     assert!(outcome.hazards().next().is_none(), "{:?}", outcome.findings);
     let ids: BTreeSet<&str> = outcome.findings.iter().map(|one| one.id.as_str()).collect();
     assert!(ids.contains("stop-same"), "{ids:?}");
-    // The corrupt record is outside the three files that are read after a clean shutdown. Only crash recovery truncates there.
+    // The corrupt record is outside the three files that are read after a clean shutdown. Only
+    // crash recovery truncates there.
     let outcome = recover_modified("clean-crc-first-file", log_alone);
     let mut findings = outcome.findings.iter();
     let told = findings.find(|one| one.id == "stop-differs").unwrap();
@@ -304,7 +307,8 @@ fn a_version_of_the_wrong_broker_gives_no_verdict() {
     assert!(shows_with(&next, "next.other-broker", &found), "{next}");
 }
 
-/// After a clean shutdown the recovery point is the log end. A shorter log means that the copy is incomplete.
+/// After a clean shutdown the recovery point is the log end. A shorter log means that the copy is
+/// incomplete.
 #[test]
 fn a_partition_that_ends_before_its_recovery_point_is_reported_as_incomplete() {
     for case in kafka::cases() {
@@ -353,7 +357,8 @@ fn a_log_file_that_was_copied_in_part_is_not_taken_for_a_short_one() {
     assert_eq!(of_length(whole - 100), EndKind::Refused);
 }
 
-/// These statements are false in general. Verify one against the broker before you use it in a text.
+/// These statements are false in general. Verify one against the broker before you use it in a
+/// text.
 #[test]
 fn known_false_statements_are_in_no_text() {
     let wrong = [

@@ -25,7 +25,8 @@ impl Log {
         cause.unwrap().to_string().replace('\u{a0}', " ")
     }
 
-    /// Damages the file in each way. `record` and `payload` are the first byte and one payload byte of a record that is not the last.
+    /// Damages the file in each way. `record` and `payload` are the first byte and one payload byte
+    /// of a record that is not the last.
     fn assert_damage_is_named(&self, record: usize, payload: usize) {
         let starts = |cause: String, start: &str| assert!(cause.starts_with(start), "{cause}");
         starts(

@@ -1,5 +1,5 @@
-//! Tests the comparison of the two brokers' designs. Both got the same messages and the same failure, and the results match the real
-//! brokers.
+//! Tests the comparison of the two brokers' designs. Both got the same messages and the same
+//! failure, and the results match the real brokers.
 
 use crate::support::{case_of, kafka, losses, recover, store_of};
 use serde_json::Value;
@@ -10,7 +10,8 @@ use storescope::view_model::compare::designs::{
     DesignComparisonColumn, DesignQuestion, FaultScenario, RELEASES,
 };
 
-/// Returns the store of a scene, and the end offset of its only queue or partition after the real startup.
+/// Returns the store of a scene, and the end offset of its only queue or partition after the real
+/// startup.
 fn case(scene: FaultScenario, release: &str) -> (BTreeMap<String, Vec<u8>>, i64) {
     let name = format!("designs-{}", scene.id());
     let (family, release) = release.split_once('-').unwrap();

@@ -1,4 +1,5 @@
-//! The result diagram of every recorded case marks each loss, and shows the first one large enough to see.
+//! The result diagram of every recorded case marks each loss, and shows the first one large enough
+//! to see.
 
 use crate::support::{self, kafka, parallel_map};
 use storescope::broker::RecoveryOptions;

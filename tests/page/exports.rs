@@ -1,4 +1,5 @@
-//! What the page saves: every export of an edited store says so at the top, and a report can be saved with or without names.
+//! What the page saves: every export of an edited store says so at the top, and a report can be
+//! saved with or without names.
 
 use crate::support::texts::shows_with;
 use crate::support::{case, recovery_options, store_of};

@@ -1,4 +1,5 @@
-//! A temporary working directory in which a test arranges stores and files, and runs the command line.
+//! A temporary working directory in which a test arranges stores and files, and runs the command
+//! line.
 
 use crate::support::case::StoreFiles;
 use crate::support::program::exit_status;
@@ -11,7 +12,8 @@ use std::process::{Command, Output};
 use std::sync::LazyLock;
 use tempfile::TempDir;
 
-/// Startup truncates 4 messages of this store at a flipped bit, or none with `checkCRCOnRecover=false`.
+/// Startup truncates 4 messages of this store at a flipped bit, or none with
+/// `checkCRCOnRecover=false`.
 pub static ROCKETMQ: LazyLock<StoreFiles> = LazyLock::new(|| case("crash-crc-last-file").store());
 
 /// Startup truncates 2 records of the only partition, `trimmed-0`.

@@ -1,4 +1,5 @@
-//! Stores, archives and broker logs in the forms in which people bring them. Each gives the result of the plain form, or names the cause.
+//! Stores, archives and broker logs in the forms in which people bring them. Each gives the result
+//! of the plain form, or names the cause.
 
 use crate::archives::{
     content, entries_of, gz, input_files, input_findings, recovered, tar_of, zip_of, zst,
@@ -42,7 +43,8 @@ fn assert_names(opened: &OpenedStore, words: &str) {
     assert!(lines.iter().any(|line| line.contains(words)), "{lines:?}");
 }
 
-/// The files hold the store of `crash-tiny`. `tests/cases/archives/README.md` has the commands that made them.
+/// The files hold the store of `crash-tiny`. `tests/cases/archives/README.md` has the commands that
+/// made them.
 #[test]
 fn the_archives_of_other_packers_hold_the_same_store() {
     for name in [

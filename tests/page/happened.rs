@@ -1,4 +1,5 @@
-//! Tests the line that says what happened against the numbers that the diagram and the timeline show.
+//! Tests the line that says what happened against the numbers that the diagram and the timeline
+//! show.
 
 use crate::support::texts::shows;
 use crate::support::{case, kafka, recover, recovery_options, store_of};

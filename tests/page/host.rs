@@ -25,8 +25,8 @@ fn recovered(store: &Path) -> serde_json::Value {
     serde_json::from_slice(&done.stdout).unwrap()
 }
 
-/// The commit log is on another disk. The output path reaches it through a directory, a link to a directory, a link to a file, or a hard
-/// link.
+/// The commit log is on another disk. The output path reaches it through a directory, a link to a
+/// directory, a link to a file, or a hard link.
 #[test]
 fn a_report_is_not_written_into_any_part_of_the_store() {
     let (store, disk) = (OnDisk::of("crash-tiny"), OnDisk::empty("disk"));
@@ -71,7 +71,8 @@ fn a_report_about_a_part_of_a_store_is_not_written_into_its_rest() {
     assert!(before == files_below(&store.0));
 }
 
-/// The log and the queues are on separate disks. Each is reached through the store, by its real path, and through an outside link.
+/// The log and the queues are on separate disks. Each is reached through the store, by its real
+/// path, and through an outside link.
 #[test]
 fn a_report_about_a_part_of_a_store_is_not_written_into_a_part_on_another_disk() {
     let (store, disk) = (OnDisk::of("crash-lag"), OnDisk::empty("disk"));
@@ -204,7 +205,8 @@ fn a_store_may_have_more_files_than_a_process_may_open() {
     assert_eq!(done.status.code(), Some(1), "{said}");
 }
 
-/// Two links to their own directory give 2³² paths of depth 32. Directories that link to each other give as many without a cycle.
+/// Two links to their own directory give 2³² paths of depth 32. Directories that link to each other
+/// give as many without a cycle.
 #[test]
 fn following_directory_links_terminates() {
     let store = OnDisk::of("crash-tiny");
@@ -224,7 +226,8 @@ fn following_directory_links_terminates() {
     assert_eq!(recovered(&store.0)["marks"], marks);
 }
 
-/// A disk is not mounted, or a file is a pipe. A broker that can read the part may behave differently.
+/// A disk is not mounted, or a file is a pipe. A broker that can read the part may behave
+/// differently.
 #[test]
 fn an_unreadable_part_is_named_and_limits_the_verdict_if_the_broker_reads_it() {
     for (place, is_read) in [
@@ -269,7 +272,8 @@ fn files_with_non_utf8_names_stay_distinct() {
     }
 }
 
-/// Each file in turn is extended to a sparse terabyte. The log is also tried with one byte at its very end.
+/// Each file in turn is extended to a sparse terabyte. The log is also tried with one byte at its
+/// very end.
 #[test]
 fn the_holes_of_a_sparse_file_are_not_read() {
     const TERABYTE: u64 = 1 << 40;

@@ -105,7 +105,8 @@ fn any_action(store: &Store, dice: &mut SeededRng) -> SimulatedWriteOrFault {
     }
 }
 
-/// The 500 edits are spread over the stores. Some are undone and redone on the way, and the link must preserve all of them.
+/// The 500 edits are spread over the stores. Some are undone and redone on the way, and the link
+/// must preserve all of them.
 #[test]
 fn five_hundred_edits_undone_and_redone_end_in_the_same_state() {
     let rocketmq = |name: &str| {
@@ -166,8 +167,8 @@ fn five_hundred_edits_undone_and_redone_end_in_the_same_state() {
     assert_eq!(done, 500);
 }
 
-/// A corrupt body in the second-last file ends the log there. Recomputing the checksum hides the damage, and flipping the bit back restores
-/// the original message.
+/// A corrupt body in the second-last file ends the log there. Recomputing the checksum hides the
+/// damage, and flipping the bit back restores the original message.
 #[test]
 fn a_recomputed_checksum_hides_damage_and_tracks_later_edits() {
     let case = case("crash-intact");
@@ -219,8 +220,8 @@ fn a_flipped_bit_ends_the_log_at_its_record() {
     }
 }
 
-/// The last messages were not flushed. If only the log reached the disk, the queues are rebuilt. If only the queues did, they are
-/// truncated.
+/// The last messages were not flushed. If only the log reached the disk, the queues are rebuilt. If
+/// only the queues did, they are truncated.
 #[test]
 fn after_a_power_loss_the_log_brings_back_the_queues_and_not_the_queues_the_log() {
     let case = case("crash-intact");

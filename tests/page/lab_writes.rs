@@ -1,4 +1,5 @@
-//! The crash lab's simulated broker writes the same bytes as the real brokers, and its stores can be recovered.
+//! The crash lab's simulated broker writes the same bytes as the real brokers, and its stores can
+//! be recovered.
 
 use crate::support::{case_of, kafka, recovery_options, store_of};
 use storescope::broker::RecoveryOptions;
@@ -59,7 +60,8 @@ fn a_batch_is_written_as_the_real_broker_stores_it() {
                 let read = records(bytes, ZstdTrailingBytesHandling::ToTheEnd);
                 let is_sound = read.fault.is_none()
                     && header.crc() == Ok(storescope::kafka::format::batch::computed_crc(bytes));
-                // Compaction leaves offset gaps, and a log append time replaces the times of all records.
+                // Compaction leaves offset gaps, and a log append time replaces the times of all
+                // records.
                 let has_all = header.last_offset_delta().ok()
                     == i32::try_from(read.records.len())
                         .ok()
@@ -117,7 +119,8 @@ fn messages(store: &Store, asked: &RecoveryOptions) -> usize {
     all
 }
 
-/// Wherever the broker crashes, nothing is lost, `abort` exists, and recovery adds the missing queue entries.
+/// Wherever the broker crashes, nothing is lost, `abort` exists, and recovery adds the missing
+/// queue entries.
 #[test]
 fn recovery_completes_the_queues_after_a_simulated_crash() {
     for release in RELEASES {
@@ -200,7 +203,8 @@ fn a_delayed_message_waits_in_the_queue_of_its_level() {
     }
 }
 
-/// After a clean shutdown, Kafka's recovery reads nothing. Without the marker it reads the segment, which must be intact.
+/// After a clean shutdown, Kafka's recovery reads nothing. Without the marker it reads the segment,
+/// which must be intact.
 #[test]
 fn a_partition_with_appended_records_loads_intact() {
     let case = kafka::case("3.9.2", "clean-index-deleted");

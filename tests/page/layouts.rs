@@ -1,4 +1,5 @@
-//! Stores are found in volumes and home directories, and leftovers matter only where the broker reads them.
+//! Stores are found in volumes and home directories, and leftovers matter only where the broker
+//! reads them.
 
 use crate::folder::{Answer, Folder, KAFKA, ROCKETMQ};
 use crate::support::case;

@@ -1,4 +1,5 @@
-//! Opens each built-in lesson as the page does, and checks its correct answer against the real broker's result.
+//! Opens each built-in lesson as the page does, and checks its correct answer against the real
+//! broker's result.
 
 use crate::support::texts::shows_with;
 use crate::support::{case_of, kafka, root, store_of};
@@ -133,7 +134,8 @@ lessons! {
 /// The group's committed offset in `lesson-cleaned`, and the client's in `lesson-broadcast`.
 const READ: i64 = 10;
 const WATCHED: i64 = 120;
-/// The number of messages in `lesson-page-lost` that the broker keeps without the end of their properties.
+/// The number of messages in `lesson-page-lost` that the broker keeps without the end of their
+/// properties.
 const TORN: i64 = 1;
 /// The number of messages in `lesson-clean-flag` that the broker serves with a corrupt body.
 const CORRUPT: i64 = 1;
@@ -189,8 +191,9 @@ fn assert_lesson_answer(id: &str, case: &str, real: i64) {
     assert!(opened.store.get(&StorePath::new("lesson.toml")).is_none());
 }
 
-/// Asserts that the Result tab shows the answer under the name that the question uses. The Result tab counts neither the scanned messages nor
-/// those of one consumer group, so those answers are compared with the Timeline and the Consumers view.
+/// Asserts that the Result tab shows the answer under the name that the question uses. The Result
+/// tab counts neither the scanned messages nor those of one consumer group, so those answers are
+/// compared with the Timeline and the Consumers view.
 fn assert_page_shows_answer(id: &str, answer: i64) {
     let (opened, lesson) = opened(id);
     let analysis = Analysis::new(

@@ -1,4 +1,5 @@
-//! Tests that the files of a RocketMQ store find their places under any name, and that the inventory lists them.
+//! Tests that the files of a RocketMQ store find their places under any name, and that the
+//! inventory lists them.
 
 use crate::support::case::StoreFiles;
 use crate::support::{case, case_of, recovery_options, store_of};
@@ -18,7 +19,8 @@ fn input<'f>(files: impl IntoIterator<Item = (String, &'f Vec<u8>)>) -> Store {
     store
 }
 
-/// Returns the files of a store. Index files are listed by their order, because one that has lost its name gets another.
+/// Returns the files of a store. Index files are listed by their order, because one that has lost
+/// its name gets another.
 fn contents(store: &Store) -> BTreeMap<String, Vec<u8>> {
     let mut indexes = 0..;
     let files = store.files().map(|(path, file)| {

@@ -1,4 +1,5 @@
-//! Tests that apply to both brokers: archives, invalid input, reports, capsules, samples, comparisons and the command line.
+//! Tests that apply to both brokers: archives, invalid input, reports, capsules, samples,
+//! comparisons and the command line.
 
 #[path = "../support/mod.rs"]
 mod support;

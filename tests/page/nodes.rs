@@ -1,4 +1,5 @@
-//! Compares two replicas to show what is lost by keeping one of them. The input is their stores or their `offsets` files.
+//! Compares two replicas to show what is lost by keeping one of them. The input is their stores or
+//! their `offsets` files.
 
 use crate::support::kafka_archive;
 use crate::support::program::{OnDisk, exit_status, storescope};
@@ -14,7 +15,8 @@ fn json(output: &Output) -> Json {
         .unwrap_or_else(|error| panic!("{error}: {}", String::from_utf8_lossy(&output.stderr)))
 }
 
-/// Returns a replica that lacks the last `without` messages, and whose group `orders` has committed the offset `orders` in TopicA.
+/// Returns a replica that lacks the last `without` messages, and whose group `orders` has committed
+/// the offset `orders` in TopicA.
 fn node(name: &str, without: usize, orders: i64) -> OnDisk {
     let case = case("clean-shutdown");
     let mut store = case.store();
@@ -33,7 +35,8 @@ fn node(name: &str, without: usize, orders: i64) -> OnDisk {
     node
 }
 
-/// After two failovers, one node has the complete log and old committed offsets. The other has newer offsets and lacks two messages.
+/// After two failovers, one node has the complete log and old committed offsets. The other has
+/// newer offsets and lacks two messages.
 #[test]
 fn one_node_has_the_log_and_the_other_the_committed_offsets() {
     let (long, short) = (node("long", 0, 12), node("short", 2, 40));
@@ -57,7 +60,8 @@ fn one_node_has_the_log_and_the_other_the_committed_offsets() {
         "{said}"
     );
 
-    // The other host's `offsets` file gives the same offsets as its store, but its logs cannot be compared.
+    // The other host's `offsets` file gives the same offsets as its store, but its logs cannot be
+    // compared.
     let small = OnDisk::empty("small");
     let file = small.0.join("short.json");
     fs::write(

@@ -1,4 +1,5 @@
-//! Runs the fuzz targets on valid inputs with seeded random damage. `FUZZ_CORPUS=DIR` also saves the valid inputs for the fuzzer.
+//! Runs the fuzz targets on valid inputs with seeded random damage. `FUZZ_CORPUS=DIR` also saves
+//! the valid inputs for the fuzzer.
 
 #[path = "../../fuzz/parsers.rs"]
 mod targets;

@@ -1,4 +1,5 @@
-//! Tests that the message table continues after damage, and finds the rows at an offset or in a range.
+//! Tests that the message table continues after damage, and finds the rows at an offset or in a
+//! range.
 
 use crate::support::{case, kafka, recover, recovery_options, store_of};
 use storescope::broker::RecoveryOptions;

@@ -135,7 +135,8 @@ fn the_script_accepts_a_settings_file_in_the_store() {
     assert!(done.status.success(), "{done:?}");
 }
 
-/// The copy's path may reach the store by another spelling, through a link in the store, or by being a link itself.
+/// The copy's path may reach the store by another spelling, through a link in the store, or by
+/// being a link itself.
 #[test]
 fn no_copy_is_made_in_the_store() {
     let script = default_script();

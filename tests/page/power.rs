@@ -1,5 +1,5 @@
-//! Compares the crash lab's power failures with recordings of real brokers: their files in the page cache, and the flushed length of each.
-//! `tests/brokers/power.sh` makes the recordings.
+//! Compares the crash lab's power failures with recordings of real brokers: their files in the page
+//! cache, and the flushed length of each. `tests/brokers/power.sh` makes the recordings.
 
 use crate::support::kafka_archive::{self, Case};
 use crate::support::{assert_none, parallel_map, root, store_of};
@@ -75,7 +75,8 @@ fn bytes(file: &dyn ReadAt) -> Vec<u8> {
     bytes
 }
 
-/// Returns the offset of the first changed byte in each changed file. It is 0 for a created or deleted file.
+/// Returns the offset of the first changed byte in each changed file. It is 0 for a created or
+/// deleted file.
 fn changed(was: &BTreeMap<StorePath, Vec<u8>>, now: &Store) -> BTreeMap<String, u64> {
     let mut changed = BTreeMap::new();
     for (path, file) in now.files() {
@@ -116,7 +117,8 @@ fn is_all_unflushed(crash: &Case, record: &LogRecordSpan) -> bool {
     place.offset >= up_to(crash, "forced", place.file.as_str()) && !queues.any(is_forced)
 }
 
-/// Returns the length of a file that no power failure can change. The index, the checkpoint and similar files never change.
+/// Returns the length of a file that no power failure can change. The index, the checkpoint and
+/// similar files never change.
 fn surely_on_disk(crash: &Case, what: &str, path: &str) -> u64 {
     match path.starts_with("commitlog/")
         || path.starts_with("consumequeue/")
@@ -127,9 +129,10 @@ fn surely_on_disk(crash: &Case, what: &str, path: &str) -> u64 {
     }
 }
 
-/// The user picks the first unflushed record. If the choice is right, every state that the lab produces differs only in bytes that the real
-/// broker had not flushed, whatever the order of page writes. If it is wrong and the files cannot show that, whatever they prove to be on
-/// disk is still kept.
+/// The user picks the first unflushed record. If the choice is right, every state that the lab
+/// produces differs only in bytes that the real broker had not flushed, whatever the order of page
+/// writes. If it is wrong and the files cannot show that, whatever they prove to be on disk is
+/// still kept.
 #[test]
 fn a_power_loss_removes_nothing_that_the_real_broker_had_flushed() {
     let crashes = crashes();
@@ -163,8 +166,8 @@ fn a_power_loss_removes_nothing_that_the_real_broker_had_flushed() {
                 let changed = changed(&was, &left);
                 if kept == SurvivingPages::Nothing && !is_forced {
                     lost += 1;
-                    // The filler at the end of a log file has the time of the message that did not fit, so the checkpoint covers that
-                    // message too early.
+                    // The filler at the end of a log file has the time of the message that did not
+                    // fit, so the checkpoint covers that message too early.
                     if !changed.contains_key(log) && place.offset > 0 {
                         wrong.push(format!("{log}:{}: counts as forced", place.offset));
                     }

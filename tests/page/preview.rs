@@ -11,14 +11,16 @@ use storescope::recovery::result::preview::{StartupPreview, preview_file_filter}
 use storescope::store::{Store, StorePath};
 use storescope::view_model::results::preview::sentences;
 
-/// Compares both previews with the recovery: the one before the log is read, and the earlier one from the file listing.
+/// Compares both previews with the recovery: the one before the log is read, and the earlier one
+/// from the file listing.
 fn difference(store: &Store, asked: &RecoveryOptions) -> Option<String> {
     let outcome = brokers::recover(store, asked, false, &mut |_| {}).unwrap();
     let outcome = outcome.outcome;
     let foreseen = brokers::broker_for(store, asked)
         .foresee(store, asked)
         .unwrap();
-    // If startup fails earlier, there is no step about the shutdown to compare the listing's preview with.
+    // If startup fails earlier, there is no step about the shutdown to compare the listing's
+    // preview with.
     let has_looked = !foreseen.is_refused || foreseen.steps.len() > 1;
     let glanced = brokers::preview_from_listing(listing_only(store), asked).filter(|_| has_looked);
     let at_a_glance = glanced.and_then(|glanced| preview_mismatch(&glanced, &outcome));
@@ -38,7 +40,8 @@ fn listing_only(store: &Store) -> Store {
     listed
 }
 
-/// Checks that each step of the preview is a step of the recovery, and that a predicted refusal happens.
+/// Checks that each step of the preview is a step of the recovery, and that a predicted refusal
+/// happens.
 fn preview_mismatch(foreseen: &StartupPreview, outcome: &Outcome) -> Option<String> {
     let alike = |told: &&storescope::recovery::Step| {
         let mut steps = outcome.trace.steps.iter();
@@ -98,7 +101,8 @@ fn the_listing_preview_shows_a_directory_that_stops_kafka_and_no_byte_counts() {
     );
 }
 
-/// The file names suggest 0.10, which treats a corrupt checkpoint as empty. The batches may reveal a version that exits instead.
+/// The file names suggest 0.10, which treats a corrupt checkpoint as empty. The batches may reveal
+/// a version that exits instead.
 #[test]
 fn the_listing_preview_shows_only_the_shutdown_marker_if_the_version_is_uncertain() {
     let mut dropped = Store::new("kafka");

@@ -162,7 +162,8 @@ fn inputs_have_the_checksums_of_the_files_that_recovery_reads() {
     assert!(html.contains(&inputs::digest(&inputs)));
 }
 
-/// Searches for the topics, hosts and properties of the recorded messages, as the real decoder reads them.
+/// Searches for the topics, hosts and properties of the recorded messages, as the real decoder
+/// reads them.
 #[test]
 fn nothing_of_any_message_is_in_a_report() {
     let with_messages: Vec<Case> = cases()
@@ -193,7 +194,8 @@ fn nothing_of_any_message_is_in_a_report() {
         secrets.retain(|secret| {
             secret.len() >= 4 && !secret.bytes().all(|byte| byte.is_ascii_digit())
         });
-        // The cases use ordinary words as keys, and some occur in the report's own text. So keep only strings with more than letters.
+        // The cases use ordinary words as keys, and some occur in the report's own text. So keep
+        // only strings with more than letters.
         secrets
             .retain(|secret| topics.contains(secret) || !secret.chars().all(char::is_alphabetic));
         let (store, outcome) = outcome_of(case);
@@ -401,7 +403,8 @@ fn a_redacted_report_still_names_the_affected_versions() {
     }
 }
 
-/// Code hosts turn plain text into links, mentions and formulas despite escaping, and editors interpret invisible characters.
+/// Code hosts turn plain text into links, mentions and formulas despite escaping, and editors
+/// interpret invisible characters.
 #[test]
 fn a_name_cannot_become_a_link_mention_or_control_sequence_in_an_unredacted_report() {
     let names = [

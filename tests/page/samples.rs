@@ -6,7 +6,8 @@ use storescope::language::Language;
 use storescope::recovery::result::outcome::{EndKind, Outcome};
 use storescope::view_model::navigation::stories::{self, STORIES};
 
-/// Each RocketMQ sample with its case. `cargo xtask samples` packs them, and has a test that the list is the same.
+/// Each RocketMQ sample with its case. `cargo xtask samples` packs them, and has a test that the
+/// list is the same.
 const CASES: [(&str, &str); 9] = [
     ("torn-tail", "crash-torn-tail-body"),
     ("flipped-byte", "crash-crc-first-file-rescan"),

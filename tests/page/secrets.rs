@@ -1,6 +1,7 @@
-//! A redacted report contains no user data. These tests replace every body, key, tag, property, topic, host, file name and setting in real
-//! stores with random secrets. They then search every report format for the secrets: as text, in common encodings, and as checksums, from
-//! which a short text is easy to guess.
+//! A redacted report contains no user data. These tests replace every body, key, tag, property,
+//! topic, host, file name and setting in real stores with random secrets. They then search every
+//! report format for the secrets: as text, in common encodings, and as checksums, from which a
+//! short text is easy to guess.
 
 use crate::capsule;
 use crate::support::case::StoreFiles;
@@ -24,7 +25,8 @@ use storescope::what_if::evidence::collect_evidence;
 /// The minimum length of a searched byte string. Shorter ones occur in any text by chance.
 const SHORTEST: usize = 6;
 
-/// Generates secrets of the same length as the data they replace, so that a store keeps its layout. A name always gets the same secret.
+/// Generates secrets of the same length as the data they replace, so that a store keeps its layout.
+/// A name always gets the same secret.
 struct Secrets {
     rng: fastrand::Rng,
     drawn: BTreeSet<Vec<u8>>,
@@ -44,7 +46,8 @@ impl Secrets {
         self.rng.usize(..limit)
     }
 
-    /// Generates letters and digits, Chinese characters, or only digits if the result is long enough to be an account number.
+    /// Generates letters and digits, Chinese characters, or only digits if the result is long
+    /// enough to be an account number.
     fn draw(&mut self, length: usize) -> Vec<u8> {
         const LETTERS: &[u8] = b"abcdefghijkmnpqrstuvwxyzABCDEFGHJKLMNPQRSTUVWXYZ0123456789";
         let secret: Vec<u8> = match self.below(4) {
@@ -220,8 +223,8 @@ fn is_own(name: &str) -> bool {
     storescope::recovery::replay::reserved_names::is_broker_defined_path(name) || name == "%SYS%"
 }
 
-/// Replaces each message's body, topic and properties, and recomputes its checksum. Every fifth body is then corrupted, so that only its
-/// checksum still reveals the secret.
+/// Replaces each message's body, topic and properties, and recomputes its checksum. Every fifth
+/// body is then corrupted, so that only its checksum still reveals the secret.
 fn edit_messages(log: &mut [u8], secrets: &mut Secrets, tags: &mut BTreeMap<i64, i64>, start: i64) {
     let int =
         |log: &[u8], at: usize| i32::from_be_bytes(log[at..at + 4].try_into().unwrap()) as usize;
@@ -407,7 +410,8 @@ fn reports_of_sampled_rocketmq_stores_reveal_no_secret() {
     assert_none_revealed(told, 2000);
 }
 
-/// Replaces every run of text in uncompressed batches with a secret. Some checksums are recomputed, and the other batches become corrupt.
+/// Replaces every run of text in uncompressed batches with a secret. Some checksums are recomputed,
+/// and the other batches become corrupt.
 fn edit_batches(log: &mut [u8], secrets: &mut Secrets) {
     let mut at = 0;
     while at + 61 <= log.len() {

@@ -1,4 +1,5 @@
-//! The summary of every recorded case: its sentences are complete and short, and the cause of a loss names a file.
+//! The summary of every recorded case: its sentences are complete and short, and the cause of a
+//! loss names a file.
 
 use crate::support::{self, kafka, parallel_map};
 use storescope::broker::RecoveryOptions;

@@ -18,8 +18,9 @@ fn under(store: &Store, asked: &RecoveryOptions, release: &str) -> Outcome {
     what_if.recover(store, &mut |_| {}).unwrap().outcome
 }
 
-/// The queues lag after a clean shutdown. 4.9 dispatches the missing messages at startup, and 5.1 resumes at the log end. 5.3 and 5.5
-/// dispatch during recovery, but skip the first missing message.
+/// The queues lag after a clean shutdown. 4.9 dispatches the missing messages at startup, and 5.1
+/// resumes at the log end. 5.3 and 5.5 dispatch during recovery, but skip the first missing
+/// message.
 #[test]
 fn a_store_whose_queues_lag_is_caught_up_by_some_versions_only() {
     let case = case("clean-lag");
@@ -90,7 +91,8 @@ fn an_upgrade_may_start_with_every_later_version() {
     assert_eq!(later.onward, all[8..]);
 }
 
-/// The summary that the page gets for another version has the same verdict differences as the full outcome.
+/// The summary that the page gets for another version has the same verdict differences as the full
+/// outcome.
 #[test]
 fn the_summary_of_another_version_keeps_its_verdict_and_omits_its_lists() {
     let case = case("crash-lag");
@@ -108,7 +110,8 @@ fn the_summary_of_another_version_keeps_its_verdict_and_omits_its_lists() {
         .collect();
     assert_eq!(told, whole.verdict);
     assert!(beside.outcome.trace.steps.is_empty() && beside.outcome.files.is_empty());
-    // 4.9 recovers before it loads the delay levels, so a delayed message is delivered immediately. 5.1 loads them first.
+    // 4.9 recovers before it loads the delay levels, so a delayed message is delivered immediately.
+    // 5.1 loads them first.
     let is_hazard = |differs: &&ComparedVerdictField| matches!(differs, ComparedVerdictField::Hazard { hazard, left: Some(_), right: None } if hazard == "hazard-delivery-time");
     assert_eq!(told.iter().filter(is_hazard).count(), 1, "{told:?}");
     let levels = beside.parted.iter().find(|pair| {
@@ -155,8 +158,8 @@ fn every_candidate_gets_a_verdict_if_the_files_do_not_reveal_the_version() {
     assert!(found.iter().any(|candidate| !candidate.differs.is_empty()));
 }
 
-/// Kafka verifies nothing after a clean shutdown. Without the marker, it reads from the recovery point on. The goldens were recorded
-/// without the marker.
+/// Kafka verifies nothing after a clean shutdown. Without the marker, it reads from the recovery
+/// point on. The goldens were recorded without the marker.
 #[test]
 fn without_the_shutdown_marker_a_directory_is_checked_from_the_recovery_point_on() {
     let flag = StorePath::new(".kafka_cleanshutdown");

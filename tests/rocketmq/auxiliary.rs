@@ -1,4 +1,5 @@
-//! Auxiliary RocketMQ stores that storescope does not simulate are reported, and the verdict claims nothing about them.
+//! Auxiliary RocketMQ stores that storescope does not simulate are reported, and the verdict claims
+//! nothing about them.
 
 use crate::support;
 use crate::support::case::{Case, LayoutCase, StoreFiles};
@@ -120,7 +121,8 @@ fn a_limit_is_in_the_headline_in_a_chip_in_the_text_and_in_the_json() {
     }
 }
 
-/// Rebuilding file-based queues would be a wrong prediction here, and so would reporting them as missing.
+/// Rebuilding file-based queues would be a wrong prediction here, and so would reporting them as
+/// missing.
 #[test]
 fn queues_in_rocksdb_are_neither_lost_nor_rebuilt_as_files() {
     let in_rocksdb = |store: &mut StoreFiles| {
@@ -299,7 +301,8 @@ fn the_log_of_an_alternative_layout_ends_where_the_real_broker_ends_it() {
     }
 }
 
-/// Queues that are only in RocksDB are simulated, so the verdict has no limit and every message gets its entry back.
+/// Queues that are only in RocksDB are simulated, so the verdict has no limit and every message
+/// gets its entry back.
 #[test]
 fn queues_in_rocksdb_are_rebuilt_from_the_log() {
     let (form, outcome) = form("rocksdb", |_| {});

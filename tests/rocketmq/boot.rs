@@ -1,4 +1,5 @@
-//! Compares with a real broker process which port settings and which state of the `lock` file let it start.
+//! Compares with a real broker process which port settings and which state of the `lock` file let
+//! it start.
 #![cfg(target_os = "linux")] // elsewhere nobody is asked who holds a lock
 
 use crate::support::program::{OnDisk, exit_status, hold_lock, storescope};

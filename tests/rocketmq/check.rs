@@ -1,4 +1,5 @@
-//! `check` finds each kind of damage at its exact bytes, and finds nothing in an untouched store of the real broker.
+//! `check` finds each kind of damage at its exact bytes, and finds nothing in an untouched store of
+//! the real broker.
 
 use crate::support;
 use crate::support::case::StoreFiles;
@@ -36,7 +37,8 @@ fn a_store_that_was_stopped_and_not_touched_has_no_finding_above_info() {
     assert_eq!(clean, releases, "a clean store of each release");
 }
 
-/// After retention deletes the oldest log files, the queues and the index point to them for a while.
+/// After retention deletes the oldest log files, the queues and the index point to them for a
+/// while.
 #[test]
 fn retention_is_no_damage() {
     let checked = check_case("clean-retention-first-deleted");
@@ -328,7 +330,8 @@ fn messages_before_the_first_index_file_are_reported() {
     assert_eq!(find(&checked, "index-lost").severity, Severity::Warning);
 }
 
-/// A file begins before the previous one ends, so its records are duplicated or not at their stored offsets.
+/// A file begins before the previous one ends, so its records are duplicated or not at their stored
+/// offsets.
 #[test]
 fn files_that_overlap_are_found() {
     let checked = check_modified(|store| {
@@ -345,7 +348,8 @@ fn files_that_overlap_are_found() {
     );
 }
 
-/// 4.9 dispatched delayed messages before it loaded the delay levels, so their entries have a tag hash instead of the delivery time.
+/// 4.9 dispatched delayed messages before it loaded the delay levels, so their entries have a tag
+/// hash instead of the delivery time.
 #[test]
 fn a_delivery_time_that_was_lost_is_reported() {
     const DELAYED: &str = "consumequeue/SCHEDULE_TOPIC_XXXX/1/00000000000000000000";
@@ -354,7 +358,8 @@ fn a_delivery_time_that_was_lost_is_reported() {
     assert_eq!(kinds(&checked), BTreeSet::from(["unit-deliver-time"]));
 }
 
-/// A queue can have a million garbage entries. The first thousand are classified, and the rest are only counted.
+/// A queue can have a million garbage entries. The first thousand are classified, and the rest are
+/// only counted.
 #[test]
 fn garbage_entries_beyond_a_limit_are_only_counted() {
     let checked = check_modified(|store| {
@@ -363,7 +368,8 @@ fn garbage_entries_beyond_a_limit_are_only_counted() {
             store.files.insert(path, vec![0xff; 320]);
         }
     });
-    // There are 80 files of 16 entries. 61 entries are valid, 1,000 are classified, and one finding counts the rest.
+    // There are 80 files of 16 entries. 61 entries are valid, 1,000 are classified, and one finding
+    // counts the rest.
     let counted = find(&checked, "units-not-told-apart");
     assert_eq!(counted.severity, Severity::Warning);
     assert!(counted.sentence.starts_with("219"), "{counted:?}");
@@ -425,7 +431,8 @@ fn check_reports_auxiliary_stores() {
     assert_found(&checked, "unit-no-extension", QUEUE, 52, 8);
 }
 
-/// A broker never indexes a rolled-back message. One that a queue and the index point at is a filler from a repair.
+/// A broker never indexes a rolled-back message. One that a queue and the index point at is a
+/// filler from a repair.
 #[test]
 fn a_filler_for_a_destroyed_message_is_reported() {
     const SYS_FLAG: usize = 222 + 36;
@@ -551,7 +558,8 @@ fn a_finding_names_the_recovery_step_that_it_affects() {
     let never_read = check_case("clean-crc-first-file");
     assert_eq!(find(&never_read, "record-crc").depends_on, None);
 
-    // Apply the same damage to the file where the scan begins, and to a file that recovery does not open.
+    // Apply the same damage to the file where the scan begins, and to a file that recovery does not
+    // open.
     for (id, at, bytes) in [
         ("record-crc", 100, vec![0xff]),
         ("record-magic", 4, vec![7, 7, 7, 7]),
@@ -568,7 +576,8 @@ fn a_finding_names_the_recovery_step_that_it_affects() {
         assert!(hung(LAST_LOG), "{id}: the scan ended there");
         assert!(!hung(LOG), "{id}: no start looked there");
     }
-    // Recovery ignores an entry in the middle of a queue, but truncates one that points past the log end.
+    // Recovery ignores an entry in the middle of a queue, but truncates one that points past the
+    // log end.
     let checked = check_modified(|store| write_queue_entry(store, 2, (1800, 300, 0)));
     assert_eq!(find(&checked, "unit-orphan").depends_on, None);
     let last = "consumequeue/TopicA/0/00000000000000000960";
@@ -609,7 +618,8 @@ fn a_long_list_ends_and_says_so() {
     );
 }
 
-/// For every case, `check` finishes, its findings are sorted, and their locations are inside their files.
+/// For every case, `check` finishes, its findings are sorted, and their locations are inside their
+/// files.
 #[test]
 fn every_case_is_checked_to_the_end() {
     let all = cases();

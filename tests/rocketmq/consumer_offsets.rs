@@ -1,5 +1,6 @@
-//! Compares committed offsets with the real broker: queue ends and group rows as `mqadmin` prints them, the first message that a group
-//! receives, and which of the damaged offset files the broker loads.
+//! Compares committed offsets with the real broker: queue ends and group rows as `mqadmin` prints
+//! them, the first message that a group receives, and which of the damaged offset files the broker
+//! loads.
 
 use crate::support::case::{Case, StoreFiles, gunzip};
 use crate::support::{
@@ -143,7 +144,8 @@ fn group_row<'p>(ours: &'p ConsumerOffsets, row: &Value) -> Option<&'p GroupProg
     ours.groups.iter().find(is)
 }
 
-/// Compares with `consumerProgress` rows: group, topic, queue, broker offset, consumer offset and store time of the last consumed message.
+/// Compares with `consumerProgress` rows: group, topic, queue, broker offset, consumer offset and
+/// store time of the last consumed message.
 fn differing_group(ours: &ConsumerOffsets, golden: &Value) -> Option<String> {
     for row in golden["consumerProgress"].as_array().unwrap() {
         let Some(group) = group_row(ours, row) else {
@@ -168,8 +170,9 @@ fn differing_group(ours: &ConsumerOffsets, golden: &Value) -> Option<String> {
     None
 }
 
-/// Compares what a group receives next. A row has the group, topic, queue, the broker's offset reply, the pull replies, and the first
-/// message's entry and queue offset, or the offset at which the consumer waits.
+/// Compares what a group receives next. A row has the group, topic, queue, the broker's offset
+/// reply, the pull replies, and the first message's entry and queue offset, or the offset at which
+/// the consumer waits.
 fn differing_next(ours: &ConsumerOffsets, golden: &Value) -> Option<String> {
     for row in golden["next"].as_array().unwrap() {
         let Some(group) = group_row(ours, row) else {
@@ -654,7 +657,8 @@ fn dead_letter_messages_are_reported() {
     made().assert_no_finding("positions-dead-letters");
 }
 
-/// Users mistake the topic of these events for a backup of the messages that their consumers skipped.
+/// Users mistake the topic of these events for a backup of the messages that their consumers
+/// skipped.
 #[test]
 fn offset_moved_events_are_explained() {
     let made = || Scenario::of("4.9.3", "clean-shutdown");
@@ -670,8 +674,9 @@ fn member(mut made: Scenario, confirmed: i64) -> Scenario {
     made.put("epochFileCheckpoint", "0\n1\n1-0\n")
 }
 
-/// The controller elects a node whose log extends past its confirm offset. The real 5.1.4 left those messages out of the queues and reused
-/// their queue offsets. Later versions dispatched them all.
+/// The controller elects a node whose log extends past its confirm offset. The real 5.1.4 left
+/// those messages out of the queues and reused their queue offsets. Later versions dispatched them
+/// all.
 #[test]
 fn messages_after_the_confirm_offset_are_reported() {
     let id = "positions-unconfirmed";
@@ -686,7 +691,8 @@ fn messages_after_the_confirm_offset_are_reported() {
         let lines = String::from_utf8(lines).unwrap();
         let lines = lines.lines().map(serde_json::from_str);
         let goldens: Vec<Value> = lines.collect::<Result<_, _>>().unwrap();
-        // Each node was made master twice: without a slave, and with one that has not connected yet.
+        // Each node was made master twice: without a slave, and with one that has not connected
+        // yet.
         for pair in goldens.chunks(2) {
             let made = Scenario::of(release, pair[0]["case"].as_str().unwrap());
             let made = member(made, pair[0]["confirmed"].as_i64().unwrap());
@@ -707,8 +713,8 @@ fn messages_after_the_confirm_offset_are_reported() {
     alone.assert_no_finding(id);
 }
 
-/// `storeType` was changed on an existing store, so the queue files end early and RocksDB has the later entries. The golden records what
-/// the real broker serves with each setting.
+/// `storeType` was changed on an existing store, so the queue files end early and RocksDB has the
+/// later entries. The golden records what the real broker serves with each setting.
 #[test]
 fn a_store_type_that_was_changed_in_place_is_reported() {
     let id = "positions-store-type-changed";

@@ -1,6 +1,6 @@
-//! Reproduces publicly reported RocketMQ incidents, and checks what storescope reports for each version. The stores have four log files of
-//! 8192 bytes, and 179 messages of 172 bytes in one queue; see `FieldStores.java`. `oracle.rs` verifies that these outcomes match the real
-//! broker.
+//! Reproduces publicly reported RocketMQ incidents, and checks what storescope reports for each
+//! version. The stores have four log files of 8192 bytes, and 179 messages of 172 bytes in one
+//! queue; see `FieldStores.java`. `oracle.rs` verifies that these outcomes match the real broker.
 
 use crate::support::case::Case;
 use crate::support::{cases, recover, recovery_options, store_of};
@@ -119,7 +119,8 @@ impl RecoveredCase {
     }
 }
 
-/// Returns the body's length. From 5.2 on, the properties have one more separator and the body is shorter.
+/// Returns the body's length. From 5.2 on, the properties have one more separator and the body is
+/// shorter.
 fn body_length(start: &RecoveredCase) -> i64 {
     let log = &start.case.store().files["commitlog/00000000000000000000"];
     i32::from_be_bytes(log[84..88].try_into().unwrap()).into()
@@ -246,7 +247,8 @@ fn lost_queues_are_rebuilt_after_a_crash_and_in_5_1_never_after_a_clean_shutdown
         assert_eq!(start.queue("abc"), rebuilt);
         assert_eq!(start.has_hazard("hazard-lag-stays"), rebuilt.is_none());
     });
-    // Retention deleted the first 47 messages. Seven blank entries precede the first real one, and are not messages.
+    // Retention deleted the first 47 messages. Seven blank entries precede the first real one, and
+    // are not messages.
     in_each_version("rmq-11-queues-lost-front-gone", |_, start| {
         assert_eq!(start.queue("abc"), Some((47, 179)));
         let fillers = start.queue_entries().into_iter();
@@ -481,7 +483,8 @@ fn the_confirm_offset_becomes_the_offset_of_the_last_valid_message() {
     });
 }
 
-/// The transaction check's committed offset is in a separate file, and the half messages that it reads again are in the log.
+/// The transaction check's committed offset is in a separate file, and the half messages that it
+/// reads again are in the log.
 #[test]
 fn half_messages_after_the_committed_offset_can_be_read_again() {
     in_each_version("rmq-33-half-messages", |_, start| {

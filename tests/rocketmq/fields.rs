@@ -1,4 +1,5 @@
-//! The field trees of the bytes view match the real decoder, for every message of the dumped stores.
+//! The field trees of the bytes view match the real decoder, for every message of the dumped
+//! stores.
 
 use crate::support::case::Case;
 use crate::support::{case, cases, parallel_map, recovery_options, store_of};
@@ -107,7 +108,8 @@ fn assert_is_message(tree: &FieldTree, want: &Json, lengths_add_up: bool) {
 fn compare_messages(case: &Case) -> usize {
     let Some(dump) = case.dump() else { return 0 };
     let (store, asked) = (store_of(case.store()), recovery_options(case));
-    // Text with a flipped bit may decode differently. The dump test in `oracle.rs` covers those messages.
+    // Text with a flipped bit may decode differently. The dump test in `oracle.rs` covers those
+    // messages.
     let plain = |line: &&Json| {
         line["end"].is_null() && !line["topic"].as_str().unwrap().contains('\u{fffd}')
     };

@@ -1,5 +1,5 @@
-//! Tests the hazards, which are harms that the broker does not report. The real broker's queue entries, index entries and queue offset
-//! table are compared with the messages in its log.
+//! Tests the hazards, which are harms that the broker does not report. The real broker's queue
+//! entries, index entries and queue offset table are compared with the messages in its log.
 
 use crate::support::advice::advised;
 use crate::support::case::Case;
@@ -63,7 +63,8 @@ struct Message {
 }
 
 impl RecoveredCase {
-    /// Returns the valid scanned messages that belong in a queue, up to where a new master truncated the log.
+    /// Returns the valid scanned messages that belong in a queue, up to where a new master
+    /// truncated the log.
     fn scanned(&self) -> Vec<Message> {
         let end = self.ready("commitLog")["maxOffset"].as_i64();
         let end = end.unwrap_or(i64::MAX);
@@ -100,7 +101,8 @@ impl RecoveredCase {
         found
     }
 
-    /// Returns a part of the real broker's final state. The golden omits parts that did not change after `load()`.
+    /// Returns a part of the real broker's final state. The golden omits parts that did not change
+    /// after `load()`.
     fn ready(&self, part: &str) -> &Value {
         let golden = &self.case.golden;
         let (load, ready) = (&golden["afterLoad"], &golden["afterReput"]);
@@ -217,7 +219,8 @@ fn a_queue_offset_that_the_real_broker_reuses_is_reported() {
     assert!(given_again > 20, "{given_again}");
 }
 
-/// From 5.3.2 on, dispatch after a clean shutdown skips exactly the first message that is in no queue.
+/// From 5.3.2 on, dispatch after a clean shutdown skips exactly the first message that is in no
+/// queue.
 #[test]
 fn the_first_lagging_message_is_left_out_from_5_3_on() {
     for release in ["5.3.3", "5.5.1"] {
@@ -239,7 +242,8 @@ fn the_first_lagging_message_is_left_out_from_5_3_on() {
     );
 }
 
-/// In 4.4, and from 5.0 to 5.3.1, nothing is dispatched after a clean shutdown, and dispatch resumes at the log end.
+/// In 4.4, and from 5.0 to 5.3.1, nothing is dispatched after a clean shutdown, and dispatch
+/// resumes at the log end.
 #[test]
 fn a_lag_is_permanent_in_5_1() {
     let lag = recover_labelled("5.1.4/clean-lag");
@@ -266,7 +270,8 @@ fn a_lost_queue_is_not_rebuilt_while_another_is_further() {
     }
     let crash = recover_labelled("4.9.3/crash-cq-deleted-one");
     assert!(crash.hazard_with_id("hazard-other-queue-ahead").is_none());
-    // After a crash, the queue is rebuilt from the first scanned file on, and blank entries fill its front.
+    // After a crash, the queue is rebuilt from the first scanned file on, and blank entries fill
+    // its front.
     let filler = |unit: &&Value| unit[1].as_i64() == Some(i64::from(i32::MAX));
     let queues = crash.ready("consumeQueues").as_array().unwrap();
     let fillers = queues
@@ -305,7 +310,8 @@ fn index_entries_are_lost_by_a_plain_crash() {
     assert!(place.unwrap().file.as_str().starts_with("index/"));
 }
 
-/// From 4.9.2 to 4.9.8 the delay levels are loaded after recovery, so rebuilt entries have a tag hash instead of a delivery time.
+/// From 4.9.2 to 4.9.8 the delay levels are loaded after recovery, so rebuilt entries have a tag
+/// hash instead of a delivery time.
 #[test]
 fn delivery_times_are_lost_in_4_9() {
     let times = |start: &RecoveredCase| {
@@ -469,7 +475,8 @@ fn every_hazard_is_met_in_a_real_store() {
         .collect();
     let texts = Language::English.texts();
     let kinds = texts.filter_map(|(key, _)| key.strip_prefix("finding."));
-    // Timer hazards have their own stores, and only a complete broker delivers staged messages twice.
+    // Timer hazards have their own stores, and only a complete broker delivers staged messages
+    // twice.
     let of_whole_brokers = ["hazard-committed-twice", "hazard-delayed-twice"];
     let kinds =
         kinds.filter(|id| !id.starts_with("hazard-timer-") && !of_whole_brokers.contains(id));

@@ -1,8 +1,10 @@
-//! storescope lists exactly the messages that consumers lose. The expected list comes from three independent sources: the messages of the
-//! undamaged store, the damaged bytes, and the real broker's queues after startup.
+//! storescope lists exactly the messages that consumers lose. The expected list comes from three
+//! independent sources: the messages of the undamaged store, the damaged bytes, and the real
+//! broker's queues after startup.
 //!
-//! `tests/cases/rocketmq/undamaged.txt.gz` has a line for each message after a `= RELEASE SEED BASE` header: its topic, queue, queue
-//! offset, commit log offset and size, and its body's offset, length and checksum.
+//! `tests/cases/rocketmq/undamaged.txt.gz` has a line for each message after a
+//! `= RELEASE SEED BASE` header: its topic, queue, queue offset, commit log offset and size, and
+//! its body's offset, length and checksum.
 
 use crate::support::case::{Case, StoreFiles, gunzip};
 use crate::support::losses::lost_messages;
@@ -98,7 +100,8 @@ fn remains_of(log: &BTreeMap<usize, &[u8]>, message: &Message) -> Remains {
     let is_whole = record.len() >= message.size
         && int(message.body - 4) == Some(message.body_len)
         && body.is_some_and(|body| body.is_empty() || rocketmq_crc32(body) == message.body_crc);
-    // Recovery accepts zeroed properties. Unless the keys survive, no application finds the message.
+    // Recovery accepts zeroed properties. Unless the keys survive, no application finds the
+    // message.
     let rest = record
         .get(message.body + message.body_len..message.size)
         .unwrap_or(&[]);
@@ -132,7 +135,8 @@ fn queue_entries_of(store: &StoreFiles) -> BTreeSet<Name> {
     units
 }
 
-/// Returns the topic, queue and commit log offset of each queue entry in the real broker after startup.
+/// Returns the topic, queue and commit log offset of each queue entry in the real broker after
+/// startup.
 fn reached(golden: &Value) -> BTreeSet<Name> {
     let of = |member: &str| match &golden["afterReput"][member] {
         Value::Null => &golden["afterLoad"][member],
@@ -255,7 +259,8 @@ impl ReadAt for WatchedFile {
     }
 }
 
-/// The assessment of a large log leaves out the old files that startup does not affect. The queues still point into them.
+/// The assessment of a large log leaves out the old files that startup does not affect. The queues
+/// still point into them.
 #[test]
 fn a_log_file_that_is_left_out_of_the_search_is_not_read() {
     let case = case("crash-crc-last-file");

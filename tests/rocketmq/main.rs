@@ -1,4 +1,5 @@
-//! RocketMQ tests: the simulated startup matches the real broker, and the views show what a store contains.
+//! RocketMQ tests: the simulated startup matches the real broker, and the views show what a store
+//! contains.
 
 #[path = "../support/mod.rs"]
 mod support;

@@ -1,4 +1,5 @@
-//! A broker has thousands of 6 MB queue files that are mostly unwritten. These tests check that little of them is read.
+//! A broker has thousands of 6 MB queue files that are mostly unwritten. These tests check that
+//! little of them is read.
 
 use crate::support::{case, losses, store_of};
 use std::cell::Cell;
@@ -38,7 +39,8 @@ impl ReadAt for Sparse {
     }
 }
 
-/// Builds a queue with entries at `numbers`, all for messages that never reached the disk. Returns the lost offsets and the bytes read.
+/// Builds a queue with entries at `numbers`, all for messages that never reached the disk. Returns
+/// the lost offsets and the bytes read.
 fn lost_and_read(numbers: &[u64]) -> (Vec<i64>, usize) {
     const LOG: &str = "commitlog/00000000000000000000";
     let mut files = case("crash-tiny").store();

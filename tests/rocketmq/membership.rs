@@ -1,5 +1,5 @@
-//! Compares a node in controller mode with the real classes: its epochs and identity at startup, its queues before it has a role and as
-//! master, and what it truncates as a slave.
+//! Compares a node in controller mode with the real classes: its epochs and identity at startup,
+//! its queues before it has a role and as master, and what it truncates as a slave.
 
 use crate::support::case::{StoreFiles, gunzip};
 use crate::support::{

@@ -1,4 +1,5 @@
-//! Every RocketMQ case matches the real broker: whether it starts, its state after `load()` and after dispatch, and every decoded message.
+//! Every RocketMQ case matches the real broker: whether it starts, its state after `load()` and
+//! after dispatch, and every decoded message.
 
 use crate::support::case::Case;
 use crate::support::{
@@ -8,7 +9,8 @@ use crate::support::{
 use serde_json::Value;
 use storescope::recovery::result::outcome::{EndKind, Outcome, StartupEnd};
 
-/// The number of cases that storescope may exclude from the comparison by reporting a corrupt RocksDB table.
+/// The number of cases that storescope may exclude from the comparison by reporting a corrupt
+/// RocksDB table.
 const MAX_CORRUPT_TABLES: usize = 3;
 
 /// Returns true if `load()` returned true, even if the broker hangs afterwards.
@@ -16,7 +18,8 @@ fn starts(end: &StartupEnd) -> bool {
     end.kind == EndKind::Started || end.kind == EndKind::Hangs && end.after_load
 }
 
-/// Whether the real broker reads a corrupt table during startup depends on timing, so storescope reports a limit instead of a prediction.
+/// Whether the real broker reads a corrupt table during startup depends on timing, so storescope
+/// reports a limit instead of a prediction.
 fn has_corrupt_table(outcome: &Outcome) -> bool {
     outcome.limits().any(|limit| limit.id == "rocksdb-table")
 }

@@ -1,4 +1,5 @@
-//! Tests stores with a DLedger log or compacted topics: startup matches the real broker, and losses, plans and `check` work on them.
+//! Tests stores with a DLedger log or compacted topics: startup matches the real broker, and
+//! losses, plans and `check` work on them.
 
 use crate::support::case::Case;
 use crate::support::damage::{SeededRng, damage_blindly};
@@ -39,7 +40,8 @@ fn every_startup_matches_the_real_broker() {
     assert_none(cases.iter().map(Case::label), found);
 }
 
-/// The real broker ignores the entry headers when it computes its log end, and so truncates queue entries of intact messages.
+/// The real broker ignores the entry headers when it computes its log end, and so truncates queue
+/// entries of intact messages.
 #[test]
 fn a_crash_alone_costs_the_last_messages_and_a_plan_keeps_them() {
     let case = killed();

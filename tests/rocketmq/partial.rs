@@ -1,4 +1,5 @@
-//! If only the last files of a store are provided, the verdict matches the complete store's or names the missing files.
+//! If only the last files of a store are provided, the verdict matches the complete store's or
+//! names the missing files.
 
 use crate::support::case::{Case, StoreFiles};
 use crate::support::{
@@ -52,7 +53,8 @@ fn names(finding: &Finding, path: &str, store: &StoreFiles) -> bool {
     }
 }
 
-/// Adds the files that the findings name until none is left to add. The verdict must then equal that of the complete store.
+/// Adds the files that the findings name until none is left to add. The verdict must then equal
+/// that of the complete store.
 fn verdict_difference(case: &Case) -> Option<String> {
     let store = case.store();
     let whole = recover_copy(case, &store);

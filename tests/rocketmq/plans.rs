@@ -1,5 +1,5 @@
-//! Tests the repair plans for typical RocketMQ incidents. The harness in `tests/brokers/rocketmq` checks their predictions against the real
-//! broker.
+//! Tests the repair plans for typical RocketMQ incidents. The harness in `tests/brokers/rocketmq`
+//! checks their predictions against the real broker.
 
 use crate::support::case::Case;
 use crate::support::plans::{self, plans_of, remedies, steps};
@@ -18,7 +18,8 @@ fn best_and_plain(case: &Case) -> (Plan, Plan) {
     plans::best_and_plain(&store_of(case.store()), &recovery_options(case))
 }
 
-/// A bit is flipped in the first file, where the scan begins, so recovery would truncate the rest of the log.
+/// A bit is flipped in the first file, where the scan begins, so recovery would truncate the rest
+/// of the log.
 #[test]
 fn one_corrupt_record_loses_only_one_message() {
     let (best, plain) = best_and_plain(&case("crash-crc-first-file-rescan"));
@@ -36,7 +37,8 @@ fn a_damaged_length_is_worked_out_and_nothing_is_lost() {
     assert!(matches!(&steps(&best)[..], [Edit::Write { bytes, .. }] if bytes.0.len() == 1));
 }
 
-/// A queue points at a corrupt record. The consumer's decoder fails there, and skips the rest of the pulled messages.
+/// A queue points at a corrupt record. The consumer's decoder fails there, and skips the rest of
+/// the pulled messages.
 #[test]
 fn a_plan_reports_records_that_block_consumers() {
     let (best, plain) = best_and_plain(&case("crash-blank-magic-mid"));
@@ -52,7 +54,8 @@ fn a_plan_reports_records_that_block_consumers() {
     assert_eq!(plain.expect.decoder_failures(), 0);
 }
 
-/// After a clean shutdown, no version rebuilds one lost queue while another queue is further ahead. It does rebuild all of them together.
+/// After a clean shutdown, no version rebuilds one lost queue while another queue is further ahead.
+/// It does rebuild all of them together.
 #[test]
 fn a_deleted_queue_comes_back_when_all_queues_are_deleted() {
     let (best, plain) = best_and_plain(&case("clean-cq-deleted-one"));
@@ -87,8 +90,9 @@ fn deleted_queues_of_a_long_log_are_rebuilt_completely() {
     assert_eq!(best.expect.lost(), Some(0));
 }
 
-/// The first page of the log is zeroed. Rebuilt queues would begin with blank entries, and after the next restart consumers would skip the
-/// entries after those. So the plan restores the original entries.
+/// The first page of the log is zeroed. Rebuilt queues would begin with blank entries, and after
+/// the next restart consumers would skip the entries after those. So the plan restores the original
+/// entries.
 #[test]
 fn queues_whose_first_messages_are_destroyed_keep_their_front() {
     let (best, plain) = best_and_plain(&case_of("5.5.1", "fuzz-2022"));
@@ -125,7 +129,8 @@ fn a_cleanly_shut_down_store_needs_no_repair() {
     assert_eq!(plans[0].expect.lost(), Some(0));
 }
 
-/// The copy contains only valid messages, so it loses nothing more. Its fillers still show what was destroyed.
+/// The copy contains only valid messages, so it loses nothing more. Its fillers still show what was
+/// destroyed.
 #[test]
 fn a_repaired_copy_reports_its_filler_messages() {
     let case = case("clean-zero-page-mid");
@@ -154,7 +159,8 @@ fn a_misnamed_log_file_is_renamed_from_its_messages() {
     assert_eq!(best.expect.lost(), Some(0));
 }
 
-/// One byte is wrong, either in a number that recovery reads or in the topic, which then matches no queue.
+/// One byte is wrong, either in a number that recovery reads or in the topic, which then matches no
+/// queue.
 #[test]
 fn a_wrong_byte_after_the_body_costs_no_message() {
     for (label, lost) in [
@@ -206,7 +212,8 @@ fn every_cause_of_a_failed_startup_has_a_repair() {
     }
 }
 
-/// A leftover file is between two log files. Padding it to full length would lose the messages after it.
+/// A leftover file is between two log files. Padding it to full length would lose the messages
+/// after it.
 #[test]
 fn a_file_that_begins_inside_another_is_moved_away() {
     let case = case_of("5.3.3", "clean-shutdown");
@@ -229,7 +236,8 @@ fn with_duplication_on_a_plain_startup_is_not_the_best_plan() {
     assert_eq!(best.lacks, None);
 }
 
-/// An intact message has a wrong queue field. Rebuilding the queues would put it into that queue, and leave a gap in its own.
+/// An intact message has a wrong queue field. Rebuilding the queues would put it into that queue,
+/// and leave a gap in its own.
 #[test]
 fn a_message_that_names_a_wrong_queue_goes_back_to_its_own() {
     let (best, plain) = best_and_plain(&case_of("5.3.3", "fuzz-2009"));
@@ -238,7 +246,8 @@ fn a_message_that_names_a_wrong_queue_goes_back_to_its_own() {
     assert_eq!(best.expect.lost(), Some(0));
 }
 
-/// The first log file is missing. For offset 0 the broker then serves the beginning of the next file, which no client can decode.
+/// The first log file is missing. For offset 0 the broker then serves the beginning of the next
+/// file, which no client can decode.
 #[test]
 fn old_queues_lead_to_the_front_of_a_log_that_begins_later() {
     let case = case_of("5.3.3", "fuzz-2015");
@@ -255,7 +264,8 @@ fn old_queues_lead_to_the_front_of_a_log_that_begins_later() {
     );
 }
 
-/// A recovery skipped an earlier message, so all later queue entries are shifted by one, including that of the repaired message.
+/// A recovery skipped an earlier message, so all later queue entries are shifted by one, including
+/// that of the repaired message.
 #[test]
 fn a_repaired_message_is_found_in_a_shifted_queue() {
     let case = case_of("5.3.3", "fuzz-2003");
@@ -267,7 +277,8 @@ fn a_repaired_message_is_found_in_a_shifted_queue() {
     );
 }
 
-/// Up to 4.9.3, a consumer beyond the end of its queue restarts from the beginning. In later versions it waits at the end.
+/// Up to 4.9.3, a consumer beyond the end of its queue restarts from the beginning. In later
+/// versions it waits at the end.
 #[test]
 fn a_plan_counts_what_consumers_get_a_second_time() {
     let twice = |release| {
@@ -281,7 +292,8 @@ fn a_plan_counts_what_consumers_get_a_second_time() {
     assert_eq!(plain.expect.delivered_twice, Some(2));
 }
 
-/// After a clean shutdown, recovery does not read the damage. After the next crash it does, and truncates the log there.
+/// After a clean shutdown, recovery does not read the damage. After the next crash it does, and
+/// truncates the log there.
 #[test]
 fn a_startup_that_postpones_the_loss_to_the_next_crash_is_not_the_best_plan() {
     let (best, plain) = best_and_plain(&case_of("5.5.1", "clean-crc-middle-file"));

@@ -1,7 +1,8 @@
-//! The store map at each step shows the effect of the steps so far, and at the last step it matches the real broker.
+//! The store map at each step shows the effect of the steps so far, and at the last step it matches
+//! the real broker.
 //!
-//! The map is compared with an independent replay of the changes. Queue ends, marks, byte totals and counts are compared with the store's
-//! bytes before startup and with the golden after it.
+//! The map is compared with an independent replay of the changes. Queue ends, marks, byte totals
+//! and counts are compared with the store's bytes before startup and with the golden after it.
 
 use crate::support;
 use crate::support::case::{Case, StoreFiles};
@@ -72,7 +73,8 @@ impl Replay {
         }
     }
 
-    /// Applies a step's changes. Panics if a change refers to an unknown file or lane, because the map would silently omit it.
+    /// Applies a step's changes. Panics if a change refers to an unknown file or lane, because the
+    /// map would silently omit it.
     fn step(&mut self, step: &Step) {
         for change in &step.changes {
             match change {
@@ -98,7 +100,8 @@ impl Replay {
                     how,
                 } => {
                     let lane = &mut self.lanes[*lane];
-                    // A rebuilt lane continues from the same number of entries, but at a later message.
+                    // A rebuilt lane continues from the same number of entries, but at a later
+                    // message.
                     let goes_on = *how == LaneMove::Rebuilt || from.entries == 0;
                     let goes_on = goes_on && lane.1.entries == from.entries;
                     assert!(
@@ -120,7 +123,8 @@ impl Replay {
     }
 }
 
-/// A reason why a check does not apply to a case. A case is counted under the first reason that applies.
+/// A reason why a check does not apply to a case. A case is counted under the first reason that
+/// applies.
 struct Skip {
     reason: &'static str,
     /// The number of cases that may be skipped for this reason.
@@ -151,7 +155,8 @@ fn for_every_case(check: impl Fn(&Case, &RecoveryResult) -> Result<(), String> +
     for_cases_except(&[], check);
 }
 
-/// Runs a check on every case that has a valid golden and none of the `skips`. Reports the failures, and limits the skipped cases.
+/// Runs a check on every case that has a valid golden and none of the `skips`. Reports the
+/// failures, and limits the skipped cases.
 fn for_cases_except(
     skips: &[Skip],
     check: impl Fn(&Case, &RecoveryResult) -> Result<(), String> + Sync,
@@ -196,13 +201,15 @@ fn for_cases_except(
     );
 }
 
-/// Returns true if the broker ignores a file of the wrong length and all later ones, as 4.4 to 4.9.2 do. They stay on disk and on the map.
+/// Returns true if the broker ignores a file of the wrong length and all later ones, as 4.4 to
+/// 4.9.2 do. They stay on disk and on the map.
 fn ignores_later_files(outcome: &Outcome) -> bool {
     let mut steps = outcome.trace.steps.iter();
     steps.any(|step| step.rule.ends_with("-rest-passed-by"))
 }
 
-/// Returns true if a queue's end is the end of its last message. In 4.4 it is the message's beginning.
+/// Returns true if a queue's end is the end of its last message. In 4.4 it is the message's
+/// beginning.
 fn ends_with_its_message(case: &Case) -> bool {
     case.release != "4.4.0"
 }
@@ -383,7 +390,8 @@ impl<'s> QueueBefore<'s> {
         }
     }
 
-    /// Returns the end at the first invalid entry, searching from the third-last file as `ConsumeQueue#recover` does.
+    /// Returns the end at the first invalid entry, searching from the third-last file as
+    /// `ConsumeQueue#recover` does.
     fn end(&self) -> LaneEnd {
         let mut end = LaneEnd::EMPTY;
         for (start, bytes) in &self.files[self.files.len().saturating_sub(3)..] {
@@ -494,7 +502,8 @@ fn the_ledger_accounts_for_every_byte_of_the_log() {
 
 #[test]
 fn the_ledger_counts_every_message_where_the_entire_log_is_read() {
-    // This is the log of `crash-intact` without queues, index and checkpoint, so the scan begins at the first file.
+    // This is the log of `crash-intact` without queues, index and checkpoint, so the scan begins at
+    // the first file.
     let case = support::case("crash-cq-deleted-all-rescan");
     let dump = support::case("crash-intact").dump().unwrap();
     let messages = dump.iter().filter(|line| line["end"].is_null()).count() as u64;
@@ -519,8 +528,8 @@ fn the_ledger_counts_every_message_where_the_entire_log_is_read() {
     );
 }
 
-/// Counts the entries that truncation accepts unchecked after the queue's own recovery rejected them. A queue that loses all its files
-/// restarts at 0, which does not count.
+/// Counts the entries that truncation accepts unchecked after the queue's own recovery rejected
+/// them. A queue that loses all its files restarts at 0, which does not count.
 fn unchecked_entries(outcome: &Outcome) -> i64 {
     let lanes = shown_at_the_end(outcome).lanes;
     let truncation = outcome
@@ -580,7 +589,8 @@ fn rebuilt_and_truncated_queue_entries_add_up_to_the_real_brokers_total() {
     });
 }
 
-/// Returns the key hash and log offset of each entry in an index file before startup. Entry 0 is never used.
+/// Returns the key hash and log offset of each entry in an index file before startup. Entry 0 is
+/// never used.
 fn entries_before(bytes: &[u8], slots: usize) -> Vec<(i64, i64)> {
     let count = bytes
         .get(36..40)
@@ -655,7 +665,8 @@ fn rebuilt_and_lost_index_entries_add_up_to_the_real_brokers_total() {
     });
 }
 
-/// Playback can stop at any message of a run. The map then shows what was written up to that message, and nothing later.
+/// Playback can stop at any message of a run. The map then shows what was written up to that
+/// message, and nothing later.
 #[test]
 fn inside_a_run_the_map_is_that_of_the_message() {
     let runs = std::sync::atomic::AtomicU64::new(0);
@@ -663,7 +674,8 @@ fn inside_a_run_the_map_is_that_of_the_message() {
         let outcome = &recovered.outcome;
         let store = store_of(case.store());
         let units = units_by_queue(&recover_with_state(&store, &recovery_options(case)).outcome);
-        // A dispatch that loops forever meets the same messages again, so its run is not a range of the log.
+        // A dispatch that loops forever meets the same messages again, so its run is not a range of
+        // the log.
         let goes_round = outcome.end.rule.as_deref() == Some("reput.goes-round");
         for step in &outcome.trace.steps {
             let Some(run) = RunOfMessages::of(step)
@@ -710,7 +722,8 @@ fn inside_a_run_the_map_is_that_of_the_message() {
                             &lane.end.log_offset,
                         )?;
                     }
-                    // A message whose stored offset is past the log end moves its queue's end there.
+                    // A message whose stored offset is past the log end moves its queue's end
+                    // there.
                     let in_log = Some(lane.end.log_offset) <= log_end;
                     if in_log && lane.end.log_offset > moment.log_offset {
                         return Err(format!(
@@ -726,7 +739,8 @@ fn inside_a_run_the_map_is_that_of_the_message() {
     assert!(runs.into_inner() > 300, "runs were looked into");
 }
 
-/// Returns the ends of the lanes. A new queue without entries is left out, because it appears only with the run's step.
+/// Returns the ends of the lanes. A new queue without entries is left out, because it appears only
+/// with the run's step.
 fn ends(now: &StoreStateAtStep) -> Vec<(String, LaneEnd, i64)> {
     let lanes = now.lanes.iter().filter(|lane| lane.end.entries > 0);
     lanes
@@ -742,7 +756,8 @@ fn read(now: &StoreStateAtStep) -> (u64, i64) {
     })
 }
 
-/// Returns each queue after startup: its first queue offset, and the log offset and size of each entry.
+/// Returns each queue after startup: its first queue offset, and the log offset and size of each
+/// entry.
 fn units_by_queue(outcome: &Outcome) -> BTreeMap<String, (i64, Vec<(i64, i64)>)> {
     let state = outcome.state.as_ref();
     let queues = state.and_then(|state| {

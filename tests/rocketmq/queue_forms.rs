@@ -1,5 +1,5 @@
-//! Tests the findings and plans for queues with extension files or a copy in RocksDB. `oracle.rs` compares their startups with the real
-//! broker.
+//! Tests the findings and plans for queues with extension files or a copy in RocksDB. `oracle.rs`
+//! compares their startups with the real broker.
 
 use crate::support::case::Case;
 use crate::support::checks::{check, kinds};
@@ -61,7 +61,8 @@ fn settings_are_inferred_from_extension_files() {
     assert!(extension.any(|file| file.fate == Fate::Deleted));
 }
 
-/// A database next to queue files may be left over from another `storeType`. One that assigns the offsets is not a copy.
+/// A database next to queue files may be left over from another `storeType`. One that assigns the
+/// offsets is not a copy.
 #[test]
 fn a_rocksdb_copy_is_simulated_only_if_the_settings_enable_it() {
     let case = case("5.5.1/double-write-115");
@@ -81,7 +82,8 @@ fn a_rocksdb_copy_is_simulated_only_if_the_settings_enable_it() {
     }
 }
 
-/// After a clean shutdown, 5.2 dispatches nothing again. Deleting only its database would make every message unreachable.
+/// After a clean shutdown, 5.2 dispatches nothing again. Deleting only its database would make
+/// every message unreachable.
 #[test]
 fn a_plan_counts_the_messages_that_rocksdb_would_lack() {
     let case = Case::open(&root().join("tests/cases/rocketmq-rocksdb/5.2.0/rocksdb-7073"));

@@ -1,4 +1,5 @@
-//! In the first hour after startup, retention deletes the same files as in the real broker, for various file ages and disk usages.
+//! In the first hour after startup, retention deletes the same files as in the real broker, for
+//! various file ages and disk usages.
 
 use crate::support::case::gunzip;
 use crate::support::{

@@ -1,4 +1,5 @@
-//! For any file contents, recovery finishes, nothing panics, and every byte of the log is accounted for.
+//! For any file contents, recovery finishes, nothing panics, and every byte of the log is accounted
+//! for.
 
 use crate::support;
 use crate::support::case::StoreFiles;
@@ -30,7 +31,8 @@ fn one_log_file() -> (StoreFiles, RecoveryOptions) {
 
 const LOG: &str = "commitlog/00000000000000000000";
 
-/// Recovers a store, asserts the invariants of every outcome, and decodes the bytes at the last five steps that have a location.
+/// Recovers a store, asserts the invariants of every outcome, and decodes the bytes at the last
+/// five steps that have a location.
 fn check(store: &StoreFiles, asked: &RecoveryOptions) -> Outcome {
     let store = store_of(store.clone());
     let opened = brokers::open(store);
@@ -71,7 +73,8 @@ fn check(store: &StoreFiles, asked: &RecoveryOptions) -> Outcome {
     outcome
 }
 
-/// Runs numbered trials on all cores, and names a trial that panics. To name an endless loop too, it gives up after ten minutes.
+/// Runs numbered trials on all cores, and names a trial that panics. To name an endless loop too,
+/// it gives up after ten minutes.
 fn trials(numbers: Range<u64>, trial: impl Fn(u64) + Send + Sync + Clone + 'static) {
     let threads = std::thread::available_parallelism().map_or(2, |threads| threads.get() as u64);
     let (done, results) = mpsc::channel();
@@ -160,7 +163,8 @@ fn queues_index_and_checkpoint_may_end_at_every_third_byte() {
         .filter(|(path, _)| !path.starts_with("commitlog/"));
     // A checkpoint has only padding after its first 48 bytes.
     let limit = |path: &str, size: usize| if path == "checkpoint" { 60 } else { size };
-    // No entry or slot size is a multiple of three, so every third offset still hits each byte of these structures.
+    // No entry or slot size is a multiple of three, so every third offset still hits each byte of
+    // these structures.
     let cuts: Vec<(String, usize)> = others
         .flat_map(|(path, bytes)| (0..limit(path, bytes.len())).map(|cut| (path.clone(), cut)))
         .step_by(3)
@@ -260,7 +264,8 @@ fn recovery_finishes_after_random_damage() {
     });
 }
 
-/// A small version of `cargo xtask fuzz`: extreme values under valid checksums, in stores of both brokers.
+/// A small version of `cargo xtask fuzz`: extreme values under valid checksums, in stores of both
+/// brokers.
 #[test]
 fn format_aware_damage_causes_no_panic_or_hang() {
     let rocketmq =
@@ -281,7 +286,8 @@ fn format_aware_damage_causes_no_panic_or_hang() {
     });
 }
 
-/// Every eighth byte could begin a message of half the file's length. Reading each of them would take days.
+/// Every eighth byte could begin a message of half the file's length. Reading each of them would
+/// take days.
 #[test]
 fn recovery_finishes_on_a_log_that_consists_of_size_fields() {
     let (mut store, asked) = one_log_file();

@@ -1,4 +1,5 @@
-//! storescope reads the same keys and values as the real RocksDB, from intact and from damaged databases.
+//! storescope reads the same keys and values as the real RocksDB, from intact and from damaged
+//! databases.
 
 use crate::support::case::{entries, unpack};
 use crate::support::{assert_none, parallel_map, root, store_of};
@@ -68,7 +69,8 @@ fn difference(folder: &Path) -> Option<String> {
     })
 }
 
-/// Returns the number of entries, a digest of them, and any error. It also looks up each entry by its key.
+/// Returns the number of entries, a digest of them, and any error. It also looks up each entry by
+/// its key.
 fn read(family: &ColumnFamily) -> (u64, String, Option<DatabaseError>) {
     let (mut count, mut sum) = (0, Sha256::new());
     let mut read = || -> Result<(), DatabaseError> {

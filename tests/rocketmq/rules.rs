@@ -1,4 +1,5 @@
-//! Every recovery rule is needed: it fires in some case, and without it some case differs from the real broker.
+//! Every recovery rule is needed: it fires in some case, and without it some case differs from the
+//! real broker.
 
 use crate::support::case::Case;
 use crate::support::{

@@ -4,7 +4,8 @@ use crate::support::{case, recover, recovery_options, store_of};
 use storescope::recovery::Outcome;
 use storescope::recovery::server_log::{LineMatch, compare_server_log};
 
-/// Lines that the real 4.9.3 wrote for `clean-crc-middle-file`, after one line of an earlier startup.
+/// Lines that the real 4.9.3 wrote for `clean-crc-middle-file`, after one line of an earlier
+/// startup.
 const WRITTEN: &str = "\
 2023-11-16 01:00:00.001 INFO main - load over, and the max phy offset = 12345
 2023-11-16 02:05:00.001 INFO main - last shutdown normally

@@ -1,5 +1,5 @@
-//! Documents surprising behaviour of RocketMQ's recovery, one test each. The figures come from the real broker's goldens, which `oracle.rs`
-//! compares with the simulation.
+//! Documents surprising behaviour of RocketMQ's recovery, one test each. The figures come from the
+//! real broker's goldens, which `oracle.rs` compares with the simulation.
 
 use crate::support::case::{self, Case};
 use crate::support::{recover, recovery_options, root, store_of};
@@ -36,7 +36,8 @@ impl RecoveredCase {
             .any(|step| step.rule == *rule || step.tally.iter().any(in_run))
     }
 
-    /// Returns a part of the real broker's final state. The golden omits parts that did not change after `load()`.
+    /// Returns a part of the real broker's final state. The golden omits parts that did not change
+    /// after `load()`.
     fn ready(&self, part: &str) -> &Value {
         let (load, ready) = (
             &self.case.golden["afterLoad"],
@@ -129,7 +130,8 @@ fn one_lost_queue_is_not_rebuilt_while_another_is_ahead() {
     let clean = recover_labelled("4.9.3/clean-cq-deleted-one");
     assert!(clean.units().len() < whole.units().len());
     assert_eq!(clean.ours.counts.queue_entries_rebuilt, 0);
-    // After a crash, the queue is rebuilt from the first scanned file on, and blank entries fill its front.
+    // After a crash, the queue is rebuilt from the first scanned file on, and blank entries fill
+    // its front.
     let crash = recover_labelled("4.9.3/crash-cq-deleted-one");
     assert!(crash.units().len() > clean.units().len() && crash.fired("dispatch.front-filled"));
 }

@@ -1,5 +1,5 @@
-//! The timer wheel's offsets and slots after startup match the real broker. So do the messages that are lost, delivered twice or delivered
-//! once.
+//! The timer wheel's offsets and slots after startup match the real broker. So do the messages that
+//! are lost, delivered twice or delivered once.
 
 use crate::support::case::{settings_of, unpack};
 use crate::support::{assert_none, parallel_map, recover, recover_with_state, root, store_of};
@@ -175,7 +175,8 @@ struct Deliveries {
     first_twice: Option<i64>,
     once: i64,
     passed_by: i64,
-    /// True if a chain of timer entries loops. The real broker would never get past it, so the harness stopped there.
+    /// True if a chain of timer entries loops. The real broker would never get past it, so the
+    /// harness stopped there.
     circle: bool,
 }
 

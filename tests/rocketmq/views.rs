@@ -1,5 +1,5 @@
-//! The views of a RocketMQ store agree with the dump and the real broker's state: messages, filter matches, queue and index entries, and
-//! key look-ups.
+//! The views of a RocketMQ store agree with the dump and the real broker's state: messages, filter
+//! matches, queue and index entries, and key look-ups.
 
 use crate::support::{case, case_of, cases, parallel_map, recover, recovery_options, store_of};
 use serde_json::Value;
@@ -197,7 +197,8 @@ fn the_messages_table_holds_what_the_dump_prints() {
     assert!(answers.iter().sum::<usize>() > 1000, "filters were tried");
 }
 
-/// A bit is flipped in a body in the last file. That message is marked as corrupt, and it and all later ones as truncated.
+/// A bit is flipped in a body in the last file. That message is marked as corrupt, and it and all
+/// later ones as truncated.
 #[test]
 fn truncated_and_corrupt_messages_are_marked() {
     let case = case("crash-crc-last-file");
@@ -385,7 +386,8 @@ fn every_key_is_found_where_the_broker_finds_it() {
     );
 }
 
-/// A consumer reads all messages of a queue in sequence. A tag filter accepts those with the tag's hash.
+/// A consumer reads all messages of a queue in sequence. A tag filter accepts those with the tag's
+/// hash.
 #[test]
 fn a_consumer_reads_a_queue_from_entry_to_message() {
     let case = case("clean-shutdown");

@@ -1,4 +1,5 @@
-//! Builds the files of auxiliary RocketMQ stores, such as batch queues and DLedger logs, byte for byte as the broker writes them.
+//! Builds the files of auxiliary RocketMQ stores, such as batch queues and DLedger logs, byte for
+//! byte as the broker writes them.
 
 use super::case::StoreFiles;
 

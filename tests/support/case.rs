@@ -1,5 +1,6 @@
-//! Reads RocketMQ test cases. A case is a store, the damage done to it, and a golden: the state in which the real broker left it. This file
-//! does not use the library, so that `xtask` can include it.
+//! Reads RocketMQ test cases. A case is a store, the damage done to it, and a golden: the state in
+//! which the real broker left it. This file does not use the library, so that `xtask` can include
+//! it.
 
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -53,7 +54,8 @@ pub struct LayoutCase {
     pub store: StoreFiles,
 }
 
-/// The files of a store in memory. Directories are listed too, because an empty one affects recovery.
+/// The files of a store in memory. Directories are listed too, because an empty one affects
+/// recovery.
 #[derive(Clone, Default)]
 pub struct StoreFiles {
     pub files: BTreeMap<String, Vec<u8>>,
@@ -123,7 +125,8 @@ impl Case {
         self.golden["load"]["result"] == true
     }
 
-    /// Returns true if the harness ran out of heap, so that the golden says nothing about the broker.
+    /// Returns true if the harness ran out of heap, so that the golden says nothing about the
+    /// broker.
     pub fn is_excused(&self) -> bool {
         self.golden["load"]["exception"]
             .as_str()
@@ -135,7 +138,8 @@ impl Case {
         serde_json::from_slice(&fs::read(self.folder.join("case.json")).unwrap()).unwrap()
     }
 
-    /// Returns the store before startup. Several cases may share one store under different settings.
+    /// Returns the store before startup. Several cases may share one store under different
+    /// settings.
     pub fn store(&self) -> StoreFiles {
         store_in(&self.folder)
     }
@@ -175,7 +179,8 @@ impl LayoutCase {
     }
 }
 
-/// Reads the store of the case in `folder` without its golden, which the Cargo package does not contain.
+/// Reads the store of the case in `folder` without its golden, which the Cargo package does not
+/// contain.
 pub fn store_in(folder: &Path) -> StoreFiles {
     let about: Value =
         serde_json::from_slice(&fs::read(folder.join("case.json")).unwrap()).unwrap();

@@ -1,4 +1,5 @@
-//! Compares a simulated state with the real broker's golden. This file does not use the library, so that `xtask` can include it.
+//! Compares a simulated state with the real broker's golden. This file does not use the library, so
+//! that `xtask` can include it.
 
 use serde_json::{Map, Value};
 
@@ -139,7 +140,8 @@ fn short(value: &Value) -> String {
     }
 }
 
-/// Normalizes a state: expands `"same"`, and removes values that come only from the harness's clock or log.
+/// Normalizes a state: expands `"same"`, and removes values that come only from the harness's clock
+/// or log.
 pub fn normalize_state(state: &Value) -> Value {
     let mut state = state.clone();
     let load = state.get("afterLoad").cloned();
@@ -159,7 +161,8 @@ pub fn normalize_state(state: &Value) -> Value {
     {
         reput.insert("outcome".to_owned(), Value::from("not caught up"));
     }
-    // After a failed load, the harness knows what was read only from log lines, which may be missing.
+    // After a failed load, the harness knows what was read only from log lines, which may be
+    // missing.
     if state["load"]["result"] != true
         && let Some(Value::Object(recovery)) = state.get_mut("recovery")
     {

@@ -1,7 +1,8 @@
 //! Damages stores at random. The same seed gives the same damage.
 //!
-//! Some damage ignores the file format. The rest is format-aware: it puts extreme values where no checksum covers them, or recomputes the
-//! checksum afterwards. This file does not use the library, so that `xtask` can include it.
+//! Some damage ignores the file format. The rest is format-aware: it puts extreme values where no
+//! checksum covers them, or recomputes the checksum afterwards. This file does not use the library,
+//! so that `xtask` can include it.
 
 use super::case::StoreFiles;
 use flate2::Compression;
@@ -77,7 +78,8 @@ pub fn damage(store: &mut StoreFiles, dice: &mut SeededRng) {
     }
 }
 
-/// Damages a file without regard to its format: changes bits, ranges, its length or its name, or deletes it.
+/// Damages a file without regard to its format: changes bits, ranges, its length or its name, or
+/// deletes it.
 pub fn damage_blindly(store: &mut StoreFiles, path: &str, dice: &mut SeededRng) {
     let bytes = store.files.get_mut(path).unwrap();
     let at = dice.below(bytes.len());
@@ -100,7 +102,8 @@ pub fn damage_blindly(store: &mut StoreFiles, path: &str, dice: &mut SeededRng) 
     }
 }
 
-/// Renames a file to another number or to a name that is not a number. A Kafka file keeps its extension.
+/// Renames a file to another number or to a name that is not a number. A Kafka file keeps its
+/// extension.
 fn rename(store: &mut StoreFiles, path: &str, dice: &mut SeededRng) {
     const NAMES: [&str; 10] = [
         "-4096",
@@ -151,7 +154,8 @@ fn damage_by_format(store: &mut StoreFiles, path: &str, dice: &mut SeededRng) {
     }
 }
 
-/// Repeats a part of the file for megabytes, so that a search for record headers matches everywhere.
+/// Repeats a part of the file for megabytes, so that a search for record headers matches
+/// everywhere.
 fn repeat(bytes: &mut Vec<u8>, dice: &mut SeededRng) {
     if bytes.is_empty() {
         return;
@@ -183,7 +187,8 @@ fn field(
     }
 }
 
-/// Damages an index file's header, or writes small numbers into slots and entries so that hash chains merge or loop.
+/// Damages an index file's header, or writes small numbers into slots and entries so that hash
+/// chains merge or loop.
 fn index(bytes: &mut [u8], dice: &mut SeededRng) {
     if dice.below(3) == 0 {
         return field(
@@ -234,7 +239,8 @@ fn int(bytes: &[u8], at: usize) -> usize {
     four.map_or(0, |four| i32::from_be_bytes(four).max(0) as usize)
 }
 
-/// Returns the bounds of a log's records. A record's length field is at `at`, and excludes `more` bytes.
+/// Returns the bounds of a log's records. A record's length field is at `at`, and excludes `more`
+/// bytes.
 fn records(bytes: &[u8], at: usize, more: usize) -> Vec<(usize, usize)> {
     let mut found = Vec::new();
     let mut start = 0;
@@ -307,7 +313,8 @@ fn message(bytes: &mut [u8], dice: &mut SeededRng) {
     record[8..12].copy_from_slice(&crc.to_be_bytes());
 }
 
-/// Damages a Kafka v2 batch or an older message. Its checksum covers everything after the checksum field.
+/// Damages a Kafka v2 batch or an older message. Its checksum covers everything after the checksum
+/// field.
 fn batch(bytes: &mut Vec<u8>, dice: &mut SeededRng) {
     const FIELDS: [(usize, usize); 9] = [
         (21, 2),

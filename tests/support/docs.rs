@@ -1,4 +1,5 @@
-//! Reads the commands in the documentation. The native tests, the browser tests and xtask each check their own kind of command.
+//! Reads the commands in the documentation. The native tests, the browser tests and xtask each
+//! check their own kind of command.
 
 use std::fs;
 use std::path::{Path, PathBuf};

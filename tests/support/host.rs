@@ -1,5 +1,5 @@
-//! Presents files with different block sizes and thread counts, because no result may depend on either. Both are derived from the file's
-//! name, so they are the same in every run.
+//! Presents files with different block sizes and thread counts, because no result may depend on
+//! either. Both are derived from the file's name, so they are the same in every run.
 
 use std::rc::Rc;
 use std::sync::Arc;

@@ -1,4 +1,5 @@
-//! Provides Kafka's test cases as stores in memory, and recovers them under their recorded settings.
+//! Provides Kafka's test cases as stores in memory, and recovers them under their recorded
+//! settings.
 
 use super::kafka_archive;
 pub use super::kafka_archive::Case;
@@ -27,7 +28,8 @@ pub fn cases() -> Vec<&'static Case> {
     ALL.iter().flatten().collect()
 }
 
-/// Returns the cases of `RELEASES` only. They suffice for tests that depend on the records and not on the version's recovery.
+/// Returns the cases of `RELEASES` only. They suffice for tests that depend on the records and not
+/// on the version's recovery.
 pub fn representative_cases() -> Vec<&'static Case> {
     let mut cases = cases();
     cases.retain(|case| RELEASES.contains(&case.release.as_str()));

@@ -1,6 +1,7 @@
-//! Reads Kafka's test cases. Each version has one archive of `RELEASE/NAME/{store/, golden.json, dump.jsonl}`. The golden is the real log
-//! loader's result, and the dump is what Kafka's classes read. This file does not use the library, so that `xtask` and the browser tests
-//! can include it.
+//! Reads Kafka's test cases. Each version has one archive of
+//! `RELEASE/NAME/{store/, golden.json, dump.jsonl}`. The golden is the real log loader's result,
+//! and the dump is what Kafka's classes read. This file does not use the library, so that `xtask`
+//! and the browser tests can include it.
 
 use super::case::StoreFiles;
 use serde_json::Value;

@@ -10,7 +10,8 @@ use storescope::recovery::result::outcome::EndKind;
 use storescope::store::Store;
 use storescope::view_model::results::verdict::verdict;
 
-/// Returns every lost message. Panics if one is listed twice, or if the headline or a tile has another count.
+/// Returns every lost message. Panics if one is listed twice, or if the headline or a tile has
+/// another count.
 pub fn lost_messages(store: &Store, asked: &RecoveryOptions) -> Vec<Loss> {
     let mut started = recover(store, asked);
     let mut listed = Vec::new();

@@ -35,7 +35,8 @@ pub fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
-/// Returns the RocketMQ cases, which are read once and shared. `CASES=FOLDER` selects newly recorded ones in `FOLDER/RELEASE/NAME`.
+/// Returns the RocketMQ cases, which are read once and shared. `CASES=FOLDER` selects newly
+/// recorded ones in `FOLDER/RELEASE/NAME`.
 pub fn cases() -> Vec<Case> {
     static ALL: LazyLock<Vec<Case>> = LazyLock::new(|| match std::env::var_os("CASES") {
         Some(folder) => case::all(Path::new(&folder)),
@@ -44,7 +45,8 @@ pub fn cases() -> Vec<Case> {
     ALL.clone()
 }
 
-/// Returns the RocketMQ cases of all store layouts, including RocksDB queues, extension files, DLedger and compacted topics.
+/// Returns the RocketMQ cases of all store layouts, including RocksDB queues, extension files,
+/// DLedger and compacted topics.
 pub fn cases_of_all_layouts() -> Vec<Case> {
     let mut all = cases();
     if std::env::var_os("CASES").is_none() {
@@ -110,15 +112,18 @@ fn run_recovery(store: &Store, asked: &RecoveryOptions, with_state: bool) -> Rec
     recovered
 }
 
-/// Maps `work` over the cases on all cores, and returns the results in order. Stores are not `Send`, so `work` must open its own.
+/// Maps `work` over the cases on all cores, and returns the results in order. Stores are not
+/// `Send`, so `work` must open its own.
 pub fn parallel_map<C: Sync, T: Send>(cases: &[C], work: impl Fn(&C) -> T + Sync) -> Vec<T> {
-    // The global pool could deadlock: its threads may wait for a `LazyLock` whose initializer needs the pool.
+    // The global pool could deadlock: its threads may wait for a `LazyLock` whose initializer needs
+    // the pool.
     let pool = rayon::ThreadPoolBuilder::new().build().unwrap();
     let work = &work;
     pool.install(|| cases.par_iter().with_max_len(1).map(work).collect())
 }
 
-/// Prints how many cases a test skips, and asserts that they are at most `max`. The limit does not apply to new cases in `CASES`.
+/// Prints how many cases a test skips, and asserts that they are at most `max`. The limit does not
+/// apply to new cases in `CASES`.
 pub fn assert_few_skipped(reason: &str, skipped: &[String], max: usize) {
     let count = skipped.len();
     println!("skipped {count} cases (limit {max}): {reason}");

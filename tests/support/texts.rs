@@ -1,4 +1,5 @@
-//! Finds a text in printed output by its key, so that tests of behaviour do not depend on the wording.
+//! Finds a text in printed output by its key, so that tests of behaviour do not depend on the
+//! wording.
 
 use storescope::language::Language;
 use storescope::recovery::Facts;
@@ -8,8 +9,9 @@ pub fn shows(output: &str, key: &str) -> bool {
     shows_with(output, key, &Facts::new())
 }
 
-/// Returns true if `output` contains the English text `key` filled with `facts`. A slot without a fact matches anything.
-/// Line breaks and Markdown emphasis are ignored. Panics if there is no such text, so that a negative assertion cannot go stale.
+/// Returns true if `output` contains the English text `key` filled with `facts`. A slot without a
+/// fact matches anything. Line breaks and Markdown emphasis are ignored. Panics if there is no such
+/// text, so that a negative assertion cannot go stale.
 pub fn shows_with(output: &str, key: &str, facts: &Facts) -> bool {
     assert!(Language::English.find(key).is_some(), "no text {key}");
     let expected = normalize(&Language::English.sentence(key, facts).to_string());

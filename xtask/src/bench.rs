@@ -1,7 +1,7 @@
 //! `cargo xtask bench`: measures storescope and prints a Markdown table.
 //!
-//! Speeds are ratios where possible, so that results from different machines can be compared. The two sides of a ratio run alternately,
-//! so that a slow period of the machine affects both.
+//! Speeds are ratios where possible, so that results from different machines can be compared. The
+//! two sides of a ratio run alternately, so that a slow period of the machine affects both.
 //!
 //! | module | contents |
 //! |---|---|
@@ -50,7 +50,8 @@ pub enum Group {
     Incident,
     /// The time to the preview and the peak memory on 20 and 64 GiB of log.
     Large,
-    /// 2,000 partitions with 38,000 files, and 2,000 queues: the command line, `open`, and the page.
+    /// 2,000 partitions with 38,000 files, and 2,000 queues: the command line, `open`, and the
+    /// page.
     Many,
     /// The page on the same 4 GiB of log.
     Browser,
@@ -125,7 +126,8 @@ impl Group {
 
 /// Runs the selected measurements and prints their table.
 pub fn run(options: Options) -> Result<ExitCode> {
-    // Measure the released program and page. If `$STORESCOPE` names a program, the page in `dist/` is used without a rebuild.
+    // Measure the released program and page. If `$STORESCOPE` names a program, the page in `dist/`
+    // is used without a rebuild.
     let storescope = program::named_or(program::build)?;
     println!("| | measured | target |\n|---|---|---|");
     for group in Group::ALL {
@@ -306,7 +308,8 @@ fn measure_large_stores(storescope: &Path) -> Result<()> {
     )
 }
 
-/// Returns the longest part of an English text that has no slot or markup, by which the text can be recognised in the output.
+/// Returns the longest part of an English text that has no slot or markup, by which the text can be
+/// recognised in the output.
 fn longest_literal(key: &str) -> Result<String> {
     let texts = texts::read(&workspace::root().join("src/language/texts"))?;
     let template = texts
@@ -373,7 +376,8 @@ fn median(mut figures: Vec<f64>) -> f64 {
 }
 
 fn plain_read(files: &[PathBuf]) -> Result<()> {
-    // The buffer is aligned to a page. A few bytes after a page boundary, where malloc puts it, some processors copy five times more slowly.
+    // The buffer is aligned to a page. A few bytes after a page boundary, where malloc puts it,
+    // some processors copy five times more slowly.
     let mut memory = vec![0u8; 2 << 20];
     let page = memory.as_ptr().align_offset(4096);
     let block = &mut memory[page..][..1 << 20];

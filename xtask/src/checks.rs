@@ -1,4 +1,5 @@
-//! `cargo xtask test`: runs all suites in order, even after a failure, and ends with one line of totals.
+//! `cargo xtask test`: runs all suites in order, even after a failure, and ends with one line of
+//! totals.
 
 use crate::{
     Result, lints, live, portability,
@@ -108,8 +109,9 @@ pub fn run(only: Option<Suite>) -> ExitCode {
     }
 }
 
-/// Builds the page and the browser tests on another thread, while the other suites run. Compiling a large crate uses only one core for a
-/// minute or more, so the builds overlap well. An error is reported when the browser suite begins.
+/// Builds the page and the browser tests on another thread, while the other suites run. Compiling a
+/// large crate uses only one core for a minute or more, so the builds overlap well. An error is
+/// reported when the browser suite begins.
 fn prepare_browser_tests() -> Result<JoinHandle<std::result::Result<Command, String>>> {
     // This comes before the thread starts, so that two rustup processes never install at once.
     ensure_wasm_target()?;
@@ -150,7 +152,8 @@ fn check_format() -> Result<()> {
     workspace::run(workspace::cargo()?.args(["fmt", "--all", "--check"]))
 }
 
-/// The unit tests need a second build of the library, and run for only seconds. Without optimisation that takes a fifth of the time.
+/// The unit tests need a second build of the library, and run for only seconds. Without
+/// optimisation that takes a fifth of the time.
 fn library_tests() -> Result<Command> {
     let mut cargo = workspace::cargo()?;
     cargo.args(["test", "--locked", "--no-fail-fast", "--lib"]);
@@ -158,7 +161,8 @@ fn library_tests() -> Result<Command> {
     Ok(cargo)
 }
 
-/// This selects only the root package. With `--workspace`, Cargo would enable other features and compile the library again.
+/// This selects only the root package. With `--workspace`, Cargo would enable other features and
+/// compile the library again.
 fn native_tests() -> Result<Command> {
     let mut cargo = workspace::cargo()?;
     cargo.args(["test", "--locked", "--no-fail-fast"]);

@@ -1,6 +1,7 @@
 //! Parses the arguments of `cargo xtask` into a [`Task`].
 //!
-//! This uses clap's builder with the same features as storescope. Its derive macro would lengthen the first build of xtask.
+//! This uses clap's builder with the same features as storescope. Its derive macro would lengthen
+//! the first build of xtask.
 
 use crate::{
     Result, bench,

@@ -1,6 +1,8 @@
-//! `cargo xtask fuzz`: runs the real program on damaged stores of both brokers. No command may crash, or exceed 5 CPU-seconds or 512 MiB.
+//! `cargo xtask fuzz`: runs the real program on damaged stores of both brokers. No command may
+//! crash, or exceed 5 CPU-seconds or 512 MiB.
 //!
-//! `tests/support/damage.rs` applies the format-aware damage. If a command fails, its store is kept and the command is printed.
+//! `tests/support/damage.rs` applies the format-aware damage. If a command fails, its store is kept
+//! and the command is printed.
 
 use crate::{
     Result,
@@ -112,7 +114,8 @@ fn run_command(
     folder: &Path,
 ) -> Result<(Duration, Option<String>)> {
     let before = usage::of_children()?.cpu_time;
-    // The shell enforces the limits. The CPU limit is doubled, so that a slow run can still finish and report its time.
+    // The shell enforces the limits. The CPU limit is doubled, so that a slow run can still finish
+    // and report its time.
     let limits = format!(
         "ulimit -t {}; ulimit -v {}; exec \"$@\"",
         2 * MAX_CPU_TIME.as_secs(),

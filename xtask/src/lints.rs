@@ -1,11 +1,13 @@
 //! Runs Clippy and rustdoc. Every warning is an error.
 //!
-//! These checks cover the host and the browser. [`crate::portability`] covers other systems and the feature `page`.
+//! These checks cover the host and the browser. [`crate::portability`] covers other systems and the
+//! feature `page`.
 
 use crate::{Result, prerequisites, site::wasm, workspace};
 use std::{process::Command, thread};
 
-/// Returns `cargo clippy`, to which the caller adds the packages and targets. Run it with [`run_clippy`].
+/// Returns `cargo clippy`, to which the caller adds the packages and targets. Run it with
+/// [`run_clippy`].
 pub fn clippy() -> Result<Command> {
     prerequisites::ensure_component("clippy", "clippy")?;
     let mut cargo = workspace::cargo()?;
@@ -27,7 +29,8 @@ pub fn check_code() -> Result<()> {
     let mut page = clippy()?;
     page.args(["--package", "storescope", "--features", "web"]);
     page.args(["--bin", "first", "--bin", "web", "--bin", "reader"]);
-    // This profile reuses the macros that were compiled for the browser tests. It also has its own lock, so both runs proceed at once.
+    // This profile reuses the macros that were compiled for the browser tests. It also has its own
+    // lock, so both runs proceed at once.
     page.args(["--target", wasm::TARGET, "--profile", "wasm-dev"]);
 
     thread::scope(|scope| {
@@ -39,7 +42,8 @@ pub fn check_code() -> Result<()> {
     })
 }
 
-/// Builds the API documentation. It selects the workspace, as [`check_code`] does, to reuse the dependencies that Clippy has checked.
+/// Builds the API documentation. It selects the workspace, as [`check_code`] does, to reuse the
+/// dependencies that Clippy has checked.
 pub fn check_documentation() -> Result<()> {
     let mut cargo = workspace::cargo()?;
     cargo.args(["doc", "--locked", "--no-deps", "--lib"]);

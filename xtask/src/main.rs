@@ -1,7 +1,7 @@
 //! `cargo xtask`: builds, serves and tests the project. It needs only rustup and a C compiler.
 //!
-//! Each task installs the other tools that it needs (the wasm target, rustfmt, Clippy, browsers), or says in one line what to install.
-//! See [`prerequisites`].
+//! Each task installs the other tools that it needs (the wasm target, rustfmt, Clippy, browsers),
+//! or says in one line what to install. See [`prerequisites`].
 
 mod bench;
 mod cases;

@@ -1,7 +1,8 @@
-//! `cargo xtask matrix`: compares storescope with each published broker release, on the named scenarios and on fresh seeds. Each release
-//! gets one line in a [`table`].
+//! `cargo xtask matrix`: compares storescope with each published broker release, on the named
+//! scenarios and on fresh seeds. Each release gets one line in a [`table`].
 //!
-//! Each broker's `release.rs` lists the releases that storescope calls tested. `tests/architecture/releases.rs` checks them against the tables.
+//! Each broker's `release.rs` lists the releases that storescope calls tested.
+//! `tests/architecture/releases.rs` checks them against the tables.
 
 mod published;
 mod table;
@@ -23,7 +24,8 @@ use std::{
 };
 use table::{Line, Table};
 
-/// The default number of damaged stores for each release. With the oldest releases, up to a tenth of them are skipped.
+/// The default number of damaged stores for each release. With the oldest releases, up to a tenth
+/// of them are skipped.
 pub const DEFAULT_SEEDS: u32 = 115;
 
 /// The options of `cargo xtask matrix`.
@@ -46,7 +48,8 @@ pub fn run(options: &Options) -> Result<ExitCode> {
         return Ok(ExitCode::SUCCESS);
     }
     let remaining = Mutex::new(releases.into_iter());
-    // The task uses its own copy of the program, because a run takes an hour and other builds may replace the original.
+    // The task uses its own copy of the program, because a run takes an hour and other builds may
+    // replace the original.
     let name = format!("matrix-storescope-{}", std::process::id());
     let storescope = workspace::target_dir()?.join(name);
     let built = program::named_or(|| oracle::build_storescope("dev"))?;
@@ -57,7 +60,8 @@ pub fn run(options: &Options) -> Result<ExitCode> {
         remaining,
         tables: Mutex::new(()),
     };
-    // A real broker is idle half of the time. More jobs than this would starve it, and it would seem to hang.
+    // A real broker is idle half of the time. More jobs than this would starve it, and it would
+    // seem to hang.
     let jobs = 2 * thread::available_parallelism().map_or(1, usize::from);
     let began = Instant::now();
     let all_agree = thread::scope(|scope| {
@@ -158,7 +162,8 @@ fn test_release(storescope: &Path, broker: Broker, release: &str, seeds: u32) ->
     ])
 }
 
-/// Returns the release whose rules storescope uses for `release`. The outcome of any store names it.
+/// Returns the release whose rules storescope uses for `release`. The outcome of any store names
+/// it.
 fn rules_of(storescope: &Path, broker: Broker, release: &str, store: &Path) -> Result<String> {
     let mut recover = Command::new(storescope);
     recover.arg("recover").arg(store).arg("--json");

@@ -1,6 +1,8 @@
-//! `cargo xtask oracle`: recovers randomly damaged stores with the real broker and with storescope, and compares the results.
+//! `cargo xtask oracle`: recovers randomly damaged stores with the real broker and with storescope,
+//! and compares the results.
 //!
-//! A store on which they differ is kept, so that it can become a test case. This task needs Java and Maven.
+//! A store on which they differ is kept, so that it can become a test case. This task needs Java
+//! and Maven.
 
 use crate::{Result, oracle_kafka, oracle_rocketmq, tally::Tally, workspace};
 use std::{
@@ -73,7 +75,8 @@ impl Broker {
         })
     }
 
-    /// Creates the stores in subdirectories of `folder`, recovers each with the real broker and with storescope, and compares the results.
+    /// Creates the stores in subdirectories of `folder`, recovers each with the real broker and
+    /// with storescope, and compares the results.
     pub fn compare(
         self,
         storescope: &Path,
@@ -143,7 +146,8 @@ pub fn fresh_seed() -> Result<u32> {
     Ok(FIRST_FRESH_SEED + u32::try_from(now.as_millis() % 1_000_000_000)?)
 }
 
-/// Builds the command-line program with a Cargo profile, and returns its path. `dev` builds fastest, and `release` runs fastest.
+/// Builds the command-line program with a Cargo profile, and returns its path. `dev` builds
+/// fastest, and `release` runs fastest.
 pub fn build_storescope(profile: &str) -> Result<PathBuf> {
     let mut cargo = workspace::cargo()?;
     cargo.args(["build", "--locked", "--profile", profile]);

@@ -15,7 +15,8 @@ use std::{
     process::Command,
 };
 
-/// Creates the stores in `folder` with the Java harness, and compares storescope's result on each with the real one.
+/// Creates the stores in `folder` with the Java harness, and compares storescope's result on each
+/// with the real one.
 pub fn compare(
     storescope: &Path,
     release: &str,
@@ -49,15 +50,16 @@ pub fn compare(
     Ok(compared)
 }
 
-/// Returns true if the real broker ran out of heap. Up to 1.1.0 it allocates any message size that the log claims, up to 2 GiB, so its
-/// result then depends on the heap size.
+/// Returns true if the real broker ran out of heap. Up to 1.1.0 it allocates any message size that
+/// the log claims, up to 2 GiB, so its result then depends on the heap size.
 fn ran_out_of_heap(golden: &Value, folder: &Path) -> Result<bool> {
     let dump = fs::read_to_string(folder.join("dump.jsonl"))?;
     let [golden, dump] = [golden.to_string(), dump].map(|text| text.contains("OutOfMemoryError"));
     Ok(golden || dump)
 }
 
-/// Returns the first difference between the real broker and storescope, in the outcome or in the dump.
+/// Returns the first difference between the real broker and storescope, in the outcome or in the
+/// dump.
 fn first_difference(
     storescope: &Path,
     release: &str,
@@ -109,7 +111,8 @@ fn read_golden(folder: &Path) -> Result<Value> {
     )?)?)
 }
 
-/// Reduces a differing case to the fewest changes that still differ, and returns the directory in which it is kept.
+/// Reduces a differing case to the fewest changes that still differ, and returns the directory in
+/// which it is kept.
 pub fn reduce_and_keep(storescope: &Path, release: &str, made: &Path) -> Result<PathBuf> {
     let golden = read_golden(made)?;
     let name = made.file_name().unwrap_or_default().to_string_lossy();

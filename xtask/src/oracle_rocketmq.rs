@@ -15,7 +15,8 @@ use std::{
     process::Command,
 };
 
-/// Creates the stores in `folder` with the Java harness, and compares storescope's result on each with the real one.
+/// Creates the stores in `folder` with the Java harness, and compares storescope's result on each
+/// with the real one.
 pub fn compare(
     storescope: &Path,
     release: &str,
@@ -50,7 +51,8 @@ pub fn compare(
     Ok(compared)
 }
 
-/// Returns the first difference between the real broker and storescope, in the outcome or in the dump. The store is extracted into `folder`.
+/// Returns the first difference between the real broker and storescope, in the outcome or in the
+/// dump. The store is extracted into `folder`.
 fn first_difference(storescope: &Path, case: &Case, folder: &Path) -> Result<Option<String>> {
     fs::create_dir_all(folder)?;
     case.store().write_to(folder);
@@ -117,7 +119,8 @@ fn first_difference_on_disk(
     ))
 }
 
-/// Reduces a differing case to the fewest changes that still differ, and returns its directory, which the tests also read.
+/// Reduces a differing case to the fewest changes that still differ, and returns its directory,
+/// which the tests also read.
 pub fn reduce_and_keep(storescope: &Path, release: &str, made: &Path) -> Result<PathBuf> {
     let case = Case::open(made);
     let kept = case::cases_folder(workspace::root())

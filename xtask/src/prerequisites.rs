@@ -1,10 +1,11 @@
-//! Installs the tools that a fresh machine may lack. Each `ensure_…` function checks for its tool, installs it if it can, and otherwise
-//! returns a one-line error that says what to install.
+//! Installs the tools that a fresh machine may lack. Each `ensure_…` function checks for its tool,
+//! installs it if it can, and otherwise returns a one-line error that says what to install.
 
 use crate::{Result, site::wasm, workspace};
 use std::{env, fs, path::PathBuf, process::Command};
 
-/// Installs the wasm target. `rust-toolchain.toml` lists it too, but rustup ignores that if automatic installation is off.
+/// Installs the wasm target. `rust-toolchain.toml` lists it too, but rustup ignores that if
+/// automatic installation is off.
 pub fn ensure_wasm_target() -> Result<()> {
     ensure_target(wasm::TARGET)
 }
@@ -48,7 +49,8 @@ const C_COMPILER_HINT: &str = if cfg!(windows) {
     "run `apt-get install gcc libc6-dev` or `dnf install gcc`, or name one in $CC"
 };
 
-/// Installs a rustup component, such as `rustfmt`, unless its Cargo subcommand, such as `fmt`, already works.
+/// Installs a rustup component, such as `rustfmt`, unless its Cargo subcommand, such as `fmt`,
+/// already works.
 pub fn ensure_component(component: &str, subcommand: &str) -> Result<()> {
     if workspace::succeeds(workspace::cargo()?.args([subcommand, "--version"])) {
         return Ok(());
@@ -90,12 +92,15 @@ pub struct Browser {
     pub chromedriver: PathBuf,
 }
 
-/// The Debian package of a Chromium without a user interface, which starts faster. Not every system has it.
+/// The Debian package of a Chromium without a user interface, which starts faster. Not every system
+/// has it.
 const HEADLESS_PACKAGE: &str = "chromium-headless-shell";
-/// The executable of that package. Debian's command is a wrapper script, and killing the script would leave the browser running.
+/// The executable of that package. Debian's command is a wrapper script, and killing the script
+/// would leave the browser running.
 const HEADLESS_EXECUTABLE: &str = "/usr/lib/chromium/chromium-headless-shell";
 
-/// Returns Chromium and chromedriver, and installs them first if they are missing and the system allows it.
+/// Returns Chromium and chromedriver, and installs them first if they are missing and the system
+/// allows it.
 pub fn ensure_browser() -> Result<Browser> {
     if let Some(browser) = find_browser()? {
         return Ok(browser);
@@ -139,8 +144,9 @@ fn find_browser() -> Result<Option<Browser>> {
         }))
 }
 
-/// Returns the program that `variable` names, or else the first of `programs` on the `PATH`. A variable that names a missing program is
-/// an error, because falling back to another program would hide the mistake.
+/// Returns the program that `variable` names, or else the first of `programs` on the `PATH`. A
+/// variable that names a missing program is an error, because falling back to another program would
+/// hide the mistake.
 fn named_or_on_path(variable: &str, programs: &[&str]) -> Result<Option<PathBuf>> {
     let Some(value) = env::var_os(variable).filter(|value| !value.is_empty()) else {
         return Ok(find_on_path(programs));
@@ -186,7 +192,8 @@ fn apt_get(arguments: &[&str]) -> Result<()> {
     let mut apt_get = Command::new("apt-get");
     apt_get
         .env("DEBIAN_FRONTEND", "noninteractive")
-        // The browsers are installed on another thread than Java, and only one installation can run at a time.
+        // The browsers are installed on another thread than Java, and only one installation can run
+        // at a time.
         .args(["-o", "DPkg::Lock::Timeout=600"])
         .args(arguments);
     workspace::run(&mut apt_get)

@@ -1,4 +1,5 @@
-//! `cargo xtask program`: builds the command-line program with the page embedded, as one file without run-time dependencies.
+//! `cargo xtask program`: builds the command-line program with the page embedded, as one file
+//! without run-time dependencies.
 
 use crate::{
     Result,
@@ -13,8 +14,9 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// Links the C library statically, so that the program runs on any Linux. It also gets random bytes with a system call, because a static
-/// program would otherwise open `/dev/urandom`, which an empty container lacks.
+/// Links the C library statically, so that the program runs on any Linux. It also gets random bytes
+/// with a system call, because a static program would otherwise open `/dev/urandom`, which an empty
+/// container lacks.
 const STATIC_LINUX: &str =
     r#"-Ctarget-feature=+crt-static --cfg getrandom_backend="linux_getrandom""#;
 /// Gives the main thread the 8 MiB of stack that it has on Linux, where the tests run.

@@ -14,7 +14,8 @@ use std::{
     process::{ExitCode, Output},
 };
 
-/// The stores in `tests/cases/incidents/`, each with its path inside the archive. All have a repair.
+/// The stores in `tests/cases/incidents/`, each with its path inside the archive. All have a
+/// repair.
 const STORES: [(&str, &str); 5] = [
     ("rocketmq-master-two-pages", "master"),
     ("rocketmq-delay-offsets-zeroed", "store"),

@@ -1,4 +1,5 @@
-//! `cargo xtask samples`: generates the page's sample stores from test cases that real brokers wrote.
+//! `cargo xtask samples`: generates the page's sample stores from test cases that real brokers
+//! wrote.
 //!
 //! A sample is one file (see `build/site/sample_file.rs`). `index.json` lists them.
 

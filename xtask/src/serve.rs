@@ -1,10 +1,13 @@
-//! A small web server for the built page, with the security headers that a production host should send.
+//! A small web server for the built page, with the security headers that a production host should
+//! send.
 //!
-//! It answers GET and HEAD on the loopback interface, and reads nothing outside its directory. It has no caching, range requests or
-//! keep-alive. If you need those, put `dist/` on a real server with the same headers.
+//! It answers GET and HEAD on the loopback interface, and reads nothing outside its directory. It
+//! has no caching, range requests or keep-alive. If you need those, put `dist/` on a real server
+//! with the same headers.
 //!
-//! It does not use axum and tower-http because every first `cargo xtask serve` has to compile xtask. They bring in about 30 more crates,
-//! including tokio and hyper, which would add an estimated 30 CPU-seconds. That first run is already close to its limit of 6 CPU-minutes.
+//! It does not use axum and tower-http because every first `cargo xtask serve` has to compile
+//! xtask. They bring in about 30 more crates, including tokio and hyper, which would add an
+//! estimated 30 CPU-seconds. That first run is already close to its limit of 6 CPU-minutes.
 
 use crate::{Result, site::content_type};
 use std::{
@@ -28,14 +31,15 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The headers of every response. `Trunk.toml` repeats them for `trunk serve`.
 const HEADERS: [(&str, &str); 6] = [
-    // The policy allows scripts, wasm and workers only from this origin, and forbids inline code and all contact with other hosts.
-    // The page therefore cannot upload the user's store files.
+    // The policy allows scripts, wasm and workers only from this origin, and forbids inline code
+    // and all contact with other hosts. The page therefore cannot upload the user's store files.
     (
         "Content-Security-Policy",
         "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; worker-src 'self'; style-src 'self'; \
          img-src 'self' data:; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
     ),
-    // The next two headers enable cross-origin isolation, which a browser requires for memory shared between workers.
+    // The next two headers enable cross-origin isolation, which a browser requires for memory
+    // shared between workers.
     ("Cross-Origin-Embedder-Policy", "require-corp"),
     ("Cross-Origin-Opener-Policy", "same-origin"),
     ("Cross-Origin-Resource-Policy", "same-origin"),
@@ -58,7 +62,8 @@ pub fn serve(dist: &Path, port: u16) -> Result<()> {
     Ok(())
 }
 
-/// Exits the process when standard input closes. That happens when the parent process ends, even if it is killed.
+/// Exits the process when standard input closes. That happens when the parent process ends, even if
+/// it is killed.
 pub fn end_when_stdin_closes() {
     thread::spawn(|| {
         let _ = io::copy(&mut io::stdin(), &mut io::sink());
@@ -156,7 +161,8 @@ fn respond(request: &Request, dist: &Path) -> Response {
     }
 }
 
-/// Returns the requested file's path relative to the served directory, or `None` if the path would leave it.
+/// Returns the requested file's path relative to the served directory, or `None` if the path would
+/// leave it.
 fn requested_file(target: &str) -> Option<PathBuf> {
     let path = target.split(['?', '#']).next()?.strip_prefix('/')?;
     if path.is_empty() {
@@ -165,7 +171,8 @@ fn requested_file(target: &str) -> Option<PathBuf> {
     path.split('/').map(file_name).collect()
 }
 
-/// Decodes and validates one path segment. Decoding comes first, because `%2e%2e%2f` also means `../`.
+/// Decodes and validates one path segment. Decoding comes first, because `%2e%2e%2f` also means
+/// `../`.
 fn file_name(encoded: &str) -> Option<String> {
     let name = percent_decoded(encoded)?;
     let is_unsafe = matches!(name.as_str(), "" | "." | "..")
@@ -174,7 +181,8 @@ fn file_name(encoded: &str) -> Option<String> {
     (!is_unsafe).then_some(name)
 }
 
-/// Decodes `%XX` escapes. Sample stores need this, because RocketMQ has topics such as `%RETRY%group`.
+/// Decodes `%XX` escapes. Sample stores need this, because RocketMQ has topics such as
+/// `%RETRY%group`.
 fn percent_decoded(encoded: &str) -> Option<String> {
     let mut decoded = Vec::with_capacity(encoded.len());
     let mut rest = encoded.bytes();

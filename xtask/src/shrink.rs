@@ -1,9 +1,11 @@
-//! Reduces the damage in a test case to the changes that are needed for storescope and the real broker to differ.
+//! Reduces the damage in a test case to the changes that are needed for storescope and the real
+//! broker to differ.
 
 use crate::Result;
 use std::collections::BTreeSet;
 
-/// Returns the changes, numbered from 0, that can be left out while `differs` stays true. It tries each in turn until no more can be removed.
+/// Returns the changes, numbered from 0, that can be left out while `differs` stays true. It tries
+/// each in turn until no more can be removed.
 pub fn shrink(
     changes: usize,
     mut differs: impl FnMut(&BTreeSet<usize>) -> Result<bool>,

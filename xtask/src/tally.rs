@@ -38,7 +38,8 @@ impl fmt::Display for Tally {
     }
 }
 
-/// Parses the output of `cargo test`, in which each test program prints `running N tests` and later `test result: …`.
+/// Parses the output of `cargo test`, in which each test program prints `running N tests` and later
+/// `test result: …`.
 #[derive(Default)]
 pub struct CargoTestOutput {
     sum: Tally,
@@ -59,8 +60,8 @@ impl CargoTestOutput {
         }
     }
 
-    /// Returns the totals. A test program that crashed counts as one failure. So does a run that did not compile, printed no result, or
-    /// failed without a failed test.
+    /// Returns the totals. A test program that crashed counts as one failure. So does a run that
+    /// did not compile, printed no result, or failed without a failed test.
     pub fn end(self, success: bool) -> Tally {
         let mut tally = self.sum;
         tally.failed += self.started.saturating_sub(self.finished);
@@ -72,7 +73,8 @@ impl CargoTestOutput {
     }
 }
 
-/// Parses a result such as `ok. 3 passed; 1 failed; 0 ignored; 0 measured; 0 filtered out; finished in 0.01s`.
+/// Parses a result such as `ok. 3 passed; 1 failed; 0 ignored; 0 measured; 0 filtered out; finished
+/// in 0.01s`.
 fn counts(result: &str) -> Option<Tally> {
     let (_verdict, counts) = result.split_once(". ")?;
     let count = |what: &str| {

@@ -55,8 +55,9 @@ impl fmt::Display for Size {
     }
 }
 
-/// Returns the download size of the start page, and that of the files that load later. Each file is compressed separately, as a web server
-/// would do it. The sample stores and the single-file page are not counted.
+/// Returns the download size of the start page, and that of the files that load later. Each file is
+/// compressed separately, as a web server would do it. The sample stores and the single-file page
+/// are not counted.
 fn sizes(dist: &Path) -> io::Result<(Size, Size)> {
     let (mut page, mut later) = (Size::default(), Size::default());
     let mut folders = vec![dist.to_path_buf()];
@@ -86,7 +87,8 @@ fn sizes(dist: &Path) -> io::Result<(Size, Size)> {
     Ok((page, later))
 }
 
-/// The files that load in the background while the user looks for a store: the application, the workers, and the remaining texts.
+/// The files that load in the background while the user looks for a store: the application, the
+/// workers, and the remaining texts.
 const LOADED_LATER: [&str; 9] = [
     "folder.js",
     "web.js",

@@ -21,7 +21,8 @@ pub fn folder_of(profile: &str) -> &str {
     }
 }
 
-/// Returns Cargo's target directory. A relative `CARGO_TARGET_DIR` is resolved against the current directory, not the workspace root.
+/// Returns Cargo's target directory. A relative `CARGO_TARGET_DIR` is resolved against the current
+/// directory, not the workspace root.
 pub fn target_dir() -> Result<PathBuf> {
     match env::var_os("CARGO_TARGET_DIR") {
         Some(dir) => Ok(std::path::absolute(dir)?),
@@ -29,7 +30,8 @@ pub fn target_dir() -> Result<PathBuf> {
     }
 }
 
-/// Returns a command for the Cargo that started this task. It runs in the workspace root, with the same target directory.
+/// Returns a command for the Cargo that started this task. It runs in the workspace root, with the
+/// same target directory.
 pub fn cargo() -> Result<Command> {
     let mut cargo = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
     cargo

@@ -1,6 +1,8 @@
-//! A small WebAssembly program that shows only the landing page, so that a visitor does not wait for the full application.
+//! A small WebAssembly program that shows only the landing page, so that a visitor does not wait
+//! for the full application.
 //!
-//! The application loads in the background and takes over whatever the user has dropped, picked or opened in the meantime.
+//! The application loads in the background and takes over whatever the user has dropped, picked or
+//! opened in the meantime.
 
 #[path = "../shared/js.rs"]
 mod js;
@@ -21,12 +23,14 @@ fn main() {
     landing::mount_root_component::<LandingPage>("first");
 }
 
-/// Queues the files that the user dropped or picked for the full application, and notifies the application with an event.
+/// Queues the files that the user dropped or picked for the full application, and notifies the
+/// application with an event.
 fn queue_files_for_main_app(entries: &DroppedOrPickedFiles) {
     if let Some(window) = web_sys::window() {
         handoff::queued_files_for_main_app(&window).push(&entries.0);
         if let Ok(event) = Event::new(handoff::HANDOFF_KEY) {
-            // If the full application has not loaded yet, it misses this event, but it reads the queue when it starts.
+            // If the full application has not loaded yet, it misses this event, but it reads the
+            // queue when it starts.
             let _ = window.dispatch_event(&event);
         }
     }
@@ -48,7 +52,8 @@ struct LandingPage {
     theme: Theme,
     samples: Vec<Sample>,
     dragging: bool,
-    /// True if the user has chosen a store or sample, and the full application that will open it is still loading.
+    /// True if the user has chosen a store or sample, and the full application that will open it is
+    /// still loading.
     opening: bool,
     _listeners: Vec<EventListener>,
 }
@@ -93,7 +98,8 @@ impl Component for LandingPage {
                 queue_files_for_main_app(&entries);
             }
             Msg::OpenSample(id) => {
-                // Put the sample into the URL. The full application opens it from there once it has loaded.
+                // Put the sample into the URL. The full application opens it from there once it has
+                // loaded.
                 let location = web_sys::window().map(|window| window.location());
                 let sample = self.samples.iter().find(|sample| sample.id == id);
                 let set = location

@@ -1,7 +1,7 @@
 //! Random access to a browser `Blob`. This works only in a worker, because `FileReaderSync` blocks.
 //!
-//! Each browser read takes about a millisecond whatever its size. A store may have ten thousand small files, so [`preload_small_files`]
-//! reads them in batches and keeps them in memory.
+//! Each browser read takes about a millisecond whatever its size. A store may have ten thousand
+//! small files, so [`preload_small_files`] reads them in batches and keeps them in memory.
 
 use super::block_cache::BlockCache;
 use super::read_ahead::{self, ReadAhead};
@@ -95,8 +95,8 @@ impl ReadAt for BlobFile {
         Some(file.last_modified() as i64)
     }
 
-    /// Returns the preferred read size. Each browser read costs about a millisecond, so the size is large unless
-    /// read-ahead hides that cost.
+    /// Returns the preferred read size. Each browser read costs about a millisecond, so the size is
+    /// large unless read-ahead hides that cost.
     fn block(&self) -> usize {
         match &self.ahead {
             Some(ahead)
@@ -143,7 +143,8 @@ const MAX_PRELOADED_BYTES: u64 = 96 << 20;
 const BATCH_BYTES: u64 = 4 << 20;
 const BATCH_FILES: usize = 500;
 
-/// Preloads the small files in batches. If a batch fails, its files are read one by one on demand, so that the error names the right file.
+/// Preloads the small files in batches. If a batch fails, its files are read one by one on demand,
+/// so that the error names the right file.
 pub fn preload_small_files(files: &[Rc<BlobFile>]) {
     let small = |file: &&Rc<BlobFile>| file.size() <= SMALL_FILE_BYTES && file.size() > 0;
     let is_preloaded = |file: &&Rc<BlobFile>| file.preloaded.get().is_some();

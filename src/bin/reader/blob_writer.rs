@@ -1,4 +1,5 @@
-//! Writes a download that may be larger than memory. The browser receives it in chunks, which it can move to disk.
+//! Writes a download that may be larger than memory. The browser receives it in chunks, which it
+//! can move to disk.
 
 use crate::js;
 use js_sys::{Array, Uint8Array};

@@ -1,18 +1,20 @@
-//! A FIFO block cache with read-ahead. Each browser read costs about a millisecond, and short reads come in thousands: the small files
-//! in an archive, the entries of an index, or both ends of every queue.
+//! A FIFO block cache with read-ahead. Each browser read costs about a millisecond, and short reads
+//! come in thousands: the small files in an archive, the entries of an index, or both ends of every
+//! queue.
 
 use std::cell::{Cell, RefCell};
 use std::collections::{HashMap, VecDeque};
 
-/// The cache size, chosen to fit the small files of 2,000 partitions. They must all fit, because an archive stores its folders in any order
-/// and each folder is read several times.
+/// The cache size, chosen to fit the small files of 2,000 partitions. They must all fit, because an
+/// archive stores its folders in any order and each folder is read several times.
 const CAPACITY_BYTES: u64 = 48 << 20;
-/// The number of blocks that the cache should fit for each file. Recovery goes through all files several times, and
-/// reads at about this many offsets in each.
+/// The number of blocks that the cache should fit for each file. Recovery goes through all files
+/// several times, and reads at about this many offsets in each.
 const BLOCKS_PER_FILE: u64 = 4;
 const SHORTEST_BLOCK: u64 = 4 << 10;
 const LONGEST_BLOCK: u64 = 128 << 10;
-/// The limit for one browser read. During sequential access, such as listing an archive, the read size doubles until it reaches this limit.
+/// The limit for one browser read. During sequential access, such as listing an archive, the read
+/// size doubles until it reaches this limit.
 const MAX_BLOCKS_PER_READ: u64 = 32;
 
 /// A file id and an offset in that file.
@@ -25,12 +27,14 @@ pub struct BlockCache {
     blocks: RefCell<HashMap<BlockKey, Vec<u8>>>,
     /// The keys of the cached blocks, oldest first.
     order: RefCell<VecDeque<BlockKey>>,
-    /// The file and offset at which the last browser read ended, and the length of that read. They are used to detect sequential access.
+    /// The file and offset at which the last browser read ended, and the length of that read. They
+    /// are used to detect sequential access.
     last_read: Cell<(BlockKey, u64)>,
 }
 
 impl BlockCache {
-    /// Registers a file and returns its id. Register all files before the first read, because their number sets the block size.
+    /// Registers a file and returns its id. Register all files before the first read, because their
+    /// number sets the block size.
     pub fn allocate_file_id(&self) -> u64 {
         self.files.replace(self.files.get() + 1)
     }
@@ -41,13 +45,15 @@ impl BlockCache {
         1 << share.clamp(SHORTEST_BLOCK, LONGEST_BLOCK).ilog2()
     }
 
-    /// Returns true if a read of `len` bytes is short enough to use the cache. Reads of an archive's headers are short enough, so listing
-    /// an archive also caches the small files between the headers.
+    /// Returns true if a read of `len` bytes is short enough to use the cache. Reads of an
+    /// archive's headers are short enough, so listing an archive also caches the small files
+    /// between the headers.
     pub fn should_cache(len: usize) -> bool {
         len as u64 <= 2 * LONGEST_BLOCK
     }
 
-    /// Fills `buf` from the cache, and calls `read(offset, length)` for the blocks that are missing.
+    /// Fills `buf` from the cache, and calls `read(offset, length)` for the blocks that are
+    /// missing.
     pub fn read_through_cache(
         &self,
         (file, size): (u64, u64),

@@ -1,8 +1,9 @@
-//! The program that runs in the page's web workers. The library answers the requests; this crate adapts browser files and messages.
-//! It reads gigabytes, so it is compiled for speed, whereas the page is compiled for size.
+//! The program that runs in the page's web workers. The library answers the requests; this crate
+//! adapts browser files and messages. It reads gigabytes, so it is compiled for speed, whereas the
+//! page is compiled for size.
 //!
-//! Every worker can answer every request. The page decides which worker simulates the recovery and which one answers
-//! queries about the input files.
+//! Every worker can answer every request. The page decides which worker simulates the recovery and
+//! which one answers queries about the input files.
 
 mod blob_file;
 mod blob_writer;
@@ -77,8 +78,9 @@ fn serve_requests(scope: DedicatedWorkerGlobalScope) {
     );
 }
 
-/// Checks that the unused space of the files holds only zeros, as the provisional result assumes. Each slice of the check is a separate
-/// browser task, so that the worker can answer the page's queries in between.
+/// Checks that the unused space of the files holds only zeros, as the provisional result assumes.
+/// Each slice of the check is a separate browser task, so that the worker can answer the page's
+/// queries in between.
 fn schedule_unused_space_check(
     reader: Rc<RefCell<RequestHandler<BrowserHost>>>,
     worker: Rc<BrowserHost>,
@@ -96,7 +98,8 @@ fn schedule_unused_space_check(
     Timeout::new(0, slice).forget();
 }
 
-/// Installs a panic hook that sends the panic message to the page, which can then continue with a new worker.
+/// Installs a panic hook that sends the panic message to the page, which can then continue with a
+/// new worker.
 fn forward_panics_to_page(scope: DedicatedWorkerGlobalScope) {
     std::panic::set_hook(Box::new(move |info| {
         console_error_panic_hook::hook(info);
@@ -250,8 +253,9 @@ fn attached_file_handles(data: &JsValue) -> Vec<JsValue> {
     }
 }
 
-/// Wraps the bytes of a small file that `static/folder.js` has already read. A null handle stands for a file that was listed but not
-/// opened, and becomes an empty file. Returns `None` for a `Blob`.
+/// Wraps the bytes of a small file that `static/folder.js` has already read. A null handle stands
+/// for a file that was listed but not opened, and becomes an empty file. Returns `None` for a
+/// `Blob`.
 fn file_from_preloaded_handle(handle: &JsValue) -> Option<Rc<dyn ReadAt>> {
     if handle.is_null() {
         return Some(Rc::new(Vec::new()));

@@ -1,4 +1,5 @@
-//! A scanner that validates nothing, so that the worker pool for parallel scans can also be used for plain read-ahead.
+//! A scanner that validates nothing, so that the worker pool for parallel scans can also be used
+//! for plain read-ahead.
 
 use storescope::store::stripes::{ScanBuffer, ScanProgress, StripeScanner};
 

@@ -1,5 +1,5 @@
-//! Reads ahead for code that reads a large file sequentially with ordinary reads. The worker pool fetches the following bytes in parallel
-//! and passes them on unchanged.
+//! Reads ahead for code that reads a large file sequentially with ordinary reads. The worker pool
+//! fetches the following bytes in parallel and passes them on unchanged.
 //!
 //! One file at a time is read ahead.
 
@@ -13,14 +13,17 @@ use std::sync::Arc;
 use storescope::store::stripes::{ScanTask, StripeResults, VerifiedRecordRange};
 use web_sys::Blob;
 
-/// The preferred read size, small enough that the bytes are still in the CPU cache when they are checked.
+/// The preferred read size, small enough that the bytes are still in the CPU cache when they are
+/// checked.
 pub const READ_BYTES: usize = 1 << 20;
 /// Read-ahead starts after this many bytes have been read sequentially.
 const SEQUENTIAL_THRESHOLD: u64 = 500 << 10;
-/// The maximum distance between the start of the buffered bytes and the end of a read. A read that reaches further is not sequential.
+/// The maximum distance between the start of the buffered bytes and the end of a read. A read that
+/// reaches further is not sequential.
 const MAX_DISTANCE: u64 = 16 << 20;
 
-/// Detects sequential reads of a file, and serves them from bytes that the worker pool reads ahead in parallel.
+/// Detects sequential reads of a file, and serves them from bytes that the worker pool reads ahead
+/// in parallel.
 pub struct ReadAhead {
     pub workers: Rc<WorkerPool>,
     stream: RefCell<Option<ReadAheadStream>>,
@@ -31,10 +34,12 @@ pub struct ReadAhead {
 /// The read-ahead state of one file.
 struct ReadAheadStream {
     file: Blob,
-    /// The file offset at which read-ahead started. The offsets in `results` and `chunks` are relative to it.
+    /// The file offset at which read-ahead started. The offsets in `results` and `chunks` are
+    /// relative to it.
     start: u64,
     results: StripeResults,
-    /// The chunks that the last read touched. The next read may start in them again, to complete a record that was split.
+    /// The chunks that the last read touched. The next read may start in them again, to complete a
+    /// record that was split.
     chunks: VecDeque<VerifiedRecordRange>,
 }
 
@@ -65,7 +70,8 @@ impl ReadAhead {
         stream.as_mut()?.read_prefetched_bytes(offset, buf)
     }
 
-    /// Records a read, and returns true if enough bytes have been read sequentially to start reading ahead.
+    /// Records a read, and returns true if enough bytes have been read sequentially to start
+    /// reading ahead.
     fn record_read_and_check_sequential(&self, file: &Blob, read: Range<u64>) -> bool {
         if read.start + self.workers.config.least > file.size() as u64
             || read.end - read.start > MAX_DISTANCE
@@ -87,7 +93,8 @@ impl ReadAhead {
         Some(ReadAheadStream {
             file: file.clone(),
             start,
-            // Give each worker at most as many bytes as fit in its ring buffer. Otherwise all workers but one would wait on a full buffer.
+            // Give each worker at most as many bytes as fit in its ring buffer. Otherwise all
+            // workers but one would wait on a full buffer.
             results: self.workers.start_scan(
                 file,
                 &ScanTask { part, look },

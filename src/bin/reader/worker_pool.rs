@@ -1,9 +1,10 @@
-//! A pool of web workers (`static/ahead.js`) that scan a file in parallel. The file is divided into byte ranges called stripes. Each worker
-//! runs this same program.
+//! A pool of web workers (`static/ahead.js`) that scan a file in parallel. The file is divided into
+//! byte ranges called stripes. Each worker runs this same program.
 //!
-//! Stripes are assigned round-robin to a few parallel streams, called [`Lane`]s, because a browser delivers several streams nearly twice as
-//! fast as one. Each lane sends its results to the recovery worker through a [`SharedMemoryPipe`], which needs a cross-origin isolated
-//! page. On any other page, or after a lane has failed, the recovery worker reads the file itself.
+//! Stripes are assigned round-robin to a few parallel streams, called [`Lane`]s, because a browser
+//! delivers several streams nearly twice as fast as one. Each lane sends its results to the
+//! recovery worker through a [`SharedMemoryPipe`], which needs a cross-origin isolated page. On any
+//! other page, or after a lane has failed, the recovery worker reads the file itself.
 
 use super::pass_through_scanner::PassThroughScanner;
 use super::pipe::{self, SharedMemoryPipe};
@@ -22,8 +23,8 @@ use web_sys::{Blob, Worker};
 /// The name that `static/worker.js` gives to the workers of the pool.
 pub const POOL_WORKER_NAME: &str = "ahead";
 
-/// The settings for parallel scans, from `static/worker.js`: the number of streams, the minimum file size, and the sizes of a worker's part
-/// of the file and of its ring buffer.
+/// The settings for parallel scans, from `static/worker.js`: the number of streams, the minimum
+/// file size, and the sizes of a worker's part of the file and of its ring buffer.
 #[derive(Clone, Copy, serde::Deserialize)]
 pub struct ScanPoolConfig {
     lanes: u32,
@@ -43,8 +44,9 @@ pub struct WorkerPool {
 
 struct PoolWorker {
     worker: Worker,
-    /// The ring buffers of this worker's finished streams, kept for reuse because browsers allocate and free shared memory slowly. Only the
-    /// same worker reuses a buffer, so a cancelled stream that is still running cannot overwrite the data of the next one.
+    /// The ring buffers of this worker's finished streams, kept for reuse because browsers allocate
+    /// and free shared memory slowly. Only the same worker reuses a buffer, so a cancelled stream
+    /// that is still running cannot overwrite the data of the next one.
     spare_rings: RefCell<Vec<Uint8Array>>,
 }
 
@@ -70,8 +72,8 @@ impl WorkerPool {
         !self.failed.get()
     }
 
-    /// Starts a parallel scan that splits the file into parts of at most `longest` bytes, one part per worker at a time. Returns `None` if
-    /// the file is too small or the pool has failed.
+    /// Starts a parallel scan that splits the file into parts of at most `longest` bytes, one part
+    /// per worker at a time. Returns `None` if the file is too small or the pool has failed.
     pub fn start_scan(
         self: &Rc<Self>,
         file: &Blob,
@@ -130,10 +132,11 @@ fn new_ring_buffer(bytes: u32) -> Option<Uint8Array> {
 /// Merges the scan results of one file's parallel streams, and yields them in file order.
 struct ParallelScanResults {
     workers: Rc<WorkerPool>,
-    /// One pipe per stream, with its worker. The streams scan consecutive parts of the file in turn, so the list is rotated after each part
-    /// to keep the next pipe to read at the front.
+    /// One pipe per stream, with its worker. The streams scan consecutive parts of the file in
+    /// turn, so the list is rotated after each part to keep the next pipe to read at the front.
     pipes: Vec<(SharedMemoryPipe, Rc<PoolWorker>)>,
-    /// The end offset of the last part of the file to scan, or `None` once the results for that part have arrived.
+    /// The end offset of the last part of the file to scan, or `None` once the results for that
+    /// part have arrived.
     end: Option<u64>,
 }
 
@@ -165,8 +168,8 @@ impl Drop for ParallelScanResults {
     }
 }
 
-/// One of the parallel streams of a scan. It runs in a pool worker and scans every n-th part of the file. `static/ahead.js` calls its
-/// methods.
+/// One of the parallel streams of a scan. It runs in a pool worker and scans every n-th part of the
+/// file. `static/ahead.js` calls its methods.
 #[wasm_bindgen]
 pub struct Lane {
     scan: StripeScanState,
@@ -176,7 +179,8 @@ pub struct Lane {
 
 #[wasm_bindgen]
 impl Lane {
-    /// Creates a stream that uses the scanner whose serialized form is `look`. Returns `None` if that scanner is unknown.
+    /// Creates a stream that uses the scanner whose serialized form is `look`. Returns `None` if
+    /// that scanner is unknown.
     pub fn open(look: &str, size: f64, ring: Uint8Array, filled: Int32Array) -> Option<Self> {
         let look = match look == PassThroughScanner.in_words() {
             true => Arc::new(PassThroughScanner),
@@ -208,12 +212,14 @@ impl Lane {
         }
     }
 
-    /// Queues an empty result, which tells the receiver that the current part of the file is finished.
+    /// Queues an empty result, which tells the receiver that the current part of the file is
+    /// finished.
     pub fn end(&mut self) {
         pipe::encode_frame(&self.scan.end(), &mut self.unsent);
     }
 
-    /// Sends queued results and returns true if none are left. Throws in JavaScript if the receiver has closed the pipe.
+    /// Sends queued results and returns true if none are left. Throws in JavaScript if the receiver
+    /// has closed the pipe.
     pub fn send(&mut self) -> Result<bool, String> {
         self.pipe.send(&mut self.unsent).ok_or("closed")?;
         Ok(self.unsent.is_empty())

@@ -1,5 +1,6 @@
-//! Encodes messages for `postMessage` as `{ message, text, files }`. The message is JSON, so that 64-bit numbers have one encoding and
-//! the program needs only one decoder. A long text and file handles are attached without encoding.
+//! Encodes messages for `postMessage` as `{ message, text, files }`. The message is JSON, so that
+//! 64-bit numbers have one encoding and the program needs only one decoder. A long text and file
+//! handles are attached without encoding.
 
 use crate::js::{error_message, get_property};
 use js_sys::{Array, Object, Reflect, Uint8Array};
@@ -43,8 +44,8 @@ fn set_property(object: &Object, key: &str, value: &JsValue) -> Result<(), Strin
 
 #[wasm_bindgen]
 extern "C" {
-    /// The browser's UTF-8 encoder. It replaces `JsValue::as_string`, which copies one character at a time and is too slow for a recovery
-    /// result with millions of characters.
+    /// The browser's UTF-8 encoder. It replaces `JsValue::as_string`, which copies one character at
+    /// a time and is too slow for a recovery result with millions of characters.
     type TextEncoder;
     #[wasm_bindgen(constructor)]
     fn new() -> TextEncoder;
@@ -63,11 +64,13 @@ pub fn decode_message<M: DeserializeOwned>(data: &JsValue) -> Result<M, String> 
     serde_json::from_str(&message).map_err(|error| error.to_string())
 }
 
-/// Grows the heap in one step before many allocations, by reserving `bytes` and freeing them again; the allocator keeps the freed memory.
-/// WebAssembly memory otherwise grows in 64 KiB steps, each of which is a call to the browser.
+/// Grows the heap in one step before many allocations, by reserving `bytes` and freeing them again;
+/// the allocator keeps the freed memory. WebAssembly memory otherwise grows in 64 KiB steps, each
+/// of which is a call to the browser.
 pub fn grow_heap(bytes: usize) {
     let mut reserved = Vec::<u8>::new();
-    // Ignore a failed reservation: `bytes` is only an estimate, and the real allocations may still succeed.
+    // Ignore a failed reservation: `bytes` is only an estimate, and the real allocations may still
+    // succeed.
     let _ = reserved.try_reserve(bytes);
     std::hint::black_box(reserved);
 }

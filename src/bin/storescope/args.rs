@@ -33,7 +33,8 @@ pub struct Args {
     /// The paths of each further store.
     pub other_stores: Vec<Vec<PathBuf>>,
     pub options: RecoveryOptions,
-    /// The options that select the store and its broker, as typed. They are repeated in the command that the summary suggests next.
+    /// The options that select the store and its broker, as typed. They are repeated in the command
+    /// that the summary suggests next.
     pub store_options: Vec<String>,
     pub verbose: bool,
     pub json: bool,
@@ -78,7 +79,8 @@ impl Args {
         }
     }
 
-    /// Returns the limits for the search for lost messages and repair plans. All commands share them, so they give the same advice.
+    /// Returns the limits for the search for lost messages and repair plans. All commands share
+    /// them, so they give the same advice.
     pub fn assessment_scope(&self) -> AssessmentScope {
         AssessmentScope {
             whole_log: self.full,
@@ -90,8 +92,9 @@ impl Args {
         }
     }
 
-    /// Returns the options for the simulated startup. The startup time is `--at`, or else the current time. Output that must be
-    /// reproducible, such as JSON or a report, does not use the current time.
+    /// Returns the options for the simulated startup. The startup time is `--at`, or else the
+    /// current time. Output that must be reproducible, such as JSON or a report, does not use the
+    /// current time.
     pub fn startup_options(&self) -> RecoveryOptions {
         let now = match self.command {
             Command::Capsule => now_ms(),
@@ -127,7 +130,8 @@ impl Args {
         self.result_writer(status).write_all_lines(lines)
     }
 
-    /// Prints a text result. Lines are wrapped on a terminal. In a pipe or file, each sentence stays on one line for `grep`.
+    /// Prints a text result. Lines are wrapped on a terminal. In a pipe or file, each sentence
+    /// stays on one line for `grep`.
     pub fn print_wrapped_text(&self, lines: Vec<String>, status: u8) -> ExitCode {
         match terminal::terminal_width().filter(|_| self.output.is_none() && !self.json) {
             Some(width) => {
@@ -150,7 +154,8 @@ pub struct OpenArgs {
     pub is_without_store: bool,
     /// The port to listen on, or 0 for any free port.
     pub port: u16,
-    /// True if this is a child process that `open` started to answer the requests of one web worker in the browser.
+    /// True if this is a child process that `open` started to answer the requests of one web worker
+    /// in the browser.
     pub is_worker: bool,
 }
 
@@ -158,7 +163,8 @@ pub struct OpenArgs {
 #[derive(Default)]
 pub struct ComparisonTarget {
     pub path: Option<PathBuf>,
-    /// The recovery options of the second store or startup: the options before `--with`, overridden by those after it.
+    /// The recovery options of the second store or startup: the options before `--with`, overridden
+    /// by those after it.
     pub options: Option<RecoveryOptions>,
 }
 
@@ -178,7 +184,8 @@ pub fn parse_args() -> Result<ParseResult, String> {
         Ok(matches) => matches,
         Err(error) if !error.use_stderr() => return Ok(ParseResult::Text(error.to_string())),
         Err(error) => {
-            // The error message quotes an argument. Parse again with control characters escaped, so that an argument cannot add a line.
+            // The error message quotes an argument. Parse again with control characters escaped, so
+            // that an argument cannot add a line.
             let escaped = arguments.iter();
             let escaped = escaped.map(|word| escape_control(&word.to_string_lossy()).into_owned());
             let error = build_cli()
@@ -200,7 +207,8 @@ pub fn parse_args() -> Result<ParseResult, String> {
     ))
 }
 
-/// Moves the subcommand to the front, because the user may type options before it. `--version` anywhere overrides all other arguments.
+/// Moves the subcommand to the front, because the user may type options before it. `--version`
+/// anywhere overrides all other arguments.
 fn move_command_to_front(mut arguments: Vec<OsString>) -> Vec<OsString> {
     let takes_value = |word: &str| {
         let mut options = OPTIONS.iter();
@@ -226,7 +234,8 @@ fn move_command_to_front(mut arguments: Vec<OsString>) -> Vec<OsString> {
     arguments
 }
 
-/// Returns each use of an option with its value, in the order of the arguments. A flag has an empty value.
+/// Returns each use of an option with its value, in the order of the arguments. A flag has an empty
+/// value.
 fn options_in_argument_order(matches: &ArgMatches) -> Vec<(&'static str, &str)> {
     let mut uses = Vec::new();
     for (name, ..) in OPTIONS {
@@ -354,7 +363,8 @@ fn store_option_arguments(options: &[(&str, &str)]) -> Vec<String> {
     words
 }
 
-/// Returns the recovery options for both sides of a comparison: those before `--with`, and those after it if `--with` is given.
+/// Returns the recovery options for both sides of a comparison: those before `--with`, and those
+/// after it if `--with` is given.
 fn parse_comparison_options(
     options: &[(&str, &str)],
 ) -> Result<(RecoveryOptions, Option<RecoveryOptions>), String> {

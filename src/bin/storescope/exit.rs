@@ -6,7 +6,8 @@ use storescope::recovery::result::advice::AdvisedAction;
 use storescope::recovery::result::outcome::{EndKind, Outcome};
 use storescope::what_if::SimulationError;
 
-/// Returns the exit status for an outcome: 0 if the broker starts cleanly, 1 if it needs attention, 2 if it does not start.
+/// Returns the exit status for an outcome: 0 if the broker starts cleanly, 1 if it needs attention,
+/// 2 if it does not start.
 pub fn exit_status(outcome: &Outcome) -> u8 {
     let counts = &outcome.counts;
     let ledger = &outcome.ledger;
@@ -15,15 +16,18 @@ pub fn exit_status(outcome: &Outcome) -> u8 {
         || ledger.cut_unreadable.bytes > 0
         || counts.queue_entries_cut > 0
         || counts.index_entries_lost > 0
-        // Risks that arise only in the first hour after startup do not affect the exit status, because they are not faults of the store.
+        // Risks that arise only in the first hour after startup do not affect the exit status,
+        // because they are not faults of the store.
         || outcome.hazards().any(|hazard| !hazard.is_later());
     match outcome.end.kind {
         EndKind::Unreadable => EXIT_FAILED,
-        // The broker hangs only after its `load()` has returned true. The process is running, so the status is 1 instead of 2.
+        // The broker hangs only after its `load()` has returned true. The process is running, so
+        // the status is 1 instead of 2.
         EndKind::Hangs if outcome.end.after_load => 1,
         EndKind::Refused | EndKind::Hangs => 2,
         EndKind::Started => {
-            // Advice is also unknown for a capsule that has no assessment, which is no fault of the store.
+            // Advice is also unknown for a capsule that has no assessment, which is no fault of the
+            // store.
             let needs_action = outcome.advice.as_ref().is_some_and(|advice| {
                 !matches!(advice.action, AdvisedAction::Start | AdvisedAction::Unknown)
                     || !advice.depends_on.is_empty()

@@ -1,4 +1,5 @@
-//! Reports failed reads after any command, so that a command cannot hide one or exit with 0 after one.
+//! Reports failed reads after any command, so that a command cannot hide one or exit with 0 after
+//! one.
 
 use super::terminal::queue_note;
 use std::cell::RefCell;
@@ -17,7 +18,8 @@ pub fn watch(store: &Store) {
     OPENED.with_borrow_mut(|opened| opened.push(store.emptied()));
 }
 
-/// Queues a note for the failed reads, and returns the exit status. After a failed read, it is 1 in place of 0.
+/// Queues a note for the failed reads, and returns the exit status. After a failed read, it is 1 in
+/// place of 0.
 pub fn report(status: ExitCode, language: Language) -> ExitCode {
     let stores = OPENED.take();
     let findings: Vec<_> = stores.iter().flat_map(failed_read_findings).collect();

@@ -1,7 +1,7 @@
 //! The commands and options, with their help.
 //!
-//! Every command accepts every option, as scripts may rely on that. An option that a command does not use is hidden in its help, and
-//! causes a warning.
+//! Every command accepts every option, as scripts may rely on that. An option that a command does
+//! not use is hidden in its help, and causes a warning.
 
 use clap::{Arg, ArgAction, value_parser};
 use std::path::PathBuf;
@@ -343,7 +343,8 @@ pub const OPTIONS: [(&str, Option<&str>, &str); 33] = [
         Some("N"),
         "The port to listen on [default: any free port]",
     ),
-    // This option is internal: `open` passes it to the child process that it starts for each web worker in the browser.
+    // This option is internal: `open` passes it to the child process that it starts for each web
+    // worker in the browser.
     ("reader", None, ""),
     (
         "full",
@@ -450,7 +451,8 @@ fn build_subcommand(spec: &CommandSpec) -> clap::Command {
         .help(help)
         .value_parser(value_parser!(PathBuf))
         .required(spec.command != Command::Open);
-    // Further paths are a separate argument, so that options may come between the first path and the others.
+    // Further paths are a separate argument, so that options may come between the first path and
+    // the others.
     let others = Arg::new("others")
         .value_name(name)
         .help(others_help)
@@ -470,7 +472,8 @@ fn build_subcommand(spec: &CommandSpec) -> clap::Command {
         .after_help(spec.details)
 }
 
-/// Builds a repeatable clap option. The position of each use is kept, because `--with` splits the options between two compared startups.
+/// Builds a repeatable clap option. The position of each use is kept, because `--with` splits the
+/// options between two compared startups.
 fn build_option(name: &'static str, value: Option<&'static str>) -> Arg {
     let short = match name {
         "output" => Some('o'),

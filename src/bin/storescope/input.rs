@@ -15,7 +15,8 @@ use storescope::recovery::{Finding, Outcome, Severity, ids};
 use storescope::store::{Store, disk};
 use storescope::view_model::compare::nodes::explain_why_not_comparable;
 
-/// Lists the files of one store, which is at one path or in several directories. `listed` receives the number of files found so far.
+/// Lists the files of one store, which is at one path or in several directories. `listed` receives
+/// the number of files found so far.
 pub fn list_input_files(paths: &[PathBuf], listed: &mut dyn FnMut(usize)) -> Result<Store, String> {
     match paths {
         [path] if !path.is_dir() => list_file(path, listed),
@@ -29,7 +30,8 @@ fn list_file(path: &Path, listed: &mut dyn FnMut(usize)) -> Result<Store, String
         disk::open(path, listed).map_err(|error| format!("{}: {error}", path.display()))
     };
     let mut input = files(path)?;
-    // A saved analysis (a capsule) has redacted names. Also load the file that maps them to the real names, if it is next to the input.
+    // A saved analysis (a capsule) has redacted names. Also load the file that maps them to the
+    // real names, if it is next to the input.
     let names = alias_table_path(path);
     if names.is_file() {
         for (name, file) in files(&names)?.files() {
@@ -56,7 +58,8 @@ pub fn open_analysis(args: &mut Args) -> Result<Analysis, String> {
     Ok(analysis.with_state(args.command == Command::Recover && args.state))
 }
 
-/// Like [`open_paths`], and attaches the other nodes in the arguments if the command can repair from them.
+/// Like [`open_paths`], and attaches the other nodes in the arguments if the command can repair
+/// from them.
 pub fn open_with_replicas(
     args: &Args,
     paths: &[PathBuf],
@@ -69,7 +72,8 @@ pub fn open_with_replicas(
     Ok(opened)
 }
 
-/// Opens the stores after the first one on the command line, and attaches them to `opened` as replicas.
+/// Opens the stores after the first one on the command line, and attaches them to `opened` as
+/// replicas.
 fn add_replicas(args: &Args, opened: &mut OpenedStore) -> Result<(), String> {
     let family = |store: &Store| {
         brokers::model_for(store, &RecoveryOptions::default())
@@ -110,7 +114,8 @@ fn add_replicas(args: &Args, opened: &mut OpenedStore) -> Result<(), String> {
     Ok(())
 }
 
-/// Opens the store at `path`, and adds the settings of its configuration file, if it has one, to the recovery options.
+/// Opens the store at `path`, and adds the settings of its configuration file, if it has one, to
+/// the recovery options.
 pub fn open_store(path: &Path, options: &mut RecoveryOptions) -> Result<OpenedStore, String> {
     open_paths(&[path.to_owned()], options)
 }
@@ -146,7 +151,8 @@ pub fn open_paths(paths: &[PathBuf], options: &mut RecoveryOptions) -> Result<Op
     Ok(opened)
 }
 
-/// Reports unreadable input on standard error, where it is visible even if the result goes to a file or a pipe.
+/// Reports unreadable input on standard error, where it is visible even if the result goes to a
+/// file or a pipe.
 pub fn report_unreadable(opened: &OpenedStore) {
     let gravest = |finding: &&Finding| finding.severity == Severity::Error;
     for finding in opened.findings.iter().filter(gravest) {
@@ -154,7 +160,8 @@ pub fn report_unreadable(opened: &OpenedStore) {
     }
 }
 
-/// Notes input that has no effect, such as a mistyped `--set` key or an unreadable file that the broker does not use.
+/// Notes input that has no effect, such as a mistyped `--set` key or an unreadable file that the
+/// broker does not use.
 pub fn note_ignored_input(args: &Args, outcome: &Outcome) {
     let findings = outcome.findings.iter();
     let ignored = [
@@ -173,7 +180,8 @@ pub fn note_ignored_input(args: &Args, outcome: &Outcome) {
     }
 }
 
-/// Returns the path of the file that maps the redacted names in a saved analysis to real names: `case.names.json` for `case.zip`.
+/// Returns the path of the file that maps the redacted names in a saved analysis to real names:
+/// `case.names.json` for `case.zip`.
 pub fn alias_table_path(capsule: &Path) -> PathBuf {
     capsule.with_extension(NAMES_FILE_SUFFIX.trim_start_matches('.'))
 }

@@ -76,7 +76,8 @@ fn run_command(mut args: Args) -> ExitCode {
         Command::Report => commands::report::run,
         Command::Capsule => commands::capsule::run,
         Command::Compare => commands::compare::run,
-        // `open` does not need an opened store here, because its child processes read the store when the browser asks.
+        // `open` does not need an opened store here, because its child processes read the store
+        // when the browser asks.
         Command::Open => return run_open_command(&args),
         Command::Explain => return commands::explain::run(&args),
         Command::Repair => return commands::repair::run(args),

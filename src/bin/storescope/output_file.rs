@@ -1,7 +1,8 @@
-//! Writes output files safely: the content goes to a temporary file in the target folder, which gets its name when it is complete.
+//! Writes output files safely: the content goes to a temporary file in the target folder, which
+//! gets its name when it is complete.
 //!
-//! The target may not be a symbolic link, nor be reachable from the store by any path. A folder of the store may link to another disk,
-//! and a file of the store may have a hard link elsewhere.
+//! The target may not be a symbolic link, nor be reachable from the store by any path. A folder of
+//! the store may link to another disk, and a file of the store may have a hard link elsewhere.
 
 use super::unfinished_file::UnfinishedFile;
 use std::fs;
@@ -19,7 +20,8 @@ pub struct OutputFile {
 }
 
 impl OutputFile {
-    /// Verifies that writing `path` cannot change `stores` or any other store. Call this before the work that produces the content.
+    /// Verifies that writing `path` cannot change `stores` or any other store. Call this before the
+    /// work that produces the content.
     pub fn new_outside_stores(stores: &[PathBuf], path: &Path) -> Result<Self, String> {
         let shown = path.display();
         let replaced = match fs::symlink_metadata(path) {
@@ -73,7 +75,8 @@ fn folder_of(path: &Path) -> &Path {
     parent.unwrap_or(Path::new("."))
 }
 
-/// Fails if creating or writing `path` would change `stores` or any other store. `kind` is "file" or "folder".
+/// Fails if creating or writing `path` would change `stores` or any other store. `kind` is "file"
+/// or "folder".
 pub fn ensure_outside_stores(stores: &[PathBuf], path: &Path, kind: &str) -> Result<(), String> {
     let shown = path.display();
     let folder = folder_of(path);
@@ -82,7 +85,8 @@ pub fn ensure_outside_stores(stores: &[PathBuf], path: &Path, kind: &str) -> Res
         .iter()
         .filter(|store| !super::stream::is_stream(store))
     {
-        // The input may be only part of a store, and an unexpected file anywhere in the store can stop the broker from starting.
+        // The input may be only part of a store, and an unexpected file anywhere in the store can
+        // stop the broker from starting.
         let root = find_ancestor(store, is_store).unwrap_or_else(|| store.clone());
         if disk::contains_path(&root, place)
             .map_err(|error| format!("{}: {error}", folder.display()))?
@@ -104,7 +108,8 @@ pub fn ensure_outside_stores(stores: &[PathBuf], path: &Path, kind: &str) -> Res
     Ok(())
 }
 
-/// Returns the nearest ancestor folder of `place` that satisfies `is_such`. Every path that leads to `place` is considered.
+/// Returns the nearest ancestor folder of `place` that satisfies `is_such`. Every path that leads
+/// to `place` is considered.
 fn find_ancestor(place: &Path, is_such: impl Fn(&Path) -> bool) -> Option<PathBuf> {
     let mut above = disk::folders_above(place).ok()?.into_iter();
     above.find(|folder| is_such(folder))
@@ -114,8 +119,8 @@ fn is_store(folder: &Path) -> bool {
     brokers::SUPPORTED.is_store(&disk::list_two_levels_of_names(folder), &StorePath::new(""))
 }
 
-/// Returns true if every entry of `folder` is named by a 20-digit offset, as in a RocketMQ commit log or consume queue folder.
-/// Such a folder may be on a separate disk, outside its store.
+/// Returns true if every entry of `folder` is named by a 20-digit offset, as in a RocketMQ commit
+/// log or consume queue folder. Such a folder may be on a separate disk, outside its store.
 fn is_log_or_queue_folder(folder: &Path) -> bool {
     let outline = disk::list_two_levels_of_names(folder);
     let entries = outline.list(&StorePath::new("")).unwrap_or_default();

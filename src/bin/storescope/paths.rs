@@ -1,11 +1,13 @@
-//! Sorts the paths on the command line into stores. Several directories of one broker are one store.
+//! Sorts the paths on the command line into stores. Several directories of one broker are one
+//! store.
 
 use super::grammar::Command;
 use std::path::{Path, PathBuf};
 use storescope::brokers::{DirectoryIdentity, DirectoryRelation};
 use storescope::store::disk;
 
-/// Returns the paths of each store, in the order of the arguments. `has_second_startup` is true if `--with` was given.
+/// Returns the paths of each store, in the order of the arguments. `has_second_startup` is true if
+/// `--with` was given.
 pub fn group_into_stores(
     command: Command,
     has_second_startup: bool,
@@ -36,7 +38,8 @@ fn identify(path: &Path) -> DirectoryIdentity {
     }
 }
 
-/// Groups the directories that complement each other. A copy of a directory is a store of its own, which can serve as a replica.
+/// Groups the directories that complement each other. A copy of a directory is a store of its own,
+/// which can serve as a replica.
 fn group_by_broker(paths: &[PathBuf]) -> Vec<Vec<PathBuf>> {
     let mut stores: Vec<Vec<(PathBuf, DirectoryIdentity)>> = Vec::new();
     for path in paths {
@@ -54,7 +57,8 @@ fn group_by_broker(paths: &[PathBuf]) -> Vec<Vec<PathBuf>> {
     stores.into_iter().map(paths_of).collect()
 }
 
-/// Fails unless all paths are directories of one broker. A partition may be in two of them, because the analysis reports that.
+/// Fails unless all paths are directories of one broker. A partition may be in two of them, because
+/// the analysis reports that.
 fn require_one_broker(paths: &[PathBuf]) -> Result<(), String> {
     let mut earlier: Vec<(&PathBuf, DirectoryIdentity)> = Vec::new();
     for path in paths {

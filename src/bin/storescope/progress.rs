@@ -1,4 +1,5 @@
-//! Shows the progress of long reads on a terminal, in one line that is overwritten and finally erased.
+//! Shows the progress of long reads on a terminal, in one line that is overwritten and finally
+//! erased.
 
 use std::io::{IsTerminal, Write, stderr};
 use std::time::{Duration, Instant};

@@ -1,4 +1,5 @@
-//! Reads an archive from standard input or a pipe: `kubectl exec POD -- tar c /data | storescope recover -`.
+//! Reads an archive from standard input or a pipe:
+//! `kubectl exec POD -- tar c /data | storescope recover -`.
 
 use std::fs::{self, File};
 use std::io::{self, IsTerminal};

@@ -1,7 +1,9 @@
-//! Does all printing except progress: the result goes to standard output or a file, and errors and notes go to standard error.
+//! Does all printing except progress: the result goes to standard output or a file, and errors and
+//! notes go to standard error.
 //!
-//! Names in a store, and the arguments, may be hostile. Control characters are escaped (`\u001b`), so that no name can clear the screen or
-//! add a line. The escape is also valid JSON for the same character.
+//! Names in a store, and the arguments, may be hostile. Control characters are escaped (`\u001b`),
+//! so that no name can clear the screen or add a line. The escape is also valid JSON for the same
+//! character.
 
 use super::output_file::OutputFile;
 use super::unfinished_file::UnfinishedFile;
@@ -44,12 +46,14 @@ pub struct ResultWriter<'f> {
     out: io::Result<BufWriter<OutputDestination<'f>>>,
     /// The exit status if the reader closes the pipe early.
     status: u8,
-    /// True if the lines are for reading and searching, and false if they are data that must stay exact.
+    /// True if the lines are for reading and searching, and false if they are data that must stay
+    /// exact.
     is_text: bool,
 }
 
 impl<'f> ResultWriter<'f> {
-    /// Writes to `file`, or to standard output if there is none. `status` is the exit status if the pipe is closed early.
+    /// Writes to `file`, or to standard output if there is none. `status` is the exit status if the
+    /// pipe is closed early.
     pub fn new(file: Option<&'f OutputFile>, status: u8) -> Self {
         let sink = match file {
             Some(file) => file
@@ -144,7 +148,8 @@ pub fn print_error(message: &str) {
     print_stderr_line(&format!("storescope: {message}"));
 }
 
-/// Prints a line on standard error. A write error is ignored, because it cannot be reported anywhere.
+/// Prints a line on standard error. A write error is ignored, because it cannot be reported
+/// anywhere.
 pub fn print_stderr_line(line: &str) {
     let _ = writeln!(io::stderr(), "{}", escape_control(&with_plain_spaces(line)));
 }
@@ -167,7 +172,8 @@ pub fn print_notes() {
     }
 }
 
-/// Returns the width of the terminal, or `None` if standard output is not one. `COLUMNS` overrides both.
+/// Returns the width of the terminal, or `None` if standard output is not one. `COLUMNS` overrides
+/// both.
 pub fn terminal_width() -> Option<usize> {
     const NARROWEST: usize = 40;
     let given = std::env::var("COLUMNS").ok();

@@ -1,7 +1,8 @@
 //! The temporary file that an output is written to.
 //!
-//! An export is large and unredacted, so an interrupted one must not stay behind. On Linux the file has no name until it is complete, and
-//! the system removes it however the process ends. Other systems, and file systems such as NFS, need a hidden file.
+//! An export is large and unredacted, so an interrupted one must not stay behind. On Linux the file
+//! has no name until it is complete, and the system removes it however the process ends. Other
+//! systems, and file systems such as NFS, need a hidden file.
 
 use std::fs::{File, Metadata};
 use std::io::{self, Write};
@@ -22,7 +23,8 @@ pub struct UnfinishedFile {
 }
 
 impl UnfinishedFile {
-    /// Creates a file in `folder`. It gets the permissions of the `replaced` file, as it would with the shell's `>`.
+    /// Creates a file in `folder`. It gets the permissions of the `replaced` file, as it would with
+    /// the shell's `>`.
     pub fn create(folder: &Path, replaced: Option<&Metadata>) -> io::Result<Self> {
         let created = match unnamed::create(folder, replaced.is_some()) {
             Some(file) => Self { file, name: None },
@@ -83,7 +85,8 @@ fn hidden_file(is_private: bool) -> tempfile::Builder<'static, 'static> {
 #[cfg(unix)]
 fn copy_permissions(file: &File, from: &Metadata) -> io::Result<()> {
     use std::os::unix::fs::{MetadataExt, PermissionsExt, fchown};
-    // Only root can give a file away. If the group cannot be kept either, its permissions must not pass to another group.
+    // Only root can give a file away. If the group cannot be kept either, its permissions must not
+    // pass to another group.
     let owned = fchown(file, Some(from.uid()), Some(from.gid()));
     let kept = match owned.or_else(|_| fchown(file, None, Some(from.gid()))) {
         Ok(()) => 0o777,
@@ -109,7 +112,8 @@ mod unnamed {
     use std::os::fd::AsRawFd;
     use std::path::{Path, PathBuf};
 
-    /// Creates a file without a name, unless the file system cannot, or `/proc` is missing and the file could never get one.
+    /// Creates a file without a name, unless the file system cannot, or `/proc` is missing and the
+    /// file could never get one.
     pub fn create(folder: &Path, is_private: bool) -> Option<File> {
         let flags = OFlags::TMPFILE | OFlags::WRONLY | OFlags::CLOEXEC;
         let mode = Mode::from_raw_mode(super::initial_mode(is_private));

@@ -1,4 +1,5 @@
-//! Parses option values such as times and broker versions, in the various formats that users copy from other tools.
+//! Parses option values such as times and broker versions, in the various formats that users copy
+//! from other tools.
 
 use super::terminal::queue_note;
 use jiff::Timestamp;
@@ -10,7 +11,8 @@ use storescope::broker::BrokerUnixUser;
 use storescope::language::{Language, numbers};
 use storescope::report::consequences::AuthorNotes;
 
-/// Parses a number greater than zero. `takes` starts the error message, for example "--speed takes MB/s".
+/// Parses a number greater than zero. `takes` starts the error message, for example "--speed takes
+/// MB/s".
 pub fn parse_positive<N: FromStr + Default + PartialOrd>(
     takes: &str,
     text: &str,
@@ -30,7 +32,8 @@ pub fn parse_language(tag: &str) -> Language {
     language
 }
 
-/// Parses the value of `--user`. Names are not accepted, because the store may come from a host that numbers its users differently.
+/// Parses the value of `--user`. Names are not accepted, because the store may come from a host
+/// that numbers its users differently.
 pub fn parse_user(text: &str) -> Result<BrokerUnixUser, String> {
     text.parse().map_err(|_| {
         format!("--user takes UID or UID:GID, and got {text}; run `id NAME` on the broker's host to find the numbers")
@@ -43,7 +46,8 @@ pub fn read_author_notes(path: &str) -> Result<AuthorNotes, String> {
     toml::from_str(&text).map_err(|error| format!("{path}: {error}"))
 }
 
-/// Parses a time into Unix milliseconds. A time without a zone is in UTC, so that a command means the same on every host.
+/// Parses a time into Unix milliseconds. A time without a zone is in UTC, so that a command means
+/// the same on every host.
 pub fn parse_startup_time(text: &str) -> Result<i64, String> {
     let (ms, assumption) = parse_time(text.trim()).map_err(|why| {
         format!("--at takes a time such as 2026-12-17T23:00+08:00, or Unix seconds or milliseconds, and got {text}: {why}")
@@ -54,7 +58,8 @@ pub fn parse_startup_time(text: &str) -> Result<i64, String> {
     Ok(ms)
 }
 
-/// Returns the time in Unix milliseconds, and a description of any assumption about its unit or zone.
+/// Returns the time in Unix milliseconds, and a description of any assumption about its unit or
+/// zone.
 fn parse_time(text: &str) -> Result<(i64, Option<&'static str>), String> {
     if !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit()) {
         return parse_number(text);
@@ -76,7 +81,8 @@ fn parse_time(text: &str) -> Result<(i64, Option<&'static str>), String> {
     Ok((time.as_millisecond(), assumption))
 }
 
-/// Parses a date such as `20261217` or `202612172300`, or Unix seconds or milliseconds. The number of digits tells them apart.
+/// Parses a date such as `20261217` or `202612172300`, or Unix seconds or milliseconds. The number
+/// of digits tells them apart.
 fn parse_number(digits: &str) -> Result<(i64, Option<&'static str>), String> {
     /// The years 2001 to 2099, in Unix milliseconds.
     const PLAUSIBLE: Range<i64> = 978_307_200_000..4_102_444_800_000;
@@ -92,7 +98,8 @@ fn parse_number(digits: &str) -> Result<(i64, Option<&'static str>), String> {
     time.ok_or_else(|| "this number is no time between 2001 and 2099".to_owned())
 }
 
-/// Rewrites `2026/1/5 9:00 +0800` as `2026-01-05 09:00+0800`. For a range `FROM..TO` it keeps only `FROM`.
+/// Rewrites `2026/1/5 9:00 +0800` as `2026-01-05 09:00+0800`. For a range `FROM..TO` it keeps only
+/// `FROM`.
 fn to_iso_8601(text: &str) -> String {
     let text = text.split("..").next().unwrap_or(text);
     let text = text
@@ -114,8 +121,9 @@ fn to_iso_8601(text: &str) -> String {
     }
 }
 
-/// Normalizes a version from a package name, a container image tag or `mqadmin` to the form `rocketmq-4.9.4` or `kafka-3.6.1`.
-/// Unrecognized text is returned unchanged, for the library to validate.
+/// Normalizes a version from a package name, a container image tag or `mqadmin` to the form
+/// `rocketmq-4.9.4` or `kafka-3.6.1`. Unrecognized text is returned unchanged, for the library to
+/// validate.
 pub fn normalize_version(text: &str) -> String {
     let lower = text.trim().to_ascii_lowercase();
     if ["confluent", "cp-", "-ccs", "-ce"]

@@ -1,10 +1,12 @@
-//! Wraps English and Chinese text to a width. A path or a number is never broken, so that it can be copied.
+//! Wraps English and Chinese text to a width. A path or a number is never broken, so that it can be
+//! copied.
 
 use storescope::language::escape::escape_control;
 use textwrap::core::{Word, display_width};
 use textwrap::{Options, WordSeparator, WordSplitter};
 
-/// Wraps a line to `width`. Continuation lines are indented past the line's leading spaces and bullet.
+/// Wraps a line to `width`. Continuation lines are indented past the line's leading spaces and
+/// bullet.
 pub fn wrap_line(text: &str, width: usize) -> Vec<String> {
     let body = text.trim_start_matches([' ', '-', '!']);
     wrap_after_label(&text[..text.len() - body.len()], body, width)

@@ -1,6 +1,7 @@
 //! The browser application. Its data comes from web workers, which run `src/bin/reader`.
 //!
-//! This crate only renders. The library simulates the brokers, and `storescope::view_model` decides what to show.
+//! This crate only renders. The library simulates the brokers, and `storescope::view_model` decides
+//! what to show.
 
 mod app;
 #[path = "../shared/js.rs"]

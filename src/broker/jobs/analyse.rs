@@ -12,8 +12,9 @@ use crate::store::{ReadError, Store, StorePath};
 
 /// Works out the damage in a store, and the effect of a startup on applications.
 pub trait StoreAnalyzer: StoreDetector {
-    /// Reads the entire store and reports all damage, including damage that startup does not look for. `outcome` is the result of a
-    /// simulated startup, and is used to flag the findings that affect that startup.
+    /// Reads the entire store and reports all damage, including damage that startup does not look
+    /// for. `outcome` is the result of a simulated startup, and is used to flag the findings that
+    /// affect that startup.
     fn check_integrity(
         &self,
         store: &Store,
@@ -24,9 +25,9 @@ pub trait StoreAnalyzer: StoreDetector {
 
     /// Passes to `visit` every message that consumers will no longer receive as it was stored.
     ///
-    /// `original` is the unmodified store, and `started` is the simulated startup on that store or on an edited copy. Returns the number of
-    /// locations at which a consumer's decoder fails or resumes at the wrong byte. At such a location the consumer skips the rest of what
-    /// it pulled.
+    /// `original` is the unmodified store, and `started` is the simulated startup on that store or
+    /// on an edited copy. Returns the number of locations at which a consumer's decoder fails or
+    /// resumes at the wrong byte. At such a location the consumer skips the rest of what it pulled.
     fn for_each_lost_message(
         &self,
         _original: &Store,
@@ -41,7 +42,8 @@ pub trait StoreAnalyzer: StoreDetector {
         ))
     }
 
-    /// Predicts what retention deletes in the first hour after a startup at the given time, in Unix milliseconds.
+    /// Predicts what retention deletes in the first hour after a startup at the given time, in Unix
+    /// milliseconds.
     fn forecast_retention(
         &self,
         _original: &Store,
@@ -55,8 +57,8 @@ pub trait StoreAnalyzer: StoreDetector {
         ))
     }
 
-    /// Works out where each consumer group resumes after startup. `original` is the unmodified store, and `started` is the result of
-    /// simulating a startup on that store.
+    /// Works out where each consumer group resumes after startup. `original` is the unmodified
+    /// store, and `started` is the result of simulating a startup on that store.
     fn consumer_offsets(
         &self,
         _original: &Store,
@@ -69,7 +71,8 @@ pub trait StoreAnalyzer: StoreDetector {
         ))
     }
 
-    /// Parses the broker's consumer offset file without a store. Returns `None` if `text` is not such a file.
+    /// Parses the broker's consumer offset file without a store. Returns `None` if `text` is not
+    /// such a file.
     fn parse_consumer_offset_file(
         &self,
         _file: &StorePath,
@@ -78,8 +81,8 @@ pub trait StoreAnalyzer: StoreDetector {
         None
     }
 
-    /// Counts the messages that consumers receive a second time after a startup on an edited copy of the store. Returns `None` if the
-    /// consumer offsets are unknown.
+    /// Counts the messages that consumers receive a second time after a startup on an edited copy
+    /// of the store. Returns `None` if the consumer offsets are unknown.
     fn count_redeliveries(
         &self,
         _original: &Store,
@@ -90,12 +93,14 @@ pub trait StoreAnalyzer: StoreDetector {
         Ok(None)
     }
 
-    /// Returns the object that predicts a startup's effects on applications, or `None` if that is not implemented for this broker.
+    /// Returns the object that predicts a startup's effects on applications, or `None` if that is
+    /// not implemented for this broker.
     fn impact_analyzer(&self) -> Option<&dyn advisor::StartupImpactAnalyzer> {
         None
     }
 
-    /// Returns the object that exports messages and compares replicas, or `None` if that is not implemented for this broker.
+    /// Returns the object that exports messages and compares replicas, or `None` if that is not
+    /// implemented for this broker.
     fn salvager(&self) -> Option<&dyn salvage::Salvager> {
         None
     }

@@ -16,7 +16,8 @@ use crate::store::{ReadError, Store, StorePath};
 
 /// Reads the contents of a store.
 pub trait StoreBrowser: StoreDetector {
-    /// Passes each readable message or batch to `visit`, as its log name, offset and bytes. After an error, the listing is incomplete.
+    /// Passes each readable message or batch to `visit`, as its log name, offset and bytes. After
+    /// an error, the listing is incomplete.
     fn for_each_log_entry(
         &self,
         _store: &Store,
@@ -26,7 +27,8 @@ pub trait StoreBrowser: StoreDetector {
         Err(ReadError::unsupported(self.info().name, "listing the log"))
     }
 
-    /// Passes each readable message or batch to `line`, as a JSON object in the format of the real broker's dump.
+    /// Passes each readable message or batch to `line`, as a JSON object in the format of the real
+    /// broker's dump.
     fn dump_log_as_json(
         &self,
         _store: &Store,
@@ -36,8 +38,9 @@ pub trait StoreBrowser: StoreDetector {
         Err(ReadError::unsupported(self.info().name, "dumping the log"))
     }
 
-    /// Scans the log from `from`, and calls `hit` for each message that matches `filter`. `hit` also gets the message's position and the
-    /// number of log bytes before it. The scan stops after about `budget` bytes, or when `hit` returns false.
+    /// Scans the log from `from`, and calls `hit` for each message that matches `filter`. `hit`
+    /// also gets the message's position and the number of log bytes before it. The scan stops after
+    /// about `budget` bytes, or when `hit` returns false.
     fn search_messages(
         &self,
         contents: BrowseContext<'_>,
@@ -60,7 +63,8 @@ pub trait StoreBrowser: StoreDetector {
         })
     }
 
-    /// Decodes the fields of the structure at `place`. The tree is empty if no structure is known there.
+    /// Decodes the fields of the structure at `place`. The tree is empty if no structure is known
+    /// there.
     fn decode_fields_at(
         &self,
         _store: &Store,
@@ -111,8 +115,8 @@ pub trait StoreBrowser: StoreDetector {
         None
     }
 
-    /// Checks each queue or index entry of `list` against the message or batch that it points to. Passes each checked entry to `visit`,
-    /// until `visit` returns false.
+    /// Checks each queue or index entry of `list` against the message or batch that it points to.
+    /// Passes each checked entry to `visit`, until `visit` returns false.
     fn for_each_queue_or_index_entry(
         &self,
         _contents: BrowseContext<'_>,

@@ -17,7 +17,8 @@ pub trait StoreDetector {
     /// Returns true if `folder` of the input files is a store of this broker.
     fn is_store(&self, input: &Store, folder: &StorePath) -> bool;
 
-    /// Returns the main folder if all `folders` are parts of a single store, or `None` if they are separate stores.
+    /// Returns the main folder if all `folders` are parts of a single store, or `None` if they are
+    /// separate stores.
     fn main_folder_of_split_store<'f>(
         &self,
         _input: &Store,
@@ -26,8 +27,8 @@ pub trait StoreDetector {
         None
     }
 
-    /// Joins all `folders` into one store, with a finding that reports the join. Returns `None` if [`Self::open_store`] on `main` already
-    /// includes the other folders.
+    /// Joins all `folders` into one store, with a finding that reports the join. Returns `None` if
+    /// [`Self::open_store`] on `main` already includes the other folders.
     fn join_store_folders(
         &self,
         _input: &Store,
@@ -37,7 +38,8 @@ pub trait StoreDetector {
         None
     }
 
-    /// Returns the store in `folder`, including files outside the folder that belong to it, and any findings from opening it.
+    /// Returns the store in `folder`, including files outside the folder that belong to it, and any
+    /// findings from opening it.
     fn open_store(
         &self,
         input: &Store,
@@ -47,7 +49,8 @@ pub trait StoreDetector {
         (input.rooted_at(folder), Vec::new())
     }
 
-    /// Returns the names of the broker settings that change which files [`Self::open_store`] includes in the store, or under which paths.
+    /// Returns the names of the broker settings that change which files [`Self::open_store`]
+    /// includes in the store, or under which paths.
     fn settings_that_locate_files(&self) -> &'static [&'static str] {
         &[]
     }
@@ -66,7 +69,8 @@ pub trait StoreDetector {
         Box::new(|_| RequiredFileAccess::Unused)
     }
 
-    /// Arranges loose files into the layout of a store. It is called if no input folder is recognised as a store.
+    /// Arranges loose files into the layout of a store. It is called if no input folder is
+    /// recognised as a store.
     fn arrange_loose_files(&self, _input: &Store) -> Option<(Store, Vec<Finding>)> {
         None
     }
@@ -76,8 +80,8 @@ pub trait StoreDetector {
         None
     }
 
-    /// Returns what a directory shows about the broker that it belongs to, or `None` if it shows nothing. Only the directory's top two
-    /// levels are listed.
+    /// Returns what a directory shows about the broker that it belongs to, or `None` if it shows
+    /// nothing. Only the directory's top two levels are listed.
     fn identify_directory(&self, _directory: &Store) -> Option<identity::DirectoryEvidence> {
         None
     }
@@ -92,12 +96,14 @@ pub trait StoreDetector {
         identity::SettingsEvidence::default()
     }
 
-    /// Parses a configuration file. Returns `None` if it is not one of this broker's, or cannot be read.
+    /// Parses a configuration file. Returns `None` if it is not one of this broker's, or cannot be
+    /// read.
     fn parse_settings_file(&self, _file: StorePath, _bytes: &dyn ReadAt) -> Option<BrokerConf> {
         None
     }
 
-    /// Returns the paths of the files and folders that every store of this broker should have, but that are missing from `store`.
+    /// Returns the paths of the files and folders that every store of this broker should have, but
+    /// that are missing from `store`.
     fn missing_paths(&self, _store: &Store) -> Vec<StorePath> {
         Vec::new()
     }

@@ -14,8 +14,8 @@ pub trait FaultSimulator: StoreDetector {
         Vec::new()
     }
 
-    /// Simulates a broker that appends messages after `started` and then shuts down or crashes, and returns the store that it leaves.
-    /// Returns `None` if it cannot store the messages.
+    /// Simulates a broker that appends messages after `started` and then shuts down or crashes, and
+    /// returns the store that it leaves. Returns `None` if it cannot store the messages.
     fn simulate_writes(
         &self,
         _started: &RecoveryResult,
@@ -26,8 +26,9 @@ pub trait FaultSimulator: StoreDetector {
         Ok(None)
     }
 
-    /// Returns the unflushed byte ranges, which a power failure may lose. They cover everything written from the log record at `place`
-    /// onwards, except the data that the store records as flushed.
+    /// Returns the unflushed byte ranges, which a power failure may lose. They cover everything
+    /// written from the log record at `place` onwards, except the data that the store records as
+    /// flushed.
     fn unflushed_ranges(
         &self,
         _store: &Store,

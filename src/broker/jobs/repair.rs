@@ -10,8 +10,9 @@ use std::collections::BTreeSet;
 
 /// Proposes edits to make before a startup.
 pub trait RepairProposer: StoreDetector {
-    /// Returns the next repair that the broker needs before it can serve clients, usually for the file that stopped the startup. Returns
-    /// `None` if no repair is needed, or none is known to help.
+    /// Returns the next repair that the broker needs before it can serve clients, usually for the
+    /// file that stopped the startup. Returns `None` if no repair is needed, or none is known to
+    /// help.
     fn required_repair(
         &self,
         _store: &Store,
@@ -21,8 +22,8 @@ pub trait RepairProposer: StoreDetector {
         None
     }
 
-    /// Returns the repairs that may save messages, least invasive first. They can be combined freely. `damaged` lists the lost messages
-    /// whose own bytes are damaged.
+    /// Returns the repairs that may save messages, least invasive first. They can be combined
+    /// freely. `damaged` lists the lost messages whose own bytes are damaged.
     fn repairs_that_save_messages(
         &self,
         _store: &Store,
@@ -41,7 +42,8 @@ pub trait RepairProposer: StoreDetector {
         Ok(Vec::new())
     }
 
-    /// Returns the files to restore from a replica or a backup: those that contain the `damaged` messages.
+    /// Returns the files to restore from a replica or a backup: those that contain the `damaged`
+    /// messages.
     fn files_to_restore(
         &self,
         _store: &Store,

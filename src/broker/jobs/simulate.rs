@@ -11,7 +11,8 @@ use crate::store::Store;
 
 /// Simulates the broker's startup on a store.
 pub trait StartupSimulator: StoreDetector {
-    /// Simulates the broker's startup on `store`. With `with_state`, the outcome also includes the broker's state after each stage.
+    /// Simulates the broker's startup on `store`. With `with_state`, the outcome also includes the
+    /// broker's state after each stage.
     fn simulate_startup(
         &self,
         store: &Store,
@@ -29,8 +30,8 @@ pub trait StartupSimulator: StoreDetector {
         Ok(StartupPreview::default())
     }
 
-    /// Returns an early preview of the startup from file names and sizes. Only the store's top-level files can be read yet; all others
-    /// appear empty.
+    /// Returns an early preview of the startup from file names and sizes. Only the store's
+    /// top-level files can be read yet; all others appear empty.
     fn preview_startup_from_listing(
         &self,
         _listed: &Store,
@@ -39,8 +40,8 @@ pub trait StartupSimulator: StoreDetector {
         Ok(StartupPreview::default())
     }
 
-    /// Repeats the simulated startup to record its progress message by message within `range` of the log, for playback. About `limit`
-    /// positions are recorded.
+    /// Repeats the simulated startup to record its progress message by message within `range` of
+    /// the log, for playback. About `limit` positions are recorded.
     fn record_playback_steps(
         &self,
         _store: &Store,
@@ -57,7 +58,8 @@ pub trait StartupSimulator: StoreDetector {
         Vec::new()
     }
 
-    /// Returns the releases that can start this store, grouped by recovery behaviour. The result is empty if the files cannot be read.
+    /// Returns the releases that can start this store, grouped by recovery behaviour. The result is
+    /// empty if the files cannot be read.
     fn compatible_releases(&self, _store: &Store) -> ReleaseGroups {
         ReleaseGroups::default()
     }

@@ -1,4 +1,5 @@
-//! A compressed, size-limited buffer of lost messages. A row takes about a tenth of the memory of a [`Loss`].
+//! A compressed, size-limited buffer of lost messages. A row takes about a tenth of the memory of a
+//! [`Loss`].
 
 use super::LostRows;
 use crate::recovery::Location;
@@ -10,7 +11,8 @@ use std::ops::Range;
 
 /// Counts every loss that is added, and buffers as many as fit around a requested range of rows.
 pub struct LossBuffer {
-    /// The range of rows that must be buffered, even if they exceed the capacity. Up to half of the capacity is used for earlier rows.
+    /// The range of rows that must be buffered, even if they exceed the capacity. Up to half of the
+    /// capacity is used for earlier rows.
     requested: Range<u64>,
     capacity: usize,
     /// The completed blocks, compressed with LZ4.
@@ -26,7 +28,8 @@ struct RowBlock {
     bytes: Vec<u8>,
 }
 
-/// The uncompressed size of a block. It holds a few hundred rows, which decode in much less than one frame of the page's rendering.
+/// The uncompressed size of a block. It holds a few hundred rows, which decode in much less than
+/// one frame of the page's rendering.
 const BLOCK_BYTES: usize = 48 << 10;
 
 impl LossBuffer {
@@ -42,7 +45,8 @@ impl LossBuffer {
         }
     }
 
-    /// Counts the messages of a loss. The loss is also buffered if there is room, or if the requested rows are not all buffered yet.
+    /// Counts the messages of a loss. The loss is also buffered if there is room, or if the
+    /// requested rows are not all buffered yet.
     pub fn add(&mut self, run: &Loss) {
         let fits = self.used_bytes < self.capacity || self.total < self.requested.end;
         self.total = self.total.saturating_add(run.messages());
@@ -72,7 +76,8 @@ impl LossBuffer {
         }
     }
 
-    /// Returns the rows in a range, one per message. Returns `None` unless all existing rows in the range are buffered.
+    /// Returns the rows in a range, one per message. Returns `None` unless all existing rows in the
+    /// range are buffered.
     pub fn rows(&self, rows: Range<u64>) -> Option<LostRows> {
         Some(LostRows {
             total: self.total,
@@ -105,7 +110,8 @@ impl LossBuffer {
     }
 }
 
-/// Decodes the losses in a block. Each comes with the table row number of its first message, starting at `next`.
+/// Decodes the losses in a block. Each comes with the table row number of its first message,
+/// starting at `next`.
 fn decode_block(mut next: u64, bytes: Vec<u8>) -> impl Iterator<Item = (u64, Loss)> {
     let mut decoder = rmp_serde::Deserializer::new(Cursor::new(bytes));
     std::iter::from_fn(move || {
@@ -116,8 +122,8 @@ fn decode_block(mut next: u64, bytes: Vec<u8>) -> impl Iterator<Item = (u64, Los
     })
 }
 
-/// A compact encoding of a [`Loss`], in which fields are identified by position. Unlike the JSON, it has no field names and omits no
-/// fields.
+/// A compact encoding of a [`Loss`], in which fields are identified by position. Unlike the JSON,
+/// it has no field names and omits no fields.
 #[derive(Serialize, Deserialize)]
 #[serde(remote = "Loss")]
 struct CompactLoss {
@@ -139,7 +145,8 @@ struct CompactLoss {
     uniq_key: Option<String>,
     physical_offset: Option<i64>,
     size: Option<u64>,
-    /// `Location` needs no compact form: only its last field can be omitted, which does not shift the positions of the others.
+    /// `Location` needs no compact form: only its last field can be omitted, which does not shift
+    /// the positions of the others.
     place: Option<Location>,
 }
 

@@ -111,7 +111,8 @@ pub struct EntryRow {
     pub fields: FieldTree,
     /// The message that the entry points to.
     pub target: Option<TargetMessage>,
-    /// Explains why the entry points to no message, for example because it is padding or was never written.
+    /// Explains why the entry points to no message, for example because it is padding or was never
+    /// written.
     pub note: Option<Explanation>,
     pub wrong: Option<Explanation>,
 }

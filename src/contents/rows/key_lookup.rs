@@ -70,7 +70,8 @@ pub struct HashChainEntry {
 pub struct KeyMatch {
     pub log_offset: i64,
     pub target: Option<TargetMessage>,
-    /// True if the message really has the queried key. The client discards a message whose key only has the same hash.
+    /// True if the message really has the queried key. The client discards a message whose key only
+    /// has the same hash.
     pub has_key: bool,
     pub why: Explanation,
 }

@@ -21,7 +21,8 @@ pub struct MessageRow {
 }
 
 impl MessageRow {
-    /// Returns the file offset at which the row starts. For a record, that is the start of its batch.
+    /// Returns the file offset at which the row starts. For a record, that is the start of its
+    /// batch.
     pub fn begins(&self) -> u64 {
         match &self.what {
             RowContent::Record(record) => record.batch.position,
@@ -36,7 +37,8 @@ impl MessageRow {
 pub enum RowContent {
     Message(Box<Message>),
     Record(Box<BatchRecord>),
-    /// Not a message, but the end of a file or a batch without readable records. Its text key is `messages.end.<id>`.
+    /// Not a message, but the end of a file or a batch without readable records. Its text key is
+    /// `messages.end.<id>`.
     End(String),
 }
 
@@ -47,7 +49,8 @@ pub struct Message {
     pub topic: String,
     pub queue: i32,
     pub queue_offset: i64,
-    /// The log offset that is stored in the message. It may differ from where the message actually is.
+    /// The log offset that is stored in the message. It may differ from where the message actually
+    /// is.
     pub log_offset: i64,
     pub born_ms: i64,
     pub store_ms: i64,
@@ -143,7 +146,8 @@ pub struct PayloadPart {
     pub at: Option<u64>,
 }
 
-/// A position in a scan of the log: the index of a file in scan order, and a byte offset in that file.
+/// A position in a scan of the log: the index of a file in scan order, and a byte offset in that
+/// file.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct ScanPosition {
     pub file: usize,

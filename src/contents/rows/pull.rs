@@ -10,7 +10,8 @@ pub struct PullRequest {
     /// The queue, such as `TopicA/0`.
     pub queue: String,
     pub offset: i64,
-    /// The subscription expression, such as `TagA || TagB`. `*` or an empty string selects all tags.
+    /// The subscription expression, such as `TagA || TagB`. `*` or an empty string selects all
+    /// tags.
     pub tags: String,
     pub most: u32,
 }
@@ -19,7 +20,8 @@ pub struct PullRequest {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct PullResponse {
-    /// The broker's status, such as `FOUND` or `OFFSET_TOO_SMALL`. The text `pull.<status>` explains it.
+    /// The broker's status, such as `FOUND` or `OFFSET_TOO_SMALL`. The text `pull.<status>`
+    /// explains it.
     pub status: String,
     pub min_offset: i64,
     pub max_offset: i64,

@@ -1,4 +1,5 @@
-//! The effect of recovery on the log, reduced to what the browsing tables need to mark each row as kept or truncated.
+//! The effect of recovery on the log, reduced to what the browsing tables need to mark each row as
+//! kept or truncated.
 
 use crate::recovery::Outcome;
 use crate::recovery::replay::map::LaneKind;
@@ -23,12 +24,14 @@ pub struct RecoveredLogState {
     bounds: BTreeMap<String, [Option<(i64, i64)>; 2]>,
     /// Whether to verify the checksum of each body, which takes time.
     pub sums: bool,
-    /// Whether a search of the commit log continues after damage. Otherwise it lists what the broker's own decoder reads.
+    /// Whether a search of the commit log continues after damage. Otherwise it lists what the
+    /// broker's own decoder reads.
     pub reads_past_damage: bool,
 }
 
 impl RecoveredLogState {
-    /// Extracts the state from an outcome, for searches that verify checksums and continue after damage.
+    /// Extracts the state from an outcome, for searches that verify checksums and continue after
+    /// damage.
     pub fn of(outcome: &Outcome) -> Self {
         Self {
             cut: outcome.map.dirty.clone(),
@@ -51,7 +54,8 @@ impl RecoveredLogState {
         ends.get(file).copied().unwrap_or(size).min(size)
     }
 
-    /// Returns the start and end offsets of a partition in a snapshot, if the startup got far enough to determine them.
+    /// Returns the start and end offsets of a partition in a snapshot, if the startup got far
+    /// enough to determine them.
     pub fn bounds(&self, log: &str, image: StoreSnapshotPoint) -> Option<(i64, i64)> {
         let [before, after] = self.bounds.get(log)?;
         match image {

@@ -1,17 +1,19 @@
 //! CRC-32 (IEEE) and CRC-32C (Castagnoli) for wasm, which has no carry-less multiply.
 //!
-//! A CRC is the remainder of the message, read as a polynomial, divided by a polynomial P. Adding a multiple of P does not change the
-//! remainder. With a *sparse* multiple, a few XORs fold the front of the message into later bytes, until only the last bytes are left
-//! for a table lookup. With y = 1/x, these are such multiples (found by search, and verified by the tests):
+//! A CRC is the remainder of the message, read as a polynomial, divided by a polynomial P. Adding a
+//! multiple of P does not change the remainder. With a *sparse* multiple, a few XORs fold the front
+//! of the message into later bytes, until only the last bytes are left for a table lookup. With y =
+//! 1/x, these are such multiples (found by search, and verified by the tests):
 //!
 //! | polynomial | sparse multiple |
 //! |---|---|
 //! | IEEE | y³⁷ + y⁴⁹ + y⁶⁰ + y⁶² + y⁷⁵ + y⁸⁰ + y¹⁰⁹ = 1 |
 //! | Castagnoli | y⁴⁷ + y⁵¹ + y⁵⁵ + y⁸⁵ + y⁹⁰ + y¹⁰⁰ + y¹⁰⁴ = 1 |
 //!
-//! Squaring only doubles each exponent, so the same identities hold for bytes as for bits: a byte can be replaced by XORing it into the
-//! bytes at those distances after it. All exponents are between 16 and 7·16, so each 16-byte word is computed at once from the seven
-//! words before it. Native builds use libraries with the processor's own instructions instead.
+//! Squaring only doubles each exponent, so the same identities hold for bytes as for bits: a byte
+//! can be replaced by XORing it into the bytes at those distances after it. All exponents are
+//! between 16 and 7·16, so each 16-byte word is computed at once from the seven words before it.
+//! Native builds use libraries with the processor's own instructions instead.
 
 mod word;
 
@@ -21,7 +23,8 @@ use word::Word;
 trait Polynomial {
     /// The polynomial with its bits reversed, as the tables need it.
     const REVERSED: u32;
-    /// To shorten the input without changing its CRC, a byte is dropped and XORed into the later bytes at these distances.
+    /// To shorten the input without changing its CRC, a byte is dropped and XORed into the later
+    /// bytes at these distances.
     const DISTANCES: [usize; 7];
     /// `TABLES[n][byte]` is the remainder of a byte that is followed by `n` more bytes.
     const TABLES: &'static [[u32; 256]; 16];
@@ -51,7 +54,8 @@ pub fn crc32c(bytes: &[u8]) -> u32 {
     crc_by_folding::<Castagnoli>(bytes)
 }
 
-/// The maximum distance, in 16-byte words, at which the CRC computation XORs an input byte into a later one.
+/// The maximum distance, in 16-byte words, at which the CRC computation XORs an input byte into a
+/// later one.
 const MAX_DISTANCE_WORDS: usize = 7;
 
 fn crc_by_folding<P: Polynomial>(bytes: &[u8]) -> u32 {
@@ -73,7 +77,8 @@ fn crc_by_folding<P: Polynomial>(bytes: &[u8]) -> u32 {
     !crc_by_table::<P>(crc_by_table::<P>(0, left.as_flattened()), rest)
 }
 
-/// The last seven 16-byte words that the CRC computation has folded (XORed into later input), the newest first.
+/// The last seven 16-byte words that the CRC computation has folded (XORed into later input), the
+/// newest first.
 struct FoldedWords([Word; MAX_DISTANCE_WORDS]);
 
 impl FoldedWords {
@@ -83,7 +88,8 @@ impl FoldedWords {
         self.0 = [word, a, b, c, d, e, f];
     }
 
-    /// Returns the value to XOR into the next 16 bytes of input, so that the CRC still accounts for the earlier bytes that were dropped.
+    /// Returns the value to XOR into the next 16 bytes of input, so that the CRC still accounts for
+    /// the earlier bytes that were dropped.
     #[inline(always)]
     fn xor_mask_for_next_word<P: Polynomial>(&self) -> Word {
         let [a, b, c, d, e, f, g] = P::DISTANCES;
@@ -112,11 +118,13 @@ fn crc_by_table<P: Polynomial>(start: u32, bytes: &[u8]) -> u32 {
     })
 }
 
-/// Advances the CRC remainder by `N` bytes. Each byte is looked up in the table that matches its distance from the end of the `N` bytes.
+/// Advances the CRC remainder by `N` bytes. Each byte is looked up in the table that matches its
+/// distance from the end of the `N` bytes.
 #[inline(always)]
 fn advance_crc_by_chunk<P: Polynomial, const N: usize>(remainder: u32, bytes: &[u8; N]) -> u32 {
     let of = |at: usize, byte: u8| P::TABLES[N - 1 - at][usize::from(byte)];
-    // Only the first four bytes depend on the previous remainder, so the CPU can look up the other bytes before that remainder is ready.
+    // Only the first four bytes depend on the previous remainder, so the CPU can look up the other
+    // bytes before that remainder is ready.
     let others = (4..N).fold(0, |sum, at| sum ^ of(at, bytes[at]));
     let [a, b, c, d] = (u32::from_le_bytes(bytes.as_chunks().0[0]) ^ remainder).to_le_bytes();
     others ^ of(0, a) ^ of(1, b) ^ of(2, c) ^ of(3, d)

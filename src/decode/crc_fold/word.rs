@@ -1,4 +1,5 @@
-//! A 16-byte word. It is a SIMD register in wasm, and a `u128` on other targets, where the tests run.
+//! A 16-byte word. It is a SIMD register in wasm, and a `u128` on other targets, where the tests
+//! run.
 
 #[cfg(not(target_feature = "simd128"))]
 pub use number::Word;
@@ -24,7 +25,8 @@ mod number {
             self.0.to_le_bytes()
         }
 
-        /// Returns the last `bytes` bytes of the word `before`, followed by the first bytes of this word.
+        /// Returns the last `bytes` bytes of the word `before`, followed by the first bytes of this
+        /// word.
         pub fn preceded_by(self, before: Self, bytes: usize) -> Self {
             let bits = 8 * bytes as u32;
             Self(before.0.unbounded_shr(128 - bits) | self.0 << bits)
@@ -63,8 +65,9 @@ mod vector {
             (low | u128::from(u64x2_extract_lane::<1>(self.0)) << 64).to_le_bytes()
         }
 
-        /// Returns the last `bytes` bytes of the word `before`, followed by the first bytes of this word. The SIMD shuffle instruction
-        /// takes only constant indexes, so each byte count has its own match arm.
+        /// Returns the last `bytes` bytes of the word `before`, followed by the first bytes of this
+        /// word. The SIMD shuffle instruction takes only constant indexes, so each byte count has
+        /// its own match arm.
         #[inline(always)]
         pub fn preceded_by(self, before: Self, bytes: usize) -> Self {
             macro_rules! shuffle {

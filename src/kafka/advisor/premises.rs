@@ -1,4 +1,5 @@
-//! The premises of advice that only Kafka's files and settings can settle, and the free space that a startup needs.
+//! The premises of advice that only Kafka's files and settings can settle, and the free space that
+//! a startup needs.
 
 use crate::broker::advisor::BrokerPremises;
 use crate::broker::{RecoveryOptions, RecoveryResult};
@@ -18,7 +19,8 @@ pub(super) const NO_SPACE: &str = ids::K_NO_SPACE;
 
 /// The space that the smallest file occupies on common file systems.
 const BLOCK_BYTES: u64 = 4096;
-/// Room for the checkpoints, and for the records that a node appends to its metadata log before it is ready.
+/// Room for the checkpoints, and for the records that a node appends to its metadata log before it
+/// is ready.
 const SPARE_BYTES: u64 = 1 << 20;
 /// Each 4 KiB of a recovered segment adds 20 bytes to its two indexes.
 const LOG_BYTES_PER_INDEX_BYTE: u64 = 200;
@@ -32,7 +34,8 @@ pub(super) fn premises(
     let has_crashed = store
         .get(&StorePath::new(layout::CLEAN_SHUTDOWN_FILE))
         .is_none();
-    // Kafka acknowledges a record before it is flushed, and relies on replicas to survive the crash of a host.
+    // Kafka acknowledges a record before it is flushed, and relies on replicas to survive the crash
+    // of a host.
     let may_lack_records = has_crashed && !replicas.has_only_followers(store);
     BrokerPremises {
         role: replicas.premise(store),
@@ -50,7 +53,8 @@ pub(super) fn premises(
     }
 }
 
-/// Reports a disk with less free space than the startup writes. The broker takes a directory offline when a write to it fails.
+/// Reports a disk with less free space than the startup writes. The broker takes a directory
+/// offline when a write to it fails.
 pub(super) fn no_space_finding(store: &Store, outcome: &Outcome) -> Option<Finding> {
     let disk = store.disk()?;
     let written = outcome.files.iter();

@@ -7,8 +7,9 @@ use crate::store::overlay::Overlay;
 use crate::store::same_bytes::have_same_prefix;
 use crate::store::{ReadError, StorePath};
 
-/// Returns true if both startups are of one version, and end with the same partitions, segments and offset indexes. Versions differ in how
-/// they read damaged files, so they are never taken to serve the same.
+/// Returns true if both startups are of one version, and end with the same partitions, segments and
+/// offset indexes. Versions differ in how they read damaged files, so they are never taken to serve
+/// the same.
 pub(super) fn serve_the_same(
     one: &RecoveryResult,
     other: &RecoveryResult,

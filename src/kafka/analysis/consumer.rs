@@ -1,5 +1,6 @@
-//! Simulates what a consumer receives from a partition after startup. The consumer fetches from the log start offset and decodes with CRC
-//! checks enabled (`UnifiedLog.read`, the client's `CompletedFetch`). Where it gets stuck, the simulation skips one offset at a time, as an
+//! Simulates what a consumer receives from a partition after startup. The consumer fetches from the
+//! log start offset and decodes with CRC checks enabled (`UnifiedLog.read`, the client's
+//! `CompletedFetch`). Where it gets stuck, the simulation skips one offset at a time, as an
 //! operator would.
 //!
 //! `read_committed` filtering is not applied here.
@@ -30,7 +31,8 @@ const MAX_FETCH_BYTES: u64 = 1 << 20;
 #[derive(Default)]
 pub(crate) struct DeliveredOffsets {
     pub offsets: OffsetSet,
-    /// The received offsets that are transaction markers, which the client does not pass to the application.
+    /// The received offsets that are transaction markers, which the client does not pass to the
+    /// application.
     pub markers: OffsetSet,
     /// The offsets that the consumer cannot get past unless an operator skips them.
     pub stops: OffsetSet,
@@ -49,7 +51,8 @@ pub(crate) struct ServedPartition {
     pub replication: ReplicationRole,
     /// The start offset of each leader epoch.
     pub epochs: BTreeMap<i32, i64>,
-    /// True if the cluster metadata does not assign the partition to this broker, which loads it but does not serve it.
+    /// True if the cluster metadata does not assign the partition to this broker, which loads it
+    /// but does not serve it.
     pub is_stray: bool,
 }
 
@@ -91,7 +94,8 @@ pub(crate) struct LoadedBroker {
     pub settings: Settings,
     pub policy: ReleaseBehavior,
     pub rules: ActiveRules<'static>,
-    /// True if another controller can resend any metadata that this node truncates. See [`NodeReplicationState::has_other_controllers`].
+    /// True if another controller can resend any metadata that this node truncates. See
+    /// [`NodeReplicationState::has_other_controllers`].
     pub has_other_controllers: bool,
     /// The number of destroyed metadata records that a repair has replaced with placeholders.
     pub replaced_metadata: u64,
@@ -125,7 +129,8 @@ impl LoadedBroker {
         }
     }
 
-    /// Returns a broker context for simulating reads after startup. `after` is the log directory with startup's changes applied.
+    /// Returns a broker context for simulating reads after startup. `after` is the log directory
+    /// with startup's changes applied.
     pub fn context_for_reading<'s>(
         &'s self,
         original: &'s Store,
@@ -164,12 +169,13 @@ impl FetchedRange {
 struct SimulatedConsumer {
     position: i64,
     delivered: DeliveredOffsets,
-    /// The last batch from which no record could be decoded: its file, its position, and the fetch offset that failed.
-    /// This avoids decoding the batch again for each of its offsets.
+    /// The last batch from which no record could be decoded: its file, its position, and the fetch
+    /// offset that failed. This avoids decoding the batch again for each of its offsets.
     empty: Option<(StorePath, u64, i64)>,
     /// The verified batches of the current segment. They are reused from one fetch to the next.
     ahead: Option<(StorePath, Option<VerifiedBatches>)>,
-    /// True once the consumer has met a compressed batch. From then on, the scan decompresses for it.
+    /// True once the consumer has met a compressed batch. From then on, the scan decompresses for
+    /// it.
     needs_decompression: bool,
 }
 
@@ -190,8 +196,9 @@ impl From<BrokerException> for ConsumerError {
     }
 }
 
-/// Reads a partition from its log start offset to its end, as a consumer does. `intact` holds the offsets of intact batches. A damaged
-/// header can claim an arbitrarily large offset, so after many empty fetches the consumer jumps to the next intact offset.
+/// Reads a partition from its log start offset to its end, as a consumer does. `intact` holds the
+/// offsets of intact batches. A damaged header can claim an arbitrarily large offset, so after many
+/// empty fetches the consumer jumps to the next intact offset.
 pub(crate) fn consume_partition(
     broker: &mut StartupContext<'_>,
     log: &mut ServedPartition,
@@ -206,7 +213,8 @@ pub(crate) fn consume_partition(
         needs_decompression: false,
     };
     let mut empty_fetches = 0;
-    // Decreasing offsets can send the consumer back, so visited offsets are tracked to avoid a loop.
+    // Decreasing offsets can send the consumer back, so visited offsets are tracked to avoid a
+    // loop.
     let mut visited = OffsetSet::default();
     while consumer.position < log.end && !visited.contains(consumer.position) {
         let from = consumer.position;
@@ -234,8 +242,8 @@ pub(crate) fn consume_partition(
     Ok(consumer.delivered)
 }
 
-/// Returns the offset of the first record that a consumer receives when it resumes at `offset`, or the log end offset if it has to wait.
-/// Returns `None` if the consumer gets stuck first.
+/// Returns the offset of the first record that a consumer receives when it resumes at `offset`, or
+/// the log end offset if it has to wait. Returns `None` if the consumer gets stuck first.
 pub(crate) fn first_delivered_offset(
     broker: &mut StartupContext<'_>,
     log: &mut ServedPartition,
@@ -265,7 +273,8 @@ pub(crate) fn first_delivered_offset(
     Ok(Some(consumer.position))
 }
 
-/// Applies `read` to the batch that a fetch at `offset` returns first. Returns `None` if there is none or the broker throws.
+/// Applies `read` to the batch that a fetch at `offset` returns first. Returns `None` if there is
+/// none or the broker throws.
 fn with_batch_at_offset<T>(
     broker: &mut StartupContext<'_>,
     log: &mut ServedPartition,
@@ -299,7 +308,8 @@ pub(crate) fn batch_timestamp_at_offset(
     Ok(time.filter(|time| *time >= 0))
 }
 
-/// Returns the last stable offset, at which `read_committed` consumers stop, or `None` if no transaction is open.
+/// Returns the last stable offset, at which `read_committed` consumers stop, or `None` if no
+/// transaction is open.
 pub(crate) fn last_stable_offset(
     broker: &mut StartupContext<'_>,
     log: &mut ServedPartition,
@@ -316,7 +326,8 @@ pub(crate) fn last_stable_offset(
     Ok(Some(base.unwrap_or(open.first_offset)))
 }
 
-/// Returns true if a consumer can get past the next batch. A batch that extends beyond its file is never sent, so it does not block.
+/// Returns true if a consumer can get past the next batch. A batch that extends beyond its file is
+/// never sent, so it does not block.
 pub(crate) fn can_consume_next_batch(batches: &mut BatchReader<'_>) -> Result<bool, ReadError> {
     let mut consumer = SimulatedConsumer {
         position: i64::MIN,
@@ -337,8 +348,9 @@ pub(crate) fn can_consume_next_batch(batches: &mut BatchReader<'_>) -> Result<bo
     }
 }
 
-/// Fetches up to `max_bytes` bytes, but at least one batch. The search begins in the last segment whose base offset is at or below
-/// `offset`, and continues in later segments until one has a batch.
+/// Fetches up to `max_bytes` bytes, but at least one batch. The search begins in the last segment
+/// whose base offset is at or below `offset`, and continues in later segments until one has a
+/// batch.
 pub(crate) fn fetch(
     broker: &mut StartupContext<'_>,
     log: &mut ServedPartition,
@@ -365,8 +377,9 @@ pub(crate) fn fetch(
 }
 
 impl SimulatedConsumer {
-    /// Returns the highest fetch offset for which the broker still sends the batch that blocks the consumer. A damaged header can claim
-    /// billions of offsets, so this uses a binary search. That works because a higher offset never yields an earlier batch.
+    /// Returns the highest fetch offset for which the broker still sends the batch that blocks the
+    /// consumer. A damaged header can claim billions of offsets, so this uses a binary search. That
+    /// works because a higher offset never yields an earlier batch.
     fn last_blocked_offset(
         &self,
         broker: &mut StartupContext<'_>,
@@ -450,7 +463,8 @@ impl SimulatedConsumer {
         }
         let path = path.clone();
         let taken = self.consume_batch(batches, batch);
-        // Remember only a failed v2 batch. Each legacy message has its own checksum, so messages after a corrupt one can still be read.
+        // Remember only a failed v2 batch. Each legacy message has its own checksum, so messages
+        // after a corrupt one can still be read.
         if batch.is_v2() && matches!(taken, Err(ConsumerError::Stuck)) && self.position == from {
             self.empty = Some((path, batch.position, from));
         }
@@ -488,7 +502,8 @@ impl SimulatedConsumer {
         batches.ensure_valid(batch)?;
         self.needs_decompression |= is_compressed(&batch.header);
         let read = batches.decode_records_until_error(batch)?;
-        // A real consumer decompresses this batch, but it exceeds storescope's limit, so the result is unknown.
+        // A real consumer decompresses this batch, but it exceeds storescope's limit, so the result
+        // is unknown.
         if let Some(fault @ RecordError::TooLarge) = read.fault {
             return Err(exception_for_record_error(fault, batches.path(), batch.position).into());
         }

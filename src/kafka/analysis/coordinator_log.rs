@@ -1,4 +1,5 @@
-//! Reads the transaction coordinator's commit and abort decisions from the partitions of `__transaction_state` on this node.
+//! Reads the transaction coordinator's commit and abort decisions from the partitions of
+//! `__transaction_state` on this node.
 
 use super::offset_evidence::intact_batch_at;
 use crate::kafka::contents::next_batch::IntactBatchFinder;
@@ -10,8 +11,9 @@ use crate::store::{ReadError, Store};
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
-/// The tolerance for a record timestamp that precedes the start of its transaction.
-/// A producer sets the timestamp before it registers the partition with the coordinator, and its clock may differ from the broker's.
+/// The tolerance for a record timestamp that precedes the start of its transaction. A producer sets
+/// the timestamp before it registers the partition with the coordinator, and its clock may differ
+/// from the broker's.
 const CLOCK_SLACK_MS: i64 = 5000;
 
 /// One transaction as the coordinator knows it.
@@ -19,7 +21,8 @@ const CLOCK_SLACK_MS: i64 = 5000;
 pub(crate) struct TransactionDecision {
     partitions: Vec<(String, i32)>,
     started_ms: i64,
-    /// When the coordinator decided to commit or abort, or `i64::MAX` while the transaction is ongoing.
+    /// When the coordinator decided to commit or abort, or `i64::MAX` while the transaction is
+    /// ongoing.
     decided_ms: i64,
     /// True for a commit, false for an abort, and `None` while the transaction is ongoing.
     pub commit: Option<bool>,
@@ -36,7 +39,8 @@ impl TransactionDecision {
     }
 }
 
-/// The transaction coordinator's log. It is read on first use, because most directories have no transaction in doubt.
+/// The transaction coordinator's log. It is read on first use, because most directories have no
+/// transaction in doubt.
 pub(crate) struct TransactionCoordinatorLog<'s> {
     store: &'s Store,
     /// Each producer's transactions in order.
@@ -52,7 +56,8 @@ impl<'s> TransactionCoordinatorLog<'s> {
         }
     }
 
-    /// Returns a producer's transactions in order, or `None` if this node does not know the producer.
+    /// Returns a producer's transactions in order, or `None` if this node does not know the
+    /// producer.
     pub fn transactions_of(
         &self,
         producer: i64,
@@ -67,11 +72,13 @@ impl<'s> TransactionCoordinatorLog<'s> {
             .map(Vec::as_slice))
     }
 
-    /// Returns the coordinator's record of the transaction that contains a batch with the timestamp `time_ms`.
+    /// Returns the coordinator's record of the transaction that contains a batch with the timestamp
+    /// `time_ms`.
     ///
-    /// The transaction is looked up by two times. `time_ms` counts only if it falls within a transaction, because producers may set any
-    /// timestamp. `previous_marker_ms` is the time of the producer's last marker before the batch, and counts only if the coordinator's log
-    /// goes back that far. Returns `None` if the two lookups disagree on commit or abort.
+    /// The transaction is looked up by two times. `time_ms` counts only if it falls within a
+    /// transaction, because producers may set any timestamp. `previous_marker_ms` is the time of
+    /// the producer's last marker before the batch, and counts only if the coordinator's log goes
+    /// back that far. Returns `None` if the two lookups disagree on commit or abort.
     pub fn find(
         &self,
         producer: i64,
@@ -144,8 +151,8 @@ fn apply_transaction_state_record(
     decisions: &mut Vec<TransactionDecision>,
     record: TransactionRecord,
 ) {
-    // All records of one transaction have the same start time. If an incomplete transaction is followed by a record with another start
-    // time, the records that completed it are lost.
+    // All records of one transaction have the same start time. If an incomplete transaction is
+    // followed by a record with another start time, the records that completed it are lost.
     let current =
         decisions.pop_if(|last| !last.is_complete && last.started_ms == record.started_ms);
     if let Some(previous) = decisions.last_mut() {

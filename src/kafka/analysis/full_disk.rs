@@ -1,7 +1,8 @@
-//! Detects files that a broker left half-written on a full disk, and lists the files that can be deleted to free space for the next
-//! startup.
+//! Detects files that a broker left half-written on a full disk, and lists the files that can be
+//! deleted to free space for the next startup.
 //!
-//! Startup itself frees nothing: it only renames the files that it deletes, and removes them a minute later.
+//! Startup itself frees nothing: it only renames the files that it deletes, and removes them a
+//! minute later.
 
 use crate::facts;
 use crate::kafka::format::layout::{self, DirSuffix};
@@ -17,13 +18,15 @@ const TEMP_SUFFIX: &str = ".tmp";
 /// The size of an empty producer snapshot: version, checksum and count.
 const MIN_SNAPSHOT_BYTES: u64 = 10;
 
-/// Reports half-written files and, if there are any, the files that can be deleted. `log_starts` holds the checkpointed log start offsets.
+/// Reports half-written files and, if there are any, the files that can be deleted. `log_starts`
+/// holds the checkpointed log start offsets.
 pub(crate) fn half_written_file_findings(
     store: &Store,
     log_starts: Option<&CheckpointOffsets>,
 ) -> Vec<Finding> {
     let mut notes = FindingCollector::default();
-    // A leftover temporary file counts as half-written only if the disk is full, because any crash or folder rename can leave one.
+    // A leftover temporary file counts as half-written only if the disk is full, because any crash
+    // or folder rename can leave one.
     let is_disk_full = store.disk().is_some_and(|disk| disk.percent() >= 99);
     let is_half_written = |path: &StorePath, size: u64| {
         path.as_str().ends_with(TEMP_SUFFIX) && is_disk_full
@@ -71,7 +74,8 @@ struct DeletableFileGroup {
     bytes: u64,
 }
 
-/// Returns the files that neither startup nor consumers read: those marked for deletion, and segments that end before the log start offset.
+/// Returns the files that neither startup nor consumers read: those marked for deletion, and
+/// segments that end before the log start offset.
 fn deletable_files(
     store: &Store,
     log_starts: Option<&CheckpointOffsets>,

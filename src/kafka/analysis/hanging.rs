@@ -1,7 +1,9 @@
-//! Finds transactions that are open in a partition after startup although the coordinator has finished with them.
+//! Finds transactions that are open in a partition after startup although the coordinator has
+//! finished with them.
 //!
-//! The coordinator will write no marker for these transactions. Each one either blocks `read_committed` consumers, or is committed or
-//! aborted together with the producer's next transaction.
+//! The coordinator will write no marker for these transactions. Each one either blocks
+//! `read_committed` consumers, or is committed or aborted together with the producer's next
+//! transaction.
 
 use super::consumer::{OpenTransaction, ServedPartition};
 use super::coordinator_log::TransactionCoordinatorLog;
@@ -36,8 +38,8 @@ pub(crate) fn hanging_transaction_findings(
                 .iter()
                 .any(|fate| fate.name == log.dir.as_str() && fate.cut_bytes() > 0)
         };
-        // A missing marker is conclusive only if this node has the only copy or has just truncated the log. A follower may simply not have
-        // fetched the marker yet.
+        // A missing marker is conclusive only if this node has the only copy or has just truncated
+        // the log. A follower may simply not have fetched the marker yet.
         let applies = match log.replication {
             ReplicationRole::OnlyCopy => true,
             ReplicationRole::Follower => false,
@@ -61,8 +63,9 @@ fn is_transaction_hanging(
     after: &TransactionCoordinatorLog<'_>,
 ) -> Result<bool, ReadError> {
     let Some(latest) = after.transactions_of(open.producer)?.and_then(<[_]>::last) else {
-        // The coordinator's log on this node has no record of the producer after startup. If the log had a record before startup,
-        // truncation removed it and the transaction hangs. Otherwise another node is the coordinator.
+        // The coordinator's log on this node has no record of the producer after startup. If the
+        // log had a record before startup, truncation removed it and the transaction hangs.
+        // Otherwise another node is the coordinator.
         return Ok(before.transactions_of(open.producer)?.is_some());
     };
     let own = after.find(open.producer, &log.name, open.last_timestamp, None)?;
@@ -74,7 +77,8 @@ fn is_transaction_hanging(
 fn hanging_transaction_finding(open: &OpenTransaction, log: &ServedPartition) -> Finding {
     let facts = facts! {
         path = &log.dir,
-        // Pass the numbers as text, so that they are printed without digit separators and can be pasted into a command.
+        // Pass the numbers as text, so that they are printed without digit separators and can be
+        // pasted into a command.
         offset = Fact::word(open.first_offset.to_string()),
         producer = Fact::word(open.producer.to_string()),
     };

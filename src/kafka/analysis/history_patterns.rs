@@ -1,5 +1,6 @@
-//! Patterns for the lines of `server.log` that record a partition's history: truncation, deletion, renaming and expiry. Some events have
-//! several patterns, because the wording differs between releases.
+//! Patterns for the lines of `server.log` that record a partition's history: truncation, deletion,
+//! renaming and expiry. Some events have several patterns, because the wording differs between
+//! releases.
 //!
 //! The lines that startup itself logs are in `crate::kafka::startup::server_log`.
 

@@ -1,5 +1,5 @@
-//! Totals the bytes of all segment files by what recovery does with them. Truncated ranges are scanned for intact batches, which the broker
-//! itself never does.
+//! Totals the bytes of all segment files by what recovery does with them. Truncated ranges are
+//! scanned for intact batches, which the broker itself never does.
 
 use crate::decode::num::{self, long_of};
 use crate::kafka::contents::next_batch::{IntactBatchFinder, into_read_error};
@@ -17,7 +17,8 @@ use std::collections::BTreeMap;
 #[derive(Default)]
 pub(crate) struct RecoveryByteTotals {
     pub ledger: Ledger,
-    /// The byte ranges that hold truncated data, as positions in the concatenation of all segment files.
+    /// The byte ranges that hold truncated data, as positions in the concatenation of all segment
+    /// files.
     pub dirty: Vec<(i64, i64)>,
     pub of_folder: BTreeMap<StorePath, PartitionByteTotals>,
 }
@@ -69,7 +70,8 @@ pub(crate) fn compute_recovery_byte_totals(
     Ok(sums)
 }
 
-/// Adds two pairs of byte and message counts. The total message count is unknown if either input's count is unknown.
+/// Adds two pairs of byte and message counts. The total message count is unknown if either input's
+/// count is unknown.
 fn add_amounts(one: Amount, two: Amount) -> Amount {
     Amount {
         bytes: one.bytes.saturating_add(two.bytes),
@@ -80,7 +82,8 @@ fn add_amounts(one: Amount, two: Amount) -> Amount {
     }
 }
 
-/// Returns an `Amount` of `bytes` with an unknown message count, or with zero messages if `bytes` is 0.
+/// Returns an `Amount` of `bytes` with an unknown message count, or with zero messages if `bytes`
+/// is 0.
 fn bytes_with_unknown_message_count(bytes: u64) -> Amount {
     Amount {
         bytes,
@@ -101,7 +104,8 @@ impl PartitionByteTotals {
         segments: 0,
     };
 
-    /// Adds a segment file to the totals, and returns the range of its data that is truncated, if any.
+    /// Adds a segment file to the totals, and returns the range of its data that is truncated, if
+    /// any.
     fn add_segment(
         &mut self,
         broker: &StartupContext<'_>,
@@ -187,7 +191,8 @@ impl PartitionByteTotals {
     }
 }
 
-/// Counts the records in the batches before position `to`. Returns `None` if that would need decompression.
+/// Counts the records in the batches before position `to`. Returns `None` if that would need
+/// decompression.
 fn count_records(file: &dyn ReadAt, path: &StorePath, to: u64) -> Result<Option<u64>, ReadError> {
     let mut batches =
         BatchReader::new(file, path, 0, to).with_parallel_crc_verification(file, 0..to);
@@ -209,7 +214,8 @@ fn count_records(file: &dyn ReadAt, path: &StorePath, to: u64) -> Result<Option<
 }
 
 impl PartitionByteTotals {
-    /// Classifies the bytes after a truncation point as intact batches, garbage or trailing zeros. Returns where the trailing zeros begin.
+    /// Classifies the bytes after a truncation point as intact batches, garbage or trailing zeros.
+    /// Returns where the trailing zeros begin.
     fn classify_truncated_bytes(
         &mut self,
         file: &dyn ReadAt,
@@ -217,7 +223,8 @@ impl PartitionByteTotals {
         from: u64,
     ) -> Result<u64, ReadError> {
         let size = file.size();
-        // Treat fewer than 12 trailing zeros (a batch's prefix) as data, not padding, because a record without headers ends in a zero byte.
+        // Treat fewer than 12 trailing zeros (a batch's prefix) as data, not padding, because a
+        // record without headers ends in a zero byte.
         let end = match end_of_data(file, from)? {
             end if size.saturating_sub(end) < LOG_OVERHEAD => size,
             end => end,

@@ -1,4 +1,5 @@
-//! Finds out how far each partition once reached, from what the broker recorded outside its segments.
+//! Finds out how far each partition once reached, from what the broker recorded outside its
+//! segments.
 
 use crate::kafka::format::layout::{self, DirSuffix};
 use crate::kafka::release::ReleaseBehavior;
@@ -9,8 +10,8 @@ use crate::store::{ReadError, Store, StorePath};
 
 /// The checkpoints that say which offsets a partition had, by a name such as `orders-0`.
 pub(crate) struct CheckpointedEnds {
-    /// A replica's high watermark is never past its own log end, so this node had every offset before it. A checkpoint that lags only
-    /// proves less.
+    /// A replica's high watermark is never past its own log end, so this node had every offset
+    /// before it. A checkpoint that lags only proves less.
     pub high_watermarks: CheckpointOffsets,
     /// The offset before which compaction may have removed records.
     pub cleaned: CheckpointOffsets,
@@ -19,8 +20,8 @@ pub(crate) struct CheckpointedEnds {
 impl CheckpointedEnds {
     pub fn read(store: &Store, policy: &ReleaseBehavior) -> Result<Self, ReadError> {
         let mut high_watermarks = read_offsets(store, layout::REPLICATION_OFFSETS, policy)?;
-        // A running broker writes high watermarks only every few seconds. If it has just deleted a partition or set it aside, the entry may
-        // be that of the earlier partition of this name.
+        // A running broker writes high watermarks only every few seconds. If it has just deleted a
+        // partition or set it aside, the entry may be that of the earlier partition of this name.
         let flag = StorePath::new(layout::CLEAN_SHUTDOWN_FILE);
         if store.get(&flag).is_none() {
             let names = store.dirs();
@@ -39,7 +40,8 @@ impl CheckpointedEnds {
     }
 }
 
-/// Reads an offset checkpoint. One that is absent or corrupt proves nothing, and the simulated startup reports a corrupt one.
+/// Reads an offset checkpoint. One that is absent or corrupt proves nothing, and the simulated
+/// startup reports a corrupt one.
 fn read_offsets(
     store: &Store,
     name: &str,

@@ -1,8 +1,10 @@
-//! Lists the lost records: those that the input files show to have existed, minus those that a consumer receives after startup.
+//! Lists the lost records: those that the input files show to have existed, minus those that a
+//! consumer receives after startup.
 //!
-//! Records before the log start offset were deleted on purpose and are not losses. Records before the first segment are not counted either,
-//! because they cannot be told apart from deliberately deleted ones. Records after the last one in the files are reported only if the
-//! high watermark or a consumer group's committed offset is higher.
+//! Records before the log start offset were deleted on purpose and are not losses. Records before
+//! the first segment are not counted either, because they cannot be told apart from deliberately
+//! deleted ones. Records after the last one in the files are reported only if the high watermark or
+//! a consumer group's committed offset is higher.
 
 use super::consumer::{DeliveredOffsets, LoadedBroker, ServedPartition, consume_partition};
 use super::coordinator_log::TransactionCoordinatorLog;
@@ -30,8 +32,8 @@ use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
-/// Passes every lost record to `visit`. `original` is the unmodified store, and `started` is a startup on it or on an edited copy. A failed
-/// startup loses nothing.
+/// Passes every lost record to `visit`. `original` is the unmodified store, and `started` is a
+/// startup on it or on an edited copy. A failed startup loses nothing.
 ///
 /// Returns the folders of the partitions in which a consumer gets stuck.
 pub fn losses(
@@ -53,21 +55,26 @@ pub fn losses(
 /// The lowest and the highest committed offset of all groups, by the partition's folder.
 pub(crate) type CommittedOffsetRanges = BTreeMap<String, RangeInclusive<i64>>;
 
-/// The problems that consumers have after startup apart from lost records: getting stuck, and wrong transaction outcomes.
+/// The problems that consumers have after startup apart from lost records: getting stuck, and wrong
+/// transaction outcomes.
 #[derive(Default)]
 pub(crate) struct ConsumerVisibleProblems {
     /// The folders of partitions in which a consumer gets stuck.
     pub stopping: BTreeSet<StorePath>,
-    /// Counts of the aborted records that consumers receive, the committed records that they do not, and the transactions affected. See
+    /// Counts of the aborted records that consumers receive, the committed records that they do
+    /// not, and the transactions affected. See
     /// [`crate::recovery::result::effects::StartupSideEffects`].
     pub aborted_delivered: u64,
     pub committed_hidden: u64,
     pub transactions_changed: u64,
-    /// One warning for each transaction that the index marks as aborted although it committed or its outcome is unknown.
+    /// One warning for each transaction that the index marks as aborted although it committed or
+    /// its outcome is unknown.
     pub notes: Vec<Finding>,
-    /// The places at which a compacted log has lost at least one user record, and the files cannot show how many.
+    /// The places at which a compacted log has lost at least one user record, and the files cannot
+    /// show how many.
     pub uncounted: Vec<Location>,
-    /// The destroyed ranges of compacted logs that a follower keeps, each as a loss at its first possible offset.
+    /// The destroyed ranges of compacted logs that a follower keeps, each as a loss at its first
+    /// possible offset.
     pub kept_by_followers: Vec<Loss>,
 }
 
@@ -85,7 +92,8 @@ impl ConsumerVisibleProblems {
         ))
     }
 
-    /// Compares the outcome of each transaction with what the transaction indexes say after startup.
+    /// Compares the outcome of each transaction with what the transaction indexes say after
+    /// startup.
     fn count_changed_transaction_outcomes(
         &mut self,
         history: &TransactionHistory,
@@ -132,8 +140,8 @@ impl ConsumerVisibleProblems {
     }
 }
 
-/// Passes every lost record to `visit`, using the `committed` offsets as further evidence of what existed.
-/// Unlike [`losses`], this also returns the transactions whose outcome changes.
+/// Passes every lost record to `visit`, using the `committed` offsets as further evidence of what
+/// existed. Unlike [`losses`], this also returns the transactions whose outcome changes.
 pub(crate) fn scan_losses_as_consumer(
     original: &Store,
     started: &RecoveryResult,
@@ -154,14 +162,16 @@ pub(crate) fn scan_losses_as_consumer(
     let coordinator = TransactionCoordinatorLog::new(original);
     let mut broker = loaded.context_for_reading(original, &stage.after, progress);
     let ends = CheckpointedEnds::read(original, &loaded.policy)?;
-    // The progress total doubles because the log is read twice: once to find the offsets that existed, and once as a consumer.
+    // The progress total doubles because the log is read twice: once to find the offsets that
+    // existed, and once as a consumer.
     broker.read.of = broker.read.of.saturating_mul(2);
     // Consumers never read `-future`, `-delete` or `-stray` folders.
     let read = loaded.partitions.iter();
     for served in read.filter(|served| served.name.mark == DirSuffix::None) {
         let mut served = served.clone();
         let originals = input_segments(original, loaded.policy.read_mode, &served.dir)?;
-        // Begin at the first segment in `original`, because the caller leaves out the earlier, unaffected segments of a large log.
+        // Begin at the first segment in `original`, because the caller leaves out the earlier,
+        // unaffected segments of a large log.
         match originals.first() {
             Some(first) if served.segments.contains_key(&first.base) => {
                 served.start = served.start.max(first.base);
@@ -228,7 +238,8 @@ pub(crate) fn scan_losses_as_consumer(
     Ok(defects)
 }
 
-/// Returns the segments of a partition in the input. A `.swap` segment from an interrupted compaction replaces the segments that it covers.
+/// Returns the segments of a partition in the input. A `.swap` segment from an interrupted
+/// compaction replaces the segments that it covers.
 pub(crate) fn input_segments(
     store: &Store,
     read_mode: SegmentReadMode,
@@ -270,7 +281,8 @@ struct LossCollector<'a, 's> {
     served: ServedPartition,
     history: TransactionHistory,
     committed: Option<&'a RangeInclusive<i64>>,
-    /// The offsets that are delivered or already reported as lost. Tracking them avoids reporting a duplicated batch twice.
+    /// The offsets that are delivered or already reported as lost. Tracking them avoids reporting a
+    /// duplicated batch twice.
     done: OffsetSet,
     /// The delivered offsets that are transaction markers.
     markers: OffsetSet,
@@ -288,7 +300,8 @@ impl LossCollector<'_, '_> {
         runs: &[ConsecutiveBatches],
     ) -> Result<(), ReadError> {
         let end = highest_offset(runs).map_or(0, |last| last.saturating_add(1));
-        // Ignore a log start offset that is past all data. It is an error and not a deliberate deletion, so the records count as lost.
+        // Ignore a log start offset that is past all data. It is an error and not a deliberate
+        // deletion, so the records count as lost.
         let start = Some(self.served.start).filter(|start| *start <= end);
         let from =
             |range: &KnownOffsetRange| start.map_or(range.first, |start| range.first.max(start));
@@ -308,7 +321,8 @@ impl LossCollector<'_, '_> {
         Ok(())
     }
 
-    /// Reports destroyed bytes of a compacted log, unless a repair has restored them or no application misses their records.
+    /// Reports destroyed bytes of a compacted log, unless a repair has restored them or no
+    /// application misses their records.
     fn report_uncounted(&mut self, range: DestroyedRange) {
         let DestroyedRange { place, first, last } = range;
         let delivered = self.done.first_at_or_after(first);
@@ -327,13 +341,15 @@ impl LossCollector<'_, '_> {
         }
     }
 
-    /// Reports the offsets after the end of the files that must have existed: those before the high watermark or a committed offset.
-    /// Committed offsets prove nothing for a follower, which may not have fetched that far.
+    /// Reports the offsets after the end of the files that must have existed: those before the high
+    /// watermark or a committed offset. Committed offsets prove nothing for a follower, which may
+    /// not have fetched that far.
     fn report_missing_end(&mut self, last: Option<i64>, ends: &CheckpointedEnds) {
         let served = &self.served;
         let newest = self.originals.last().map_or(served.end, |last| last.base);
         let mut first = last.map_or(newest, |last| last.saturating_add(1).max(newest));
-        // Records that a repair has copied from a replica are there again. A marker that it has appended replaces no record.
+        // Records that a repair has copied from a replica are there again. A marker that it has
+        // appended replaces no record.
         let appended = self
             .markers
             .missing_ranges(first, served.end.saturating_sub(1));
@@ -401,7 +417,8 @@ impl LossCollector<'_, '_> {
         Ok(())
     }
 
-    /// Reports records that cannot be read, and that are known only from a batch header or a gap in the offsets.
+    /// Reports records that cannot be read, and that are known only from a batch header or a gap in
+    /// the offsets.
     fn report_unreadable(
         &mut self,
         first: i64,
@@ -416,7 +433,8 @@ impl LossCollector<'_, '_> {
             _ if has_header => (LossFate::Damaged, LossEvidence::Record),
             _ => (LossFate::Gone, LossEvidence::Gap),
         };
-        // Nothing is known about the individual records of a missing file, so they are reported as one loss.
+        // Nothing is known about the individual records of a missing file, so they are reported as
+        // one loss.
         if place.is_none() {
             let loss = self.new_loss(first, fate, None);
             self.emit_loss(Loss {
@@ -438,8 +456,9 @@ impl LossCollector<'_, '_> {
         }
     }
 
-    /// Reports the records of a batch with a valid checksum. The batch can still be undecodable, if it was written that way or its checksum
-    /// was recomputed. `true_base` is the batch's real base offset, if the stored one is wrong.
+    /// Reports the records of a batch with a valid checksum. The batch can still be undecodable, if
+    /// it was written that way or its checksum was recomputed. `true_base` is the batch's real base
+    /// offset, if the stored one is wrong.
     fn report_lost_batch_records(
         &mut self,
         first: i64,
@@ -486,7 +505,8 @@ impl LossCollector<'_, '_> {
                 ..loss
             });
         }
-        // Report the offsets that could not be decoded as lost. Skip a compacted batch, because some of its offsets may have had no record.
+        // Report the offsets that could not be decoded as lost. Skip a compacted batch, because
+        // some of its offsets may have had no record.
         let is_possible = last.abs_diff(first) < max_records_in(batch.size);
         if read.fault.is_some() && !batch.is_compacted() && is_possible {
             let fate = if is_cut {

@@ -1,4 +1,5 @@
-//! Findings about the KRaft metadata log: truncation, missing records and an unsupported `metadata.version`.
+//! Findings about the KRaft metadata log: truncation, missing records and an unsupported
+//! `metadata.version`.
 
 use crate::broker::RecoveryOptions;
 use crate::facts;
@@ -17,12 +18,13 @@ use crate::store::{ReadError, Store, StorePath};
 
 const GAP_FINDING: &str = ids::K_METADATA_HOLE;
 const ONLY_SNAPSHOT_TORN: &str = ids::K_ONLY_SNAPSHOT_TORN;
-/// The ids of the findings about a torn snapshot that can be deleted: one that stops the node, and one that it runs with.
+/// The ids of the findings about a torn snapshot that can be deleted: one that stops the node, and
+/// one that it runs with.
 pub(crate) const DISPENSABLE_SNAPSHOT_FINDINGS: [&str; 2] =
     [ids::K_SNAPSHOT_TORN, ids::K_SNAPSHOT_SHORT];
 
-/// Returns true if the simulation opens the metadata log. KRaft was a preview before 3.3, and a ZooKeeper broker opens the log only during
-/// a migration.
+/// Returns true if the simulation opens the metadata log. KRaft was a preview before 3.3, and a
+/// ZooKeeper broker opens the log only during a migration.
 pub(crate) fn is_metadata_log_simulated(
     store: &Store,
     options: &RecoveryOptions,
@@ -36,7 +38,8 @@ pub(crate) fn is_metadata_log_simulated(
     store.is_dir(&StorePath::new(layout::METADATA_DIR)) && release.is_since("3.3") && !has_zookeeper
 }
 
-/// Returns an upper bound on the bytes of the metadata log that startup reads: the size of all its segments.
+/// Returns an upper bound on the bytes of the metadata log that startup reads: the size of all its
+/// segments.
 pub(crate) fn metadata_log_size(
     store: &Store,
     options: &RecoveryOptions,
@@ -79,7 +82,8 @@ pub(crate) fn is_metadata_log_truncated(broker: &StartupContext<'_>) -> bool {
         })
 }
 
-/// Reports intact metadata records that are truncated and are in no snapshot. The cluster loses them unless another node has a copy.
+/// Reports intact metadata records that are truncated and are in no snapshot. The cluster loses
+/// them unless another node has a copy.
 pub(crate) fn truncation_finding(partitions: &[PartitionFate]) -> Option<Finding> {
     let log = partitions
         .iter()
@@ -93,8 +97,8 @@ pub(crate) fn truncation_finding(partitions: &[PartitionFate]) -> Option<Finding
     (end < was).then_some(finding)
 }
 
-/// Reports a `metadata.version` that this release does not support: one introduced by a later release, or one that 4.0 dropped.
-/// The node exits when it replays that version.
+/// Reports a `metadata.version` that this release does not support: one introduced by a later
+/// release, or one that 4.0 dropped. The node exits when it replays that version.
 pub(crate) fn unsupported_version_finding(
     image: &ClusterImage,
     release: &Release,
@@ -116,9 +120,9 @@ pub(crate) fn unsupported_version_finding(
     ))
 }
 
-/// Reports a gap in the KRaft metadata log. The log still opens, but the node may fail later when it replays the log. The simulation cannot
-/// predict that failure, because it depends on the other nodes. The gap is only a note if it `is_explained` by
-/// [`torn_snapshot_finding`].
+/// Reports a gap in the KRaft metadata log. The log still opens, but the node may fail later when
+/// it replays the log. The simulation cannot predict that failure, because it depends on the other
+/// nodes. The gap is only a note if it `is_explained` by [`torn_snapshot_finding`].
 pub(crate) fn metadata_gap_finding(image: &ClusterImage, is_explained: bool) -> Option<Finding> {
     let place = image.first_hole.clone()?;
     let facts = facts! { path = &place.file, at = place.offset };
@@ -129,7 +133,8 @@ pub(crate) fn metadata_gap_finding(image: &ClusterImage, is_explained: bool) -> 
     })
 }
 
-/// Returns how many of the `replaced` metadata records that a startup finds were not already fillers in the input `found`.
+/// Returns how many of the `replaced` metadata records that a startup finds were not already
+/// fillers in the input `found`.
 pub(crate) fn newly_replaced_records(found: &Store, replaced: u64) -> Result<u64, ReadError> {
     if replaced == 0 {
         return Ok(0);
@@ -138,10 +143,12 @@ pub(crate) fn newly_replaced_records(found: &Store, replaced: u64) -> Result<u64
     Ok(replaced.saturating_sub(earlier))
 }
 
-/// Reports a snapshot that ends early, if its effect is known. The node loads such a snapshot without complaint, as if it were complete.
+/// Reports a snapshot that ends early, if its effect is known. The node loads such a snapshot
+/// without complaint, as if it were complete.
 ///
-/// A controller then exits on a later record that refers to missing metadata, and from 4.0 also if the snapshot has no `metadata.version`
-/// (`MetadataLoader#handleLoadSnapshot`). Otherwise the node runs without that metadata.
+/// A controller then exits on a later record that refers to missing metadata, and from 4.0 also if
+/// the snapshot has no `metadata.version` (`MetadataLoader#handleLoadSnapshot`). Otherwise the node
+/// runs without that metadata.
 pub(crate) fn torn_snapshot_finding(
     store: &Store,
     options: &RecoveryOptions,
@@ -172,8 +179,8 @@ pub(crate) fn torn_snapshot_finding(
     })
 }
 
-/// Makes a torn snapshot that stops the node the end of its startup. The node never loads its partitions, so nothing is known about losses
-/// until the snapshot is deleted or restored.
+/// Makes a torn snapshot that stops the node the end of its startup. The node never loads its
+/// partitions, so nothing is known about losses until the snapshot is deleted or restored.
 pub(crate) fn end_at_torn_snapshot(outcome: &mut Outcome) {
     let [stops, _] = DISPENSABLE_SNAPSHOT_FINDINGS;
     let mut findings = outcome.findings.iter();
@@ -190,7 +197,8 @@ pub(crate) fn end_at_torn_snapshot(outcome: &mut Outcome) {
 }
 
 /// Returns the integrity check's finding for a KRaft metadata log that has a gap or fails to open.
-/// The finding is taken from the simulated startup, because checking segments one by one reveals neither problem.
+/// The finding is taken from the simulated startup, because checking segments one by one reveals
+/// neither problem.
 pub(crate) fn metadata_log_integrity_finding(outcome: &Outcome) -> Option<Finding> {
     let mut rows = outcome.partitions.iter();
     let Some(rule) = &rows.find(|row| row.name == layout::METADATA_DIR)?.rule else {

@@ -1,4 +1,5 @@
-//! Runs a simulated startup and analyses its result: byte totals, lost records, hazards and retention.
+//! Runs a simulated startup and analyses its result: byte totals, lost records, hazards and
+//! retention.
 //!
 //! | module | purpose |
 //! |---|---|
@@ -71,7 +72,8 @@ use std::rc::Rc;
 
 /// Simulates a broker's startup on a log directory and returns the full result.
 ///
-/// `without_rule` disables one rule of the decision table in `kafka::rules`, to show which results depend on that rule.
+/// `without_rule` disables one rule of the decision table in `kafka::rules`, to show which results
+/// depend on that rule.
 pub fn recover_without(
     store: &Store,
     options: &RecoveryOptions,
@@ -91,7 +93,8 @@ pub fn recover_without(
     let before_image = chosen.settings.clone();
     let mut broker = StartupContext::new(store, &before_image, policy, rules, progress);
     let opens_metadata = metadata::is_metadata_log_simulated(store, options, &release);
-    // Fail if the store's files could not all be listed, because simulating on a partial listing would give a wrong result.
+    // Fail if the store's files could not all be listed, because simulating on a partial listing
+    // would give a wrong result.
     let opened = match store.is_listed() {
         Ok(()) if opens_metadata => broker.open_metadata_log(),
         listed => listed.map_err(BrokerException::from),
@@ -182,12 +185,14 @@ struct ClusterMetadata {
     /// The content of the recovered metadata log. An unreadable log is treated as absent.
     image: Option<ClusterImage>,
     replicas: NodeReplicationState,
-    /// True if the node fetches truncated metadata from the other controllers before it loads its partitions.
+    /// True if the node fetches truncated metadata from the other controllers before it loads its
+    /// partitions.
     is_refetched: bool,
 }
 
 impl ClusterMetadata {
-    /// Reads the metadata log as `broker` has recovered it. `is_open` is false if that recovery failed.
+    /// Reads the metadata log as `broker` has recovered it. `is_open` is false if that recovery
+    /// failed.
     fn read(
         broker: &StartupContext<'_>,
         store: &Store,
@@ -217,7 +222,8 @@ impl ClusterMetadata {
         }
     }
 
-    /// Adds the settings that the cluster stores to `settings`. Without metadata, the files show which topics are compacted.
+    /// Adds the settings that the cluster stores to `settings`. Without metadata, the files show
+    /// which topics are compacted.
     fn apply_topic_settings(
         &self,
         store: &Store,
@@ -250,7 +256,8 @@ impl ClusterMetadata {
         }
     }
 
-    /// Returns the metadata by which the node sets stray partitions aside. A node that exits while it loads its metadata sets none aside.
+    /// Returns the metadata by which the node sets stray partitions aside. A node that exits while
+    /// it loads its metadata sets none aside.
     fn image_for_strays(&self, torn_snapshot: Option<&Finding>) -> Option<&ClusterImage> {
         if self.is_refetched || torn_snapshot.is_some_and(Finding::blocks_startup) {
             return None;
@@ -267,7 +274,8 @@ impl ClusterMetadata {
     }
 }
 
-/// Returns the findings about the files, the settings and the host. They apply whether or not the broker starts.
+/// Returns the findings about the files, the settings and the host. They apply whether or not the
+/// broker starts.
 fn input_findings(
     broker: &StartupContext<'_>,
     store: &Store,
@@ -297,7 +305,8 @@ fn input_findings(
     findings
 }
 
-/// Returns the findings about data that a started broker does not serve: earlier stray partitions and hanging transactions.
+/// Returns the findings about data that a started broker does not serve: earlier stray partitions
+/// and hanging transactions.
 fn serving_findings(
     broker: &StartupContext<'_>,
     store: &Store,
@@ -310,7 +319,8 @@ fn serving_findings(
         .iter()
         .any(|log| log.oldest_open_transaction().is_some())
     {
-        // Errors are ignored here: an unreadable coordinator log does not affect startup, and the scan for lost records reports it.
+        // Errors are ignored here: an unreadable coordinator log does not affect startup, and the
+        // scan for lost records reports it.
         let recovered = broker.disk.to_store();
         let hanging = hanging::hanging_transaction_findings(store, &recovered, logs, partitions);
         findings.extend(hanging.unwrap_or_default());
@@ -340,7 +350,8 @@ pub fn preview(
     Ok(StartupPreview::of(&trace, reads, is_refused))
 }
 
-/// Reports topics that the user gave settings for and that have no partition here. The name is probably mistyped.
+/// Reports topics that the user gave settings for and that have no partition here. The name is
+/// probably mistyped.
 fn unknown_topic_findings(
     store: &Store,
     options: &RecoveryOptions,
@@ -387,7 +398,8 @@ fn classify_startup_result(
 }
 
 impl StartupContext<'_> {
-    /// Simulates a clean shutdown. It adds the resulting files to `stages`, and the changes since loading to `state`.
+    /// Simulates a clean shutdown. It adds the resulting files to `stages`, and the changes since
+    /// loading to `state`.
     fn record_shutdown(&mut self, stages: &mut Vec<Stage>, state: Option<&mut serde_json::Value>) {
         let closed = self.shut_down();
         stages.push(Stage {
@@ -402,8 +414,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Returns the log start offset, recovery point and log end offset of every partition. Each key is prefixed with the partition's name,
-    /// unless there is only one partition.
+    /// Returns the log start offset, recovery point and log end offset of every partition. Each key
+    /// is prefixed with the partition's name, unless there is only one partition.
     fn partition_offset_summary(&self) -> BTreeMap<Mark, BeforeAfter> {
         let mut marks = BTreeMap::new();
         let is_single = self.logs.len() == 1;
@@ -490,7 +502,8 @@ impl StartupContext<'_> {
             .collect()
     }
 
-    /// Returns the findings about ignored settings, unknown files and data that startup does not validate.
+    /// Returns the findings about ignored settings, unknown files and data that startup does not
+    /// validate.
     fn ignored_and_unvalidated_input_findings(
         &self,
         ignored: &[String],
@@ -535,8 +548,8 @@ impl StartupContext<'_> {
     }
 }
 
-/// Reports logs that end before their recovery point. Flushed data is then missing, so a segment is absent or was copied incompletely. The
-/// broker does not detect either case.
+/// Reports logs that end before their recovery point. Flushed data is then missing, so a segment is
+/// absent or was copied incompletely. The broker does not detect either case.
 fn log_below_recovery_point_finding(partitions: &[PartitionFate]) -> Option<Finding> {
     let missing = |partition: &PartitionFate| {
         let (end, point) = (partition.log_end.before?, partition.recovery_point.before?);
@@ -544,7 +557,8 @@ fn log_below_recovery_point_finding(partitions: &[PartitionFate]) -> Option<Find
     };
     let mut short = partitions
         .iter()
-        // The checkpoint says nothing about a folder with a suffix, such as that of a deleted topic whose name is in use again.
+        // The checkpoint says nothing about a folder with a suffix, such as that of a deleted topic
+        // whose name is in use again.
         .filter(|partition| layout::parse_dir_name(&partition.name, &[]).is_some())
         .filter_map(|partition| Some((partition, missing(partition)?)));
     let (first, (end, point)) = short.next()?;
@@ -561,10 +575,12 @@ fn log_below_recovery_point_finding(partitions: &[PartitionFate]) -> Option<Find
     Some(finding)
 }
 
-/// Reports partitions that are in the recovery point checkpoint but have no folder. The broker does not detect this.
+/// Reports partitions that are in the recovery point checkpoint but have no folder. The broker does
+/// not detect this.
 fn absent_partitions_finding(broker: &StartupContext<'_>) -> Option<Finding> {
     let folders = broker.store.list(&StorePath::new("")).unwrap_or_default();
-    // A folder that is being deleted or moved is named after its partition, followed by a dot and a suffix.
+    // A folder that is being deleted or moved is named after its partition, followed by a dot and a
+    // suffix.
     let is_here = |name: &&String| {
         let mut suffixes = folders
             .iter()
@@ -587,8 +603,9 @@ fn expired_producers_finding(broker: &StartupContext<'_>) -> Option<Finding> {
     is_any.then(|| Finding::new(ids::K_PRODUCERS_FORGOTTEN, Severity::Info, None, facts))
 }
 
-/// Returns two sets of files whose deletion forces recovery, if a clean shutdown made startup skip it.
-/// Deleting the first set recovers from the recovery points, and deleting the second recovers all segments.
+/// Returns two sets of files whose deletion forces recovery, if a clean shutdown made startup skip
+/// it. Deleting the first set recovers from the recovery points, and deleting the second recovers
+/// all segments.
 fn deletions_to_force_recovery(trace: &Trace) -> Vec<Vec<StorePath>> {
     let flag = StorePath::new(layout::CLEAN_SHUTDOWN_FILE);
     let points = StorePath::new(layout::RECOVERY_POINTS);

@@ -1,10 +1,12 @@
-//! Determines which offsets a partition's files show to have existed, whether or not the records are still readable. The evidence is an
-//! intact batch, the header of a damaged batch, or a gap in the offsets.
+//! Determines which offsets a partition's files show to have existed, whether or not the records
+//! are still readable. The evidence is an intact batch, the header of a damaged batch, or a gap in
+//! the offsets.
 //!
-//! Not every gap is a loss. Compaction removes records on purpose, so a gap in a compacted topic names no offsets, and destroyed
-//! bytes there are a loss of unknown size. The gaps that an earlier repair left are neither losses nor signs of compaction. Nothing is lost between two
-//! physically adjacent intact batches. A gap between transactions may have held only a marker, which consumers never receive, but that case
-//! cannot be distinguished from a loss.
+//! Not every gap is a loss. Compaction removes records on purpose, so a gap in a compacted topic
+//! names no offsets, and destroyed bytes there are a loss of unknown size. The gaps that an earlier
+//! repair left are neither losses nor signs of compaction. Nothing is lost between two physically
+//! adjacent intact batches. A gap between transactions may have held only a marker, which consumers
+//! never receive, but that case cannot be distinguished from a loss.
 
 use crate::decode::num::u64_of;
 use crate::kafka::contents::next_batch::IntactBatchFinder;
@@ -39,7 +41,8 @@ pub(crate) struct KnownOffsetRange {
 pub(crate) enum OffsetEvidence {
     /// An intact batch states its own offsets.
     Batch(StorePath, LocatedBatchHeader),
-    /// The batch is intact but has a wrong base offset. Its true offsets are the ones that the neighbouring batches leave unused.
+    /// The batch is intact but has a wrong base offset. Its true offsets are the ones that the
+    /// neighbouring batches leave unused.
     Neighbours(StorePath, LocatedBatchHeader),
     /// The header of a damaged batch names the offsets.
     Header(Location),
@@ -47,8 +50,9 @@ pub(crate) enum OffsetEvidence {
     Gap(Option<Location>),
 }
 
-/// An offset range plus the intact batches that follow it in the same file with consecutive offsets. The following batches are not stored
-/// but read again on demand, because a log has millions of them.
+/// An offset range plus the intact batches that follow it in the same file with consecutive
+/// offsets. The following batches are not stored but read again on demand, because a log has
+/// millions of them.
 pub(crate) struct ConsecutiveBatches {
     pub first: KnownOffsetRange,
     /// The last offset of the last batch in this sequence of consecutive batches.
@@ -82,7 +86,8 @@ impl ConsecutiveBatches {
             && intact.base <= intact.last
     }
 
-    /// Yields the offset range of each batch in this sequence. All batches but the first are read from the file again.
+    /// Yields the offset range of each batch in this sequence. All batches but the first are read
+    /// from the file again.
     pub fn ranges<'s>(
         &self,
         segments: &'s [InputSegment],
@@ -109,10 +114,12 @@ impl ConsecutiveBatches {
     }
 }
 
-/// The most offsets that a missing file is assumed to have held. A larger gap means that an offset or a file name is wrong.
+/// The most offsets that a missing file is assumed to have held. A larger gap means that an offset
+/// or a file name is wrong.
 pub(super) const MAX_MISSING_OFFSETS: u64 = 1 << 24;
 
-/// Destroyed bytes of a compacted log. They held an unknown number of records, with offsets in `first..=last`.
+/// Destroyed bytes of a compacted log. They held an unknown number of records, with offsets in
+/// `first..=last`.
 pub(crate) struct DestroyedRange {
     pub place: Location,
     pub first: i64,
@@ -145,7 +152,8 @@ struct OffsetScanner {
     next_segment_base: Option<i64>,
 }
 
-/// Scans the segments of a partition and returns the known offsets in log order. `read` is called with the size of each scanned segment.
+/// Scans the segments of a partition and returns the known offsets in log order. `read` is called
+/// with the size of each scanned segment.
 pub(crate) fn scan_known_offsets(
     segments: &[InputSegment],
     read_mode: SegmentReadMode,
@@ -154,7 +162,8 @@ pub(crate) fn scan_known_offsets(
     Ok(scan_offsets(segments, read_mode, read)?.runs)
 }
 
-/// Like [`scan_known_offsets`], and also returns the destroyed ranges whose records cannot be counted.
+/// Like [`scan_known_offsets`], and also returns the destroyed ranges whose records cannot be
+/// counted.
 pub(crate) fn scan_offsets(
     segments: &[InputSegment],
     read_mode: SegmentReadMode,
@@ -272,7 +281,8 @@ impl OffsetScanner {
             };
             self.add_batch_with_unexpected_offset(path, intact, next, following);
         }
-        // The broker trims a segment when it starts the next one, so zeros at the end of an older segment have replaced batches.
+        // The broker trims a segment when it starts the next one, so zeros at the end of an older
+        // segment have replaced batches.
         if at < file.size() {
             let zeros = Location::before(path, at, file.size().saturating_sub(at));
             self.unexplained.get_or_insert(zeros);
@@ -280,7 +290,8 @@ impl OffsetScanner {
         Ok(())
     }
 
-    /// Advances the expected offset to `offset`. Skipped offsets are recorded as a gap if damage or a missing file can explain them.
+    /// Advances the expected offset to `offset`. Skipped offsets are recorded as a gap if damage or
+    /// a missing file can explain them.
     fn advance_to(&mut self, offset: i64) {
         let next = self.next.unwrap_or(offset);
         if offset <= next {
@@ -330,8 +341,9 @@ impl OffsetScanner {
         self.runs.push(known.into());
     }
 
-    /// Handles an intact batch with an unexpected base offset, a field that the checksum does not cover.
-    /// An out-of-order batch is assigned the offsets that its neighbours leave unused, if their count matches exactly.
+    /// Handles an intact batch with an unexpected base offset, a field that the checksum does not
+    /// cover. An out-of-order batch is assigned the offsets that its neighbours leave unused, if
+    /// their count matches exactly.
     fn add_batch_with_unexpected_offset(
         &mut self,
         path: &StorePath,
@@ -355,15 +367,17 @@ impl OffsetScanner {
                 self.advance_to(intact.base);
                 self.add_intact_batch(path, intact);
             }
-            // The neighbours leave more offsets unused than the batch has, as in a compacted log. Its true offsets cannot be determined, so
-            // it is not recorded.
+            // The neighbours leave more offsets unused than the batch has, as in a compacted log.
+            // Its true offsets cannot be determined, so it is not recorded.
             _ if following.is_some_and(|after| after.saturating_sub(next) > span) => {}
-            // The batch is recorded with its stored offsets, and the expected offset does not advance.
+            // The batch is recorded with its stored offsets, and the expected offset does not
+            // advance.
             _ => self.push_range(intact.into_offset_range(path)),
         }
     }
 
-    /// Handles bytes that are not an intact batch, whose header may still name the offsets. Returns the position at which to continue.
+    /// Handles bytes that are not an intact batch, whose header may still name the offsets. Returns
+    /// the position at which to continue.
     fn skip_damage(
         &mut self,
         segment: &InputSegment,
@@ -399,14 +413,16 @@ impl OffsetScanner {
         self.unreadable = Some(place.clone());
         self.unexplained.get_or_insert_with(|| place.clone());
         let following = intact_batch_at(ahead, path, to)?.map(|intact| intact.base);
-        // Bound the number of records by the damaged bytes. For a batch that is torn at the end of the file, use the size in its header.
+        // Bound the number of records by the damaged bytes. For a batch that is torn at the end of
+        // the file, use the size in its header.
         let stated_size = header.as_ref().map_or(0, |header| header.size);
         let max_records = if to == size {
             max_records_in(stated_size).min(u64_of(record::MAX_RECORDS))
         } else {
             max_records_in(place.length)
         };
-        // A batch that is torn within its header held at least one record, if it starts with the expected offset.
+        // A batch that is torn within its header held at least one record, if it starts with the
+        // expected offset.
         let is_torn = |header: &LocatedBatchHeader| {
             to == size
                 && header.end() > size
@@ -438,8 +454,9 @@ impl OffsetScanner {
     }
 }
 
-/// Returns the position of the next intact batch with plausible offsets. The offsets are checked because a compressed legacy message can
-/// hold incompressible inner messages verbatim, and those look like batches but can have any offset.
+/// Returns the position of the next intact batch with plausible offsets. The offsets are checked
+/// because a compressed legacy message can hold incompressible inner messages verbatim, and those
+/// look like batches but can have any offset.
 fn next_plausible_batch(
     segment: &InputSegment,
     ahead: &mut BatchReader<'_>,
@@ -458,14 +475,16 @@ fn next_plausible_batch(
     }
 }
 
-/// Returns the first and last offset of a damaged batch, if its header is consistent and continues from the previous batch.
+/// Returns the first and last offset of a damaged batch, if its header is consistent and continues
+/// from the previous batch.
 fn offsets_in_header(batch: &LocatedBatchHeader, next: i64) -> Option<(i64, i64)> {
     let magic = batch.header.magic().ok()?;
     if magic < 2 {
         let length = batch.header.length().ok()?;
         let is_likely = length >= legacy::MIN_MESSAGE_SIZE && (0..=1).contains(&magic);
         let before = batch.offset.checked_sub(next)?;
-        // A compressed legacy message states only its last offset, and must be long enough to hold the records before that offset.
+        // A compressed legacy message states only its last offset, and must be long enough to hold
+        // the records before that offset.
         let is_near = (0..i64::from(length)).contains(&before);
         return (is_likely && is_near).then_some((batch.offset, batch.offset));
     }

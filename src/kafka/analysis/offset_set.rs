@@ -1,8 +1,10 @@
-//! A set of partition offsets, stored as ranges so that millions of consecutive offsets take as little memory as one.
+//! A set of partition offsets, stored as ranges so that millions of consecutive offsets take as
+//! little memory as one.
 
 use std::collections::BTreeMap;
 
-/// A set of offsets. It maps the first offset of each range to the last; ranges neither touch nor overlap.
+/// A set of offsets. It maps the first offset of each range to the last; ranges neither touch nor
+/// overlap.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct OffsetSet(BTreeMap<i64, i64>);
 

@@ -1,5 +1,6 @@
-//! Finds the files that startup would read but that are not in the input, for example when only the last segments of a partition were
-//! copied. A missing segment is described by an offset range, because its base offset is unknown.
+//! Finds the files that startup would read but that are not in the input, for example when only the
+//! last segments of a partition were copied. A missing segment is described by an offset range,
+//! because its base offset is unknown.
 //!
 //! The parent module reports partitions that are missing entirely and logs that end too early.
 
@@ -94,7 +95,8 @@ impl<'b, 's> PartitionFiles<'b, 's> {
         })
     }
 
-    /// Reports missing older segments that recovery would validate. Recovery begins in the segment that contains the recovery point.
+    /// Reports missing older segments that recovery would validate. Recovery begins in the segment
+    /// that contains the recovery point.
     fn missing_segments_finding(&self) -> Option<(MissingLogFilesCause, Finding)> {
         let point = self
             .recovery_start_offset()
@@ -112,8 +114,8 @@ impl<'b, 's> PartitionFiles<'b, 's> {
         ))
     }
 
-    /// Reports a missing producer snapshot. Producer state is rebuilt from the newest snapshot before the recovered segments or, after a
-    /// clean shutdown, from the one at the log end.
+    /// Reports a missing producer snapshot. Producer state is rebuilt from the newest snapshot
+    /// before the recovered segments or, after a clean shutdown, from the one at the log end.
     fn missing_snapshot_finding(&self) -> Option<Finding> {
         let (wanted, newest) = match self.recovery_start_offset() {
             Some(point) => {
@@ -133,8 +135,8 @@ impl<'b, 's> PartitionFiles<'b, 's> {
         is_missing.then(|| missing_file_finding(ids::K_PARTIAL_SNAPSHOT, &path, facts! {}))
     }
 
-    /// Reports a missing segment that holds the first record of the oldest open transaction. Startup looks that record up, however old it
-    /// is.
+    /// Reports a missing segment that holds the first record of the oldest open transaction.
+    /// Startup looks that record up, however old it is.
     fn missing_transaction_start_finding(&self, first: i64) -> Option<Finding> {
         let is_missing = first < self.start
             && self
@@ -149,7 +151,8 @@ impl<'b, 's> PartitionFiles<'b, 's> {
         })
     }
 
-    /// Reports missing offset indexes. A segment without one is recovered, and possibly truncated, regardless of the recovery point.
+    /// Reports missing offset indexes. A segment without one is recovered, and possibly truncated,
+    /// regardless of the recovery point.
     fn missing_index_finding(&self) -> Option<Finding> {
         let mut missing = self.segments.difference(&self.indexes);
         let path = layout::segment_file_path(self.dir, *missing.next()?, layout::INDEX, "");
@@ -170,9 +173,10 @@ impl<'b, 's> PartitionFiles<'b, 's> {
         }
     }
 
-    /// Returns the log start offset that the partition had on the broker, before its files were copied.
-    /// The value comes from the first leader epoch, whose start retention moves to the log start.
-    /// The log start checkpoint can be a minute out of date, so it is used alone only if it shows that no segment is missing.
+    /// Returns the log start offset that the partition had on the broker, before its files were
+    /// copied. The value comes from the first leader epoch, whose start retention moves to the log
+    /// start. The log start checkpoint can be a minute out of date, so it is used alone only if it
+    /// shows that no segment is missing.
     fn original_log_start(&self) -> Option<i64> {
         let checkpointed = self.checkpointed_offset(&self.broker.observations.log_starts);
         if checkpointed >= self.start {
@@ -183,7 +187,8 @@ impl<'b, 's> PartitionFiles<'b, 's> {
             .store
             .get(&self.dir.join(layout::LEADER_EPOCHS))?;
         let epochs = checkpoint::entries(&read_small_file(&**file).ok()?, epoch_entry).ok()?;
-        // Ignore a first epoch that begins after the first segment. Legacy messages have no epoch, so the log may start earlier.
+        // Ignore a first epoch that begins after the first segment. Legacy messages have no epoch,
+        // so the log may start earlier.
         let (_, first) = epochs.first().filter(|(_, first)| *first <= self.start)?;
         Some(checkpointed.max(*first))
     }

@@ -1,4 +1,5 @@
-//! Builds one result row per partition, from the observations made during loading and the byte totals of its segments.
+//! Builds one result row per partition, from the observations made during loading and the byte
+//! totals of its segments.
 //!
 //! The KRaft metadata log has a row too if its recovery is simulated.
 
@@ -22,7 +23,8 @@ use crate::store::StorePath;
 use layout::{DirSuffix, PartitionDirName};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The checkpoints that the broker reads after loading, each with the id of the finding that it is corrupt.
+/// The checkpoints that the broker reads after loading, each with the id of the finding that it is
+/// corrupt.
 pub(crate) const LATE_CHECKPOINTS: [(&str, &str); 2] = [
     (ids::K_HIGH_WATERMARKS_CORRUPT, layout::REPLICATION_OFFSETS),
     (ids::K_CLEANER_OFFSETS_CORRUPT, layout::CLEANER_OFFSETS),
@@ -147,17 +149,19 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Returns the entries of a checkpoint that the broker reads only after loading: `None` if the file is absent or cannot be read, and
-    /// `Some(None)` if it is malformed.
+    /// Returns the entries of a checkpoint that the broker reads only after loading: `None` if the
+    /// file is absent or cannot be read, and `Some(None)` if it is malformed.
     fn late_checkpoint(&self, name: &str) -> Option<Option<CheckpointOffsets>> {
         let file = self.store.get(&StorePath::new(name))?;
         let bytes = batches::read_small_file(&**file).ok()?;
         Some(crate::kafka::startup::log_dir::parse_offset_checkpoint(&bytes, &self.policy).ok())
     }
 
-    /// Reports the malformed checkpoints that the broker reads after loading, in a full log directory (one with `meta.properties`). Since
-    /// 1.0 the directory then goes offline, and a broker with no other directory exits. The high watermarks are read when the first partition
-    /// gets its leader (`Partition#createLog`), and the cleaner's offsets when it starts (`LogCleanerManager#allCleanerCheckpoints`).
+    /// Reports the malformed checkpoints that the broker reads after loading, in a full log
+    /// directory (one with `meta.properties`). Since 1.0 the directory then goes offline, and a
+    /// broker with no other directory exits. The high watermarks are read when the first partition
+    /// gets its leader (`Partition#createLog`), and the cleaner's offsets when it starts
+    /// (`LogCleanerManager#allCleanerCheckpoints`).
     pub(super) fn corrupt_late_checkpoint_findings(
         &self,
         options: &RecoveryOptions,

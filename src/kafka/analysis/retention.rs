@@ -1,8 +1,10 @@
-//! Predicts what retention deletes after startup. The broker first runs it after 30 seconds, and then every five minutes.
+//! Predicts what retention deletes after startup. The broker first runs it after 30 seconds, and
+//! then every five minutes.
 //!
-//! With `cleanup.policy=delete`, the oldest segments are deleted while their newest record is older than `retention.ms` or the log exceeds
-//! `retention.bytes`. With any policy, segments before the log start offset are deleted. If the active segment is deleted, an empty one
-//! replaces it. All replicas are assumed to be in sync; data that they have not fetched is kept longer.
+//! With `cleanup.policy=delete`, the oldest segments are deleted while their newest record is older
+//! than `retention.ms` or the log exceeds `retention.bytes`. With any policy, segments before the
+//! log start offset are deleted. If the active segment is deleted, an empty one replaces it. All
+//! replicas are assumed to be in sync; data that they have not fetched is kept longer.
 //!
 //! Source: `LogManager#cleanupLogs`, `UnifiedLog#deleteOldSegments`, `LogSegment#largestTimestamp`.
 
@@ -37,7 +39,8 @@ struct RetentionDeletionTotals {
     bytes: u64,
     /// The timestamp of the newest deleted record.
     until: i64,
-    /// The first partition that loses all its segments because the entire broker was idle for longer than the partition's retention time.
+    /// The first partition that loses all its segments because the entire broker was idle for
+    /// longer than the partition's retention time.
     emptied: Option<StorePath>,
     first: Option<StorePath>,
 }
@@ -100,8 +103,9 @@ pub(crate) fn predict_retention_deletions(
     forecast
 }
 
-/// Returns the lines for `server.properties` that keep segments which the forecast deletes. A limit that no such line can lift gives none,
-/// because the line would only let the other topics fill the disk.
+/// Returns the lines for `server.properties` that keep segments which the forecast deletes. A limit
+/// that no such line can lift gives none, because the line would only let the other topics fill the
+/// disk.
 pub(crate) fn settings_to_keep_segments(
     forecast: &RetentionForecast,
     loaded: &LoadedBroker,
@@ -130,8 +134,8 @@ pub(crate) fn settings_to_keep_segments(
         .collect()
 }
 
-/// Reports partitions in which a segment has a timestamp in the future. Time-based retention stops at that segment, so it deletes none of
-/// the later ones either.
+/// Reports partitions in which a segment has a timestamp in the future. Time-based retention stops
+/// at that segment, so it deletes none of the later ones either.
 pub(crate) fn blocked_retention_finding(
     original: &Store,
     started: &RecoveryResult,
@@ -187,7 +191,8 @@ impl RetentionDeletionTotals {
         old: &[ExpiredSegment<'_>],
         is_emptied: bool,
     ) {
-        // Segments before the log start offset are already invisible to consumers, so they are not counted.
+        // Segments before the log start offset are already invisible to consumers, so they are not
+        // counted.
         let served = old
             .iter()
             .filter(|old| old.because != DeletionReason::Useless);
@@ -209,7 +214,8 @@ impl RetentionDeletionTotals {
     }
 }
 
-/// Returns the newest record timestamp in the user topics after startup. Producers set these timestamps, so one of them can be wrong.
+/// Returns the newest record timestamp in the user topics after startup. Producers set these
+/// timestamps, so one of them can be wrong.
 pub(crate) fn newest_user_record_time(original: &Store, started: &RecoveryResult) -> Option<i64> {
     let loaded = started.memory.downcast_ref::<LoadedBroker>()?;
     let progress = &mut |_| {};
@@ -227,7 +233,8 @@ pub(crate) fn newest_user_record_time(original: &Store, started: &RecoveryResult
         .max()
 }
 
-/// Returns the topics in the log cleaner's checkpoint. With ZooKeeper, nothing else in the directory shows that a topic is compacted.
+/// Returns the topics in the log cleaner's checkpoint. With ZooKeeper, nothing else in the
+/// directory shows that a topic is compacted.
 pub(crate) fn compacted_topics(store: &Store) -> impl Iterator<Item = String> {
     let path = StorePath::new(layout::CLEANER_OFFSETS);
     let text = store
@@ -258,7 +265,8 @@ fn expired_segments<'s>(
                 && largest_timestamp(broker, segment)
                     .is_some_and(|time| at.saturating_sub(time) > retention.ms)
         };
-        // A segment is deleted by size only if the rest of the log is still at least `retention.bytes` long.
+        // A segment is deleted by size only if the rest of the log is still at least
+        // `retention.bytes` long.
         let is_over =
             retention.bytes >= 0 && long_of(size.saturating_sub(segment.size)) >= retention.bytes;
         let because = match next {
@@ -274,18 +282,21 @@ fn expired_segments<'s>(
     old
 }
 
-/// Returns the newest record timestamp or, without one, the file's modification time, if known (`LogSegment#largestTimestamp`).
+/// Returns the newest record timestamp or, without one, the file's modification time, if known
+/// (`LogSegment#largestTimestamp`).
 fn largest_timestamp(broker: &mut StartupContext<'_>, segment: &LogSegment) -> Option<i64> {
     newest_record_timestamp(broker, segment)
         .or_else(|| broker.store.get(&segment.path())?.modified())
 }
 
-/// Returns the timestamp of the segment's newest record, or `None` if its records have no timestamps.
+/// Returns the timestamp of the segment's newest record, or `None` if its records have no
+/// timestamps.
 fn newest_record_timestamp(broker: &mut StartupContext<'_>, segment: &LogSegment) -> Option<i64> {
     if !broker.policy.has_time_index() {
         return None;
     }
-    // Use a copy of the segment, because reading the timestamp opens its lazily loaded indexes and so changes the segment.
+    // Use a copy of the segment, because reading the timestamp opens its lazily loaded indexes and
+    // so changes the segment.
     let newest = segment.clone().max_timestamp(broker);
     newest.ok().map(|(time, _)| time).filter(|time| *time >= 0)
 }

@@ -1,4 +1,5 @@
-//! Serializes the simulated broker's state in the format of the dumps from real brokers, so that tests can compare the two.
+//! Serializes the simulated broker's state in the format of the dumps from real brokers, so that
+//! tests can compare the two.
 
 use crate::kafka::format::batch::decrement_sequence;
 use crate::kafka::format::layout::{self, DirSuffix};
@@ -17,7 +18,8 @@ use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-/// Reads an entire file into memory. Memory use does not matter here, because the state dump is meant for tests.
+/// Reads an entire file into memory. Memory use does not matter here, because the state dump is
+/// meant for tests.
 fn read_all(file: &dyn ReadAt) -> Vec<u8> {
     batches::read_small_file(file).unwrap_or_default()
 }
@@ -27,7 +29,8 @@ fn size_and_crc(file: &dyn ReadAt) -> Value {
     json!([bytes.len(), crc32fast::hash(&bytes)])
 }
 
-/// Returns the label that the test dumps of real brokers use for a file's change, such as "truncated", or `None` if it is unchanged.
+/// Returns the label that the test dumps of real brokers use for a file's change, such as
+/// "truncated", or `None` if it is unchanged.
 fn file_change_label(
     before: Option<&dyn ReadAt>,
     after: Option<&dyn ReadAt>,
@@ -134,7 +137,8 @@ fn checkpoint_json(read: &OffsetCheckpoint) -> Value {
     }
 }
 
-/// Returns the JSON value, or an `{"error": …}` object if the real broker would throw while computing it.
+/// Returns the JSON value, or an `{"error": …}` object if the real broker would throw while
+/// computing it.
 fn value_or_error_json(value: StartupResult<Value>) -> Value {
     match value {
         Ok(value) => value,
@@ -199,8 +203,8 @@ impl StartupContext<'_> {
         Value::Object(tree)
     }
 
-    /// Returns the state of every log in use. Reading the state maps lazily loaded indexes, which can create files, so the simulated disk
-    /// is restored afterwards.
+    /// Returns the state of every log in use. Reading the state maps lazily loaded indexes, which
+    /// can create files, so the simulated disk is restored afterwards.
     fn all_logs_json(&mut self, failed: bool) -> BTreeMap<String, Value> {
         let mut trees = BTreeMap::new();
         if failed {
@@ -393,8 +397,9 @@ impl StartupContext<'_> {
         tree
     }
 
-    /// Returns the base offsets of the recovered segments and of those with rebuilt indexes. The broker's log lines name the partition and
-    /// not the folder, so the recovery of a `-future` folder is listed under the partition's name.
+    /// Returns the base offsets of the recovered segments and of those with rebuilt indexes. The
+    /// broker's log lines name the partition and not the folder, so the recovery of a `-future`
+    /// folder is listed under the partition's name.
     fn recovered_and_rebuilt_segments(&self, dir: &StorePath) -> (Vec<i64>, Vec<i64>) {
         let mut recovered = Vec::new();
         let mut rebuilt = Vec::new();
@@ -412,7 +417,8 @@ impl StartupContext<'_> {
         (recovered, rebuilt)
     }
 
-    /// Returns the state after an immediate clean shutdown: the checkpoints, the clean shutdown file and the changed partition files.
+    /// Returns the state after an immediate clean shutdown: the checkpoints, the clean shutdown
+    /// file and the changed partition files.
     pub(crate) fn state_after_shutdown_json(
         &self,
         loaded: &Overlay,

@@ -1,6 +1,8 @@
-//! Finds stray partitions: those that a KRaft broker loads but does not serve, because the cluster metadata does not assign them to it.
+//! Finds stray partitions: those that a KRaft broker loads but does not serve, because the cluster
+//! metadata does not assign them to it.
 //!
-//! Source: `LogManager#isStrayKraftReplica`. From 3.6.1 their folders are renamed; earlier releases delete them.
+//! Source: `LogManager#isStrayKraftReplica`. From 3.6.1 their folders are renamed; earlier releases
+//! delete them.
 
 use super::consumer::{LoadedBroker, ServedPartition};
 use crate::broker::RecoveryOptions;
@@ -19,12 +21,13 @@ use std::collections::BTreeMap;
 /// The reason why a loaded partition is not served.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum StrayReason {
-    /// `partition.metadata` is missing, and KRaft identifies a partition only by the topic id in it. An empty partition is simply
-    /// recreated.
+    /// `partition.metadata` is missing, and KRaft identifies a partition only by the topic id in
+    /// it. An empty partition is simply recreated.
     NoTopicId,
     /// The topic is unknown, or the partition is assigned to other brokers.
     Stray,
-    /// The directory was written under ZooKeeper, and no migration has brought its topics into KRaft's metadata.
+    /// The directory was written under ZooKeeper, and no migration has brought its topics into
+    /// KRaft's metadata.
     NotMigrated,
 }
 
@@ -42,8 +45,9 @@ pub(crate) fn find_stray_partitions(
     {
         return BTreeMap::new();
     }
-    // Detect a ZooKeeper directory that was never migrated. A migration puts the topics into the metadata log, so that log must have
-    // topics. If there is no metadata log, a controller role rules out a migration, which uses separate controllers.
+    // Detect a ZooKeeper directory that was never migrated. A migration puts the topics into the
+    // metadata log, so that log must have topics. If there is no metadata log, a controller role
+    // rules out a migration, which uses separate controllers.
     let is_not_migrated = is_of_zookeeper
         && image.map_or(preflight::has_role(options, "controller"), |image| {
             image.topic_ids().is_empty()
@@ -79,8 +83,8 @@ pub(crate) const ALREADY_STRAY: &str = ids::K_STRAYS;
 
 /// Returns true if the broker serves no user partition although it is the only controller.
 ///
-/// While the only controller is down, no partition can be reassigned or deleted. Its stray partitions therefore mean that metadata was
-/// lost.
+/// While the only controller is down, no partition can be reassigned or deleted. Its stray
+/// partitions therefore mean that metadata was lost.
 pub(crate) fn has_lost_topic_metadata(store: &Store, loaded: &LoadedBroker) -> bool {
     let is_served = |log: &ServedPartition| {
         log.name.mark == DirSuffix::None

@@ -1,14 +1,16 @@
-//! Reconstructs the outcome of each transaction in a partition, including those whose marker is destroyed.
+//! Reconstructs the outcome of each transaction in a partition, including those whose marker is
+//! destroyed.
 //!
 //! A transaction's outcome is known from the first of these that applies:
 //!
 //! 1. Its marker follows with no damage in between.
 //! 2. The transaction index lists it as aborted.
 //! 3. The coordinator's log has the decision.
-//! 4. The transaction index has an entry after the damage and does not list the transaction, so the destroyed marker was not an ABORT.
+//! 4. The transaction index has an entry after the damage and does not list the transaction, so the
+//!    destroyed marker was not an ABORT.
 //!
-//! Otherwise the outcome is unknown. A repair then writes ABORT, because hiding committed records can be undone from the original
-//! files, and delivering aborted ones cannot.
+//! Otherwise the outcome is unknown. A repair then writes ABORT, because hiding committed records
+//! can be undone from the original files, and delivering aborted ones cannot.
 
 use super::coordinator_log::TransactionCoordinatorLog;
 use super::offset_evidence::{ConsecutiveBatches, InputSegment, OffsetEvidence};
@@ -30,7 +32,8 @@ pub(crate) enum TransactionOutcome {
     Aborted,
     /// The transaction had not ended when the broker stopped.
     Open,
-    /// The transaction's marker may have been destroyed, and no other source shows whether it committed or aborted.
+    /// The transaction's marker may have been destroyed, and no other source shows whether it
+    /// committed or aborted.
     Unknown,
 }
 
@@ -44,7 +47,8 @@ pub(crate) struct TransactionSpan {
     pub outcome: TransactionOutcome,
     epoch: i16,
     time_ms: i64,
-    /// The timestamp of the producer's last COMMIT or ABORT marker before these batches, if there is no damage in between.
+    /// The timestamp of the producer's last COMMIT or ABORT marker before these batches, if there
+    /// is no damage in between.
     previous_marker_ms: Option<i64>,
 }
 
@@ -63,14 +67,15 @@ pub(crate) struct MissingTransactionMarker {
 /// The transactions of one partition.
 #[derive(Default)]
 pub(crate) struct TransactionHistory {
-    /// Each producer's sequences of consecutive transactional batches, keyed by producer id and first offset.
+    /// Each producer's sequences of consecutive transactional batches, keyed by producer id and
+    /// first offset.
     spans: BTreeMap<(i64, i64), TransactionSpan>,
     pub missing: Vec<MissingTransactionMarker>,
 }
 
 impl TransactionHistory {
-    /// Reconstructs the transactions of partition `name`.
-    /// `segments` are its segment files in `store`, and `runs` are the batches and gaps that a scan found in them.
+    /// Reconstructs the transactions of partition `name`. `segments` are its segment files in
+    /// `store`, and `runs` are the batches and gaps that a scan found in them.
     pub fn read(
         store: &Store,
         name: &PartitionDirName,
@@ -99,7 +104,8 @@ impl TransactionHistory {
         Ok(history)
     }
 
-    /// Returns every sequence of consecutive transactional batches, ordered by producer and first offset.
+    /// Returns every sequence of consecutive transactional batches, ordered by producer and first
+    /// offset.
     pub fn spans(&self) -> impl Iterator<Item = &TransactionSpan> {
         self.spans.values()
     }
@@ -109,7 +115,8 @@ impl TransactionHistory {
         self.outcome_of(batch) == Some(TransactionOutcome::Aborted)
     }
 
-    /// Returns the outcome of the transaction that a batch belongs to, or `None` if it belongs to none.
+    /// Returns the outcome of the transaction that a batch belongs to, or `None` if it belongs to
+    /// none.
     pub fn outcome_of(&self, batch: &LocatedBatchHeader) -> Option<TransactionOutcome> {
         let producer = batch
             .header
@@ -123,8 +130,9 @@ impl TransactionHistory {
         (batch.offset <= span.last).then_some(span.outcome)
     }
 
-    /// Determines whether each of a producer's batch sequences committed or aborted, and records the missing markers.
-    /// This works backwards, because a sequence that is not directly followed by a marker shares the outcome of the next sequence.
+    /// Determines whether each of a producer's batch sequences committed or aborted, and records
+    /// the missing markers. This works backwards, because a sequence that is not directly followed
+    /// by a marker shares the outcome of the next sequence.
     fn resolve_outcomes(
         &mut self,
         events: &ProducerEvents,
@@ -216,7 +224,8 @@ pub(crate) fn read_aborted_transactions(
     Ok(aborted)
 }
 
-/// The sources for a transaction's outcome other than its marker: the transaction indexes and the coordinator's log.
+/// The sources for a transaction's outcome other than its marker: the transaction indexes and the
+/// coordinator's log.
 struct TransactionOutcomeEvidence<'e> {
     name: &'e PartitionDirName,
     index: Vec<AbortedTxn>,
@@ -225,8 +234,9 @@ struct TransactionOutcomeEvidence<'e> {
 }
 
 impl TransactionOutcomeEvidence<'_> {
-    /// Infers the outcome of transactional batches that are followed by damage (`gaps`) or by the end of the log instead of a marker.
-    /// The returned flag is true if a marker must have been written for them.
+    /// Infers the outcome of transactional batches that are followed by damage (`gaps`) or by the
+    /// end of the log instead of a marker. The returned flag is true if a marker must have been
+    /// written for them.
     fn infer_outcome(
         &self,
         span: &TransactionSpan,
@@ -275,8 +285,9 @@ impl TransactionOutcomeEvidence<'_> {
         ))
     }
 
-    /// Returns true if the transaction index of the gap's segment has an entry after the gap. Entries are appended in order, so the index
-    /// then also lists every transaction that was aborted within the gap.
+    /// Returns true if the transaction index of the gap's segment has an entry after the gap.
+    /// Entries are appended in order, so the index then also lists every transaction that was
+    /// aborted within the gap.
     fn abort_index_covers_gap(&self, gap: &OffsetGap) -> bool {
         let next_segment = self
             .segments
@@ -301,7 +312,8 @@ enum ProducerEvent {
 
 #[derive(Default)]
 struct ProducerEvents {
-    /// The producer's batch sequences and markers in log order, each with the number of damaged ranges before it.
+    /// The producer's batch sequences and markers in log order, each with the number of damaged
+    /// ranges before it.
     list: Vec<(usize, ProducerEvent)>,
     coordinator_epoch: i32,
 }
@@ -324,8 +336,8 @@ impl TransactionScan {
         let mut scan = Self::default();
         let mut previous: Option<(&InputSegment, u64)> = None;
         let mut reader: Option<BatchReader<'_>> = None;
-        // Counts the offsets in the current gap that held data according to a damaged batch's header.
-        // Those offsets cannot have held a marker.
+        // Counts the offsets in the current gap that held data according to a damaged batch's
+        // header. Those offsets cannot have held a marker.
         let mut data_offsets = 0u64;
         for range in runs.iter().flat_map(|run| run.ranges(segments, read_mode)) {
             let range = range?;
@@ -350,7 +362,8 @@ impl TransactionScan {
             };
             let skipped = match (same, previous) {
                 (Some((_, end)), _) => batch.position.saturating_sub(end),
-                // The previous batch is in another file, and an entire segment may be missing in between.
+                // The previous batch is in another file, and an entire segment may be missing in
+                // between.
                 (None, Some(_)) => u64::MAX,
                 (None, None) => 0,
             };
@@ -407,7 +420,8 @@ impl TransactionScan {
         let records = pos_of(count.into());
         let events = self.producers.entry(producer).or_default();
         if batch.is_control() {
-            // A marker's key holds a version and the marker type. Its value holds a version and the coordinator's epoch.
+            // A marker's key holds a version and the marker type. Its value holds a version and the
+            // coordinator's epoch.
             if let Some(record) = decode_batch_records(reader, batch)?.records.first() {
                 let commit = record.key.as_deref().and_then(|key| key.get(2..4)) == Some(&[0, 1]);
                 let epoch = record

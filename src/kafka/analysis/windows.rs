@@ -1,5 +1,6 @@
-//! Detects a broker that runs on Windows, which does not rename or delete a file that is mapped into memory. Kafka maps its indexes, so its
-//! log directory goes offline when retention or compaction replaces a segment (KAFKA-1194).
+//! Detects a broker that runs on Windows, which does not rename or delete a file that is mapped
+//! into memory. Kafka maps its indexes, so its log directory goes offline when retention or
+//! compaction replaces a segment (KAFKA-1194).
 
 use crate::broker::RecoveryOptions;
 use crate::facts;
@@ -30,8 +31,8 @@ pub(crate) fn windows_finding(store: &Store, options: &RecoveryOptions) -> Optio
         .then(|| Finding::new(ids::K_WINDOWS, Severity::Warning, None, facts! {}))
 }
 
-/// Returns true for a segment that has its new suffix while an index of it has not. `LogSegment#changeFileSuffixes` renames the segment
-/// first.
+/// Returns true for a segment that has its new suffix while an index of it has not.
+/// `LogSegment#changeFileSuffixes` renames the segment first.
 fn is_half_renamed(store: &Store, path: &StorePath) -> bool {
     let renames = [(layout::DELETED, ""), (layout::SWAP, layout::CLEANED)];
     renames.into_iter().any(|(new, old)| {

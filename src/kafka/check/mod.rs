@@ -1,8 +1,10 @@
-//! A full integrity check of a log directory: every batch, checksum and record, and the indexes against the log. It covers the data that
-//! startup skips, where damage would otherwise first be noticed by a consumer.
+//! A full integrity check of a log directory: every batch, checksum and record, and the indexes
+//! against the log. It covers the data that startup skips, where damage would otherwise first be
+//! noticed by a consumer.
 //!
-//! Segments have no file checksum, because they grow while in use; each batch has its own. The fields that a batch's checksum does not
-//! cover (offset, length, leader epoch and, in v2, the magic) are checked against the neighbouring batches.
+//! Segments have no file checksum, because they grow while in use; each batch has its own. The
+//! fields that a batch's checksum does not cover (offset, length, leader epoch and, in v2, the
+//! magic) are checked against the neighbouring batches.
 
 use super::analysis::metadata;
 use super::contents::next_batch::IntactBatchFinder;
@@ -22,7 +24,8 @@ use crate::recovery::{Finding, Location, Outcome, Progress, Severity};
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 
-/// Checks an entire log directory. `outcome` is a simulated startup, and is used to mark the findings that affect recovery.
+/// Checks an entire log directory. `outcome` is a simulated startup, and is used to mark the
+/// findings that affect recovery.
 pub fn audit(store: &Store, outcome: &Outcome, progress: &mut dyn FnMut(Progress)) -> CheckReport {
     let of = store
         .files()
@@ -143,7 +146,8 @@ impl IntegrityCheck<'_> {
         (self.progress)(self.read);
     }
 
-    /// Reports the bytes from `at` to the next intact batch or the end of the file, and returns where they end.
+    /// Reports the bytes from `at` to the next intact batch or the end of the file, and returns
+    /// where they end.
     fn report_bytes_between_batches(
         &mut self,
         path: &StorePath,
@@ -273,7 +277,8 @@ impl IntegrityCheck<'_> {
         Ok(())
     }
 
-    /// Checks that each entry holds a batch's position and a matching offset. Trailing zeros are free space.
+    /// Checks that each entry holds a batch's position and a matching offset. Trailing zeros are
+    /// free space.
     fn check_offset_index(
         &mut self,
         path: &StorePath,

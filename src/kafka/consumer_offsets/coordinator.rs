@@ -1,5 +1,5 @@
-//! Reproduces the group coordinator's state for one partition of `__consumer_offsets`: each group's committed offsets, and when they
-//! expire.
+//! Reproduces the group coordinator's state for one partition of `__consumer_offsets`: each group's
+//! committed offsets, and when they expire.
 //!
 //! | release | source |
 //! |---|---|
@@ -7,7 +7,8 @@
 //! | 0.9 to 3.9 | `GroupMetadataManager.doLoadGroupsAndOffsets`, `GroupMetadata.removeExpiredOffsets` |
 //! | 4.x | `OffsetMetadataManager.replay`, `cleanupExpiredOffsets`; `ClassicGroup`, `ConsumerGroup` |
 //!
-//! This is tested against real brokers of 0.8.2, 0.10.2, and 2.8 and later. The releases in between follow their source code.
+//! This is tested against real brokers of 0.8.2, 0.10.2, and 2.8 and later. The releases in between
+//! follow their source code.
 //!
 //! [`super::load`] decides which batches the coordinator receives.
 
@@ -82,7 +83,8 @@ impl CoordinatorState {
         &self.commits
     }
 
-    /// Returns a key for each group that subscribes to the topic, whether or not it has committed an offset there.
+    /// Returns a key for each group that subscribes to the topic, whether or not it has committed
+    /// an offset there.
     pub fn commit_keys_of_subscribers(&self, topic: &str, partition: i32) -> Vec<CommitKey> {
         let reads = |group: &GroupState| {
             let topics = group.topics.as_ref();
@@ -116,7 +118,8 @@ impl CoordinatorState {
         let transaction = is_pending.then_some(producer);
         let first = records.first().map_or(0, |record| record.offset);
         for record in records {
-            // Commits are ordered by record offset from 4.0, and by the offset of their batch up to 3.9.
+            // Commits are ordered by record offset from 4.0, and by the offset of their batch up to
+            // 3.9.
             let at = if self.by == GroupCoordinatorBehavior::Shards {
                 record.offset
             } else {
@@ -266,7 +269,8 @@ impl CoordinatorState {
         to.insert(key, commit);
     }
 
-    /// Returns true if the coordinator's next expiry run, within ten minutes, deletes this committed offset.
+    /// Returns true if the coordinator's next expiry run, within ten minutes, deletes this
+    /// committed offset.
     pub fn is_expired(
         &self,
         key: &CommitKey,
@@ -288,7 +292,8 @@ impl CoordinatorState {
                 let simple = GroupState::default();
                 let group = match self.groups.get(&key.group) {
                     Some(group) => group,
-                    // The group's metadata record was deleted, so a 4.x coordinator never expires the group's remaining commits.
+                    // The group's metadata record was deleted, so a 4.x coordinator never expires
+                    // the group's remaining commits.
                     None if self.by == GroupCoordinatorBehavior::Shards => return false,
                     None => &simple,
                 };
@@ -374,7 +379,8 @@ impl GroupState {
         }
     }
 
-    /// Returns the time from which the retention of a commit for `topic` counts, or `None` while members may consume that topic.
+    /// Returns the time from which the retention of a commit for `topic` counts, or `None` while
+    /// members may consume that topic.
     fn offset_retention_start_time(&self, topic: &str, commit: &OffsetCommit) -> Option<i64> {
         match (&self.protocol, &self.topics) {
             (None, _) => Some(commit.committed_at),
@@ -385,7 +391,8 @@ impl GroupState {
     }
 }
 
-/// Returns the topics that a member subscribes to, from the prefix that all versions of `ConsumerProtocolSubscription` share.
+/// Returns the topics that a member subscribes to, from the prefix that all versions of
+/// `ConsumerProtocolSubscription` share.
 fn subscribed_topics(member: &SchemaValue) -> Option<Vec<String>> {
     let SchemaValue::Struct(member) = member else {
         return None;

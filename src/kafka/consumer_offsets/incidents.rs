@@ -24,8 +24,8 @@ fn partition_name_argument(topic: &str, partition: i32) -> Fact {
     Fact::queue(format!("{topic}-{partition}"))
 }
 
-/// Reports a partition of `__consumer_offsets` that the coordinator fails to load.
-/// `before` holds the commits in the partition's intact batches, and is used to count the affected groups.
+/// Reports a partition of `__consumer_offsets` that the coordinator fails to load. `before` holds
+/// the commits in the partition's intact batches, and is used to count the affected groups.
 pub(super) fn report_load_failure(
     notes: &mut FindingCollector,
     by: GroupCoordinatorBehavior,
@@ -44,7 +44,8 @@ pub(super) fn report_load_failure(
     notes.add(id, Severity::Error, place, facts);
 }
 
-/// Returns true for findings about conditions that predate this startup. They are listed after those that startup causes.
+/// Returns true for findings about conditions that predate this startup. They are listed after
+/// those that startup causes.
 pub(super) fn predates_this_startup(finding: &Finding) -> bool {
     const BEFORE: [&str; 4] = [
         ids::K_GROUPS_ELSEWHERE,
@@ -77,7 +78,8 @@ fn totals_by_group(
     groups
 }
 
-/// Reports the committed offsets in one partition of `__consumer_offsets` that startup rewinds or loses, or that expire soon afterwards.
+/// Reports the committed offsets in one partition of `__consumer_offsets` that startup rewinds or
+/// loses, or that expire soon afterwards.
 pub(super) fn report_lost_or_expiring_commits(
     notes: &mut FindingCollector,
     dir: &StorePath,
@@ -95,7 +97,8 @@ pub(super) fn report_lost_or_expiring_commits(
             facts! { group = Fact::group(group), path = dir, partitions = totals.partitions };
         notes.add(ids::K_POSITIONS_GONE, Severity::Warning, place(), facts);
     }
-    // A group that resets to the log start receives `again` messages twice, and one that resets to the log end misses `skipped` messages.
+    // A group that resets to the log start receives `again` messages twice, and one that resets to
+    // the log end misses `skipped` messages.
     let expiry_count = |name: &'static str| {
         move |row: &GroupProgress| {
             let is_over = row.next.why.id.starts_with("k-expires");
@@ -120,7 +123,8 @@ pub(super) fn report_lost_or_expiring_commits(
     }
 }
 
-/// Reports that some partitions of `__consumer_offsets` are on other brokers, so groups may be missing from the result.
+/// Reports that some partitions of `__consumer_offsets` are on other brokers, so groups may be
+/// missing from the result.
 pub(super) fn report_remote_groups(notes: &mut FindingCollector, offsets_logs: &[ServedPartition]) {
     let numbers = offsets_logs.iter().map(|log| i64::from(log.name.partition));
     let least = numbers.max().map_or(1, |last| last.saturating_add(1));
@@ -151,7 +155,8 @@ pub(super) fn report_out_of_range_commits(notes: &mut FindingCollector, rows: &[
     }
 }
 
-/// Reports hanging transactions: those that have been open for longer than the coordinator allows any transaction to be.
+/// Reports hanging transactions: those that have been open for longer than the coordinator allows
+/// any transaction to be.
 pub(super) fn report_hanging_transactions<'l>(
     notes: &mut FindingCollector,
     logs: impl Iterator<Item = &'l ServedPartition>,
@@ -170,7 +175,8 @@ pub(super) fn report_hanging_transactions<'l>(
             queue = partition_name_argument(&name.topic, name.partition),
             topic = Fact::topic(name.topic.clone()),
             offset = open.first_offset,
-            // Pass the numbers as text, so that they are printed without digit separators and can be pasted into a command or a search.
+            // Pass the numbers as text, so that they are printed without digit separators and can
+            // be pasted into a command or a search.
             partition = Fact::word(name.partition.to_string()),
             start = Fact::word(open.first_offset.to_string()),
             producer = Fact::word(open.producer.to_string()),
@@ -180,7 +186,8 @@ pub(super) fn report_hanging_transactions<'l>(
         let place = Location::whole(&log.dir, 0);
         let id = match name.topic.as_str() {
             layout::GROUPS_TOPIC => {
-                // A transaction in `__consumer_offsets` blocks offset commits and not messages, so the message count is omitted.
+                // A transaction in `__consumer_offsets` blocks offset commits and not messages, so
+                // the message count is omitted.
                 facts.remove("messages");
                 ids::K_TRANSACTION_HOLDS_GROUPS
             }

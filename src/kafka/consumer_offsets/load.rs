@@ -1,5 +1,5 @@
-//! Reads a partition of `__consumer_offsets` in two ways: as the coordinator loads it after startup, and from all intact batches of the
-//! unmodified files.
+//! Reads a partition of `__consumer_offsets` in two ways: as the coordinator loads it after
+//! startup, and from all intact batches of the unmodified files.
 //!
 //! [`super::coordinator`] applies the records.
 
@@ -21,18 +21,21 @@ const LOAD_BUFFER_BYTES: u64 = 5 << 20;
 /// The size of the smallest message, including its offset and length fields.
 const MIN_MESSAGE_BYTES: u64 = 26;
 
-/// While loading, a 4.x coordinator saves its state at this interval of offsets (`commitIntervalOffsets`) and at the log end.
+/// While loading, a 4.x coordinator saves its state at this interval of offsets
+/// (`commitIntervalOffsets`) and at the log end.
 const SAVE_INTERVAL: i64 = 16_384;
 
-/// The offsets at which a 4.x coordinator last saved its state. They must increase (`SnapshottableCoordinator#updateLastWrittenOffset`).
+/// The offsets at which a 4.x coordinator last saved its state. They must increase
+/// (`SnapshottableCoordinator#updateLastWrittenOffset`).
 struct CoordinatorSavePoints {
     written: i64,
     committed: i64,
 }
 
 impl CoordinatorSavePoints {
-    /// Records that a batch ending before offset `next` was loaded, and saves the coordinator's state if a save is due. `end` is the log
-    /// end offset. Fails if the saved offset does not increase.
+    /// Records that a batch ending before offset `next` was loaded, and saves the coordinator's
+    /// state if a save is due. `end` is the log end offset. Fails if the saved offset does not
+    /// increase.
     fn record_loaded_batch(&mut self, next: i64, end: i64) -> Result<(), RejectedRecord> {
         if next < end && next.saturating_sub(self.committed) < SAVE_INTERVAL {
             return Ok(());
@@ -55,8 +58,8 @@ pub(super) struct CoordinatorFailure {
     pub why: &'static str,
 }
 
-/// Loads a `__consumer_offsets` partition as the group coordinator does.
-/// After a failure, releases up to 0.10.0 keep the groups read so far, and later releases discard all groups.
+/// Loads a `__consumer_offsets` partition as the group coordinator does. After a failure, releases
+/// up to 0.10.0 keep the groups read so far, and later releases discard all groups.
 pub(super) fn load_as_coordinator(
     broker: &mut StartupContext<'_>,
     log: &mut ServedPartition,
@@ -121,7 +124,8 @@ fn replay_log_into_coordinator(
             return Err(RejectedRecord("an offset that leads back to an earlier one").into());
         }
         let Some(fetched) = fetch(broker, log, position, LOAD_BUFFER_BYTES)? else {
-            // The fetch returned nothing. Releases before 0.11 throw a `ClassCastException` in this case.
+            // The fetch returned nothing. Releases before 0.11 throw a `ClassCastException` in this
+            // case.
             return if broker.policy.read_mode.is_legacy() {
                 Err(RejectedRecord("no record reaches the log end offset").into())
             } else {

@@ -1,5 +1,5 @@
-//! Determines where consumers resume after startup: each partition's offset range, each group's committed offset, and what the group
-//! receives next.
+//! Determines where consumers resume after startup: each partition's offset range, each group's
+//! committed offset, and what the group receives next.
 //!
 //! | module | purpose |
 //! |---|---|
@@ -34,7 +34,8 @@ use crate::store::{ReadError, Store};
 use coordinator::{CommitKey, CoordinatorState, OffsetCommit};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Returns the committed offsets and resume points after startup. The result is empty if the broker does not start.
+/// Returns the committed offsets and resume points after startup. The result is empty if the broker
+/// does not start.
 pub fn consumer_offsets(
     original: &Store,
     started: &RecoveryResult,
@@ -87,7 +88,8 @@ pub fn consumer_offsets(
     })
 }
 
-/// Reads the committed offsets from every intact batch of `__consumer_offsets`, including those that startup truncates.
+/// Reads the committed offsets from every intact batch of `__consumer_offsets`, including those
+/// that startup truncates.
 pub(crate) fn committed_offset_ranges(
     original: &Store,
     options: &RecoveryOptions,

@@ -1,7 +1,8 @@
-//! Determines what a group receives next from a partition, which records it receives again, and which it skips.
+//! Determines what a group receives next from a partition, which records it receives again, and
+//! which it skips.
 //!
-//! A consumer fetches from its committed offset. If it has none, or the offset is out of range, its `auto.offset.reset` decides, and that
-//! setting is not in the broker's files.
+//! A consumer fetches from its committed offset. If it has none, or the offset is out of range, its
+//! `auto.offset.reset` decides, and that setting is not in the broker's files.
 
 use super::coordinator::OffsetCommit;
 use crate::contents::consumer_offsets::{MessageSpan, NextDelivery};
@@ -15,7 +16,8 @@ use crate::kafka::startup::StartupContext;
 use crate::recovery::Facts;
 use crate::store::ReadError;
 
-/// Returns where a group resumes after `commit`. `lost_commit` is a newer commit that startup truncated, if there is one.
+/// Returns where a group resumes after `commit`. `lost_commit` is a newer commit that startup
+/// truncated, if there is one.
 pub(super) fn resume_point(
     broker: &mut StartupContext<'_>,
     log: &mut ServedPartition,
@@ -23,7 +25,8 @@ pub(super) fn resume_point(
     lost_commit: Option<&OffsetCommit>,
 ) -> Result<NextDelivery, ReadError> {
     let (start, end) = (log.start, log.end);
-    // A client that knows the leader epoch of its last record first asks for that epoch's end offset, to detect truncation.
+    // A client that knows the leader epoch of its last record first asks for that epoch's end
+    // offset, to detect truncation.
     let known = commit
         .leader_epoch
         .map(|epoch| epoch_end_offset(log, epoch));
@@ -79,14 +82,16 @@ pub(super) fn resume_point(
     })
 }
 
-/// Returns the end offset of a leader epoch once the partition has a new leader (`endOffsetForEpoch`).
+/// Returns the end offset of a leader epoch once the partition has a new leader
+/// (`endOffsetForEpoch`).
 fn epoch_end_offset(log: &ServedPartition, epoch: i32) -> i64 {
     let later = epoch.saturating_add(1);
     let next = log.epochs.range(later..).next();
     next.map_or(log.end, |(_, start)| *start)
 }
 
-/// Returns what a group receives next if it has no committed offset, because it never committed or startup truncated its commit.
+/// Returns what a group receives next if it has no committed offset, because it never committed or
+/// startup truncated its commit.
 pub(super) fn next_delivery_without_commit(
     log: Option<&ServedPartition>,
     lost_commit: Option<&OffsetCommit>,
@@ -104,13 +109,15 @@ pub(super) fn next_delivery_without_commit(
     }
 }
 
-/// Returns an unknown resume point for a group, because the partition that it consumes is not in this log directory.
+/// Returns an unknown resume point for a group, because the partition that it consumes is not in
+/// this log directory.
 pub(super) fn next_delivery_on_other_broker() -> NextDelivery {
     next_delivery_with_unknown_offset("k-elsewhere", facts! {})
 }
 
-/// Returns the next delivery for a committed offset that expires unless the group's members reconnect first. After expiry, the group resets
-/// to one end of the log. If `next` already has no resume offset, it is returned unchanged.
+/// Returns the next delivery for a committed offset that expires unless the group's members
+/// reconnect first. After expiry, the group resets to one end of the log. If `next` already has no
+/// resume offset, it is returned unchanged.
 pub(super) fn next_delivery_after_commit_expiry(
     next: NextDelivery,
     offset: i64,
@@ -134,12 +141,14 @@ pub(super) fn next_delivery_after_commit_expiry(
     next_delivery_with_unknown_offset("k-expires", facts)
 }
 
-/// Returns the "not served" resume point for a group whose coordinator failed to load and answers no requests.
+/// Returns the "not served" resume point for a group whose coordinator failed to load and answers
+/// no requests.
 pub(super) fn next_delivery_without_coordinator() -> NextDelivery {
     next_delivery_with_unknown_offset("k-not-served", facts! {})
 }
 
-/// Returns the resume point for a group that consumes a stray partition. There is no offset, because the broker does not serve it.
+/// Returns the resume point for a group that consumes a stray partition. There is no offset,
+/// because the broker does not serve it.
 pub(super) fn next_delivery_for_stray_partition() -> NextDelivery {
     next_delivery_with_unknown_offset("k-set-aside", facts! {})
 }

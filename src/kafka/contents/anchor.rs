@@ -1,5 +1,5 @@
-//! Uses a segment's offset index to find a batch boundary near a byte position, so that inspecting one batch does not read all earlier
-//! ones.
+//! Uses a segment's offset index to find a batch boundary near a byte position, so that inspecting
+//! one batch does not read all earlier ones.
 
 use super::index_file::{IndexFileKind, written_entry_count};
 use super::next_batch::IntactBatchFinder;
@@ -7,7 +7,8 @@ use crate::kafka::format::index::OFFSET_ENTRY;
 use crate::kafka::format::layout;
 use crate::store::{ReadError, Store, StorePath};
 
-/// Returns the last indexed position at or before `position` if a valid batch begins there, and otherwise 0.
+/// Returns the last indexed position at or before `position` if a valid batch begins there, and
+/// otherwise 0.
 pub(crate) fn indexed_batch_start(
     store: &Store,
     log: &StorePath,

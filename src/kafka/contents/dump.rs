@@ -1,4 +1,5 @@
-//! Exports every batch and record of a log directory, as JSON lines in the format of the real brokers' dumps or as raw bytes.
+//! Exports every batch and record of a log directory, as JSON lines in the format of the real
+//! brokers' dumps or as raw bytes.
 //!
 //! [`super::records`] presents the same records as table rows.
 
@@ -14,7 +15,8 @@ use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
 use crate::store::{ReadError, Store};
 use serde_json::{Map, Value as Json, json};
 
-/// Passes one JSON object to `line` for every segment, batch and record. The format matches the test dumps taken from real brokers.
+/// Passes one JSON object to `line` for every segment, batch and record. The format matches the
+/// test dumps taken from real brokers.
 pub fn dump(
     store: &Store,
     options: &RecoveryOptions,
@@ -28,7 +30,8 @@ pub fn dump(
     Ok(())
 }
 
-/// Passes the partition, base offset and bytes of every batch to `visit`. The rest of a segment is skipped after an unreadable batch.
+/// Passes the partition, base offset and bytes of every batch to `visit`. The rest of a segment is
+/// skipped after an unreadable batch.
 pub fn each_batch(
     store: &Store,
     options: &RecoveryOptions,
@@ -54,7 +57,8 @@ pub fn each_batch(
     Ok(())
 }
 
-/// Returns the segments sorted by partition folder and file name, which is the order of the test dumps taken from real brokers.
+/// Returns the segments sorted by partition folder and file name, which is the order of the test
+/// dumps taken from real brokers.
 fn segments_sorted_by_partition<'s>(
     store: &'s Store,
     options: &RecoveryOptions,
@@ -109,8 +113,9 @@ fn dump_batch(
     put("pos", batch.position.into());
     put("size", batch.size.into());
     put("magic", batch.magic.into());
-    // Releases before 0.11 have no base offset field, so the stored offset is used. Decompressing the message to find its first offset
-    // could throw, and the other fields would then not be dumped.
+    // Releases before 0.11 have no base offset field, so the stored offset is used. Decompressing
+    // the message to find its first offset could throw, and the other fields would then not be
+    // dumped.
     let base = match batches.is_legacy() {
         true => Ok(batch.offset),
         false => batches.base_offset(batch),
@@ -144,7 +149,8 @@ fn dump_batch(
     Ok(())
 }
 
-/// Passes the header fields of a v2 batch to `put`. Stops and returns `None` at the first field for which Kafka would throw.
+/// Passes the header fields of a v2 batch to `put`. Stops and returns `None` at the first field for
+/// which Kafka would throw.
 fn emit_v2_batch_fields(
     batch: &LocatedBatchHeader,
     bytes: &[u8],
@@ -161,7 +167,8 @@ fn emit_v2_batch_fields(
     put("crc", crc.into());
     let is_valid = batch.size >= batch::HEADER_U64 && batch::computed_crc(bytes) == crc;
     put("valid", is_valid.into());
-    // Kafka reads the remaining fields from an in-memory copy of the batch, so they cannot come from bytes after the batch's end.
+    // Kafka reads the remaining fields from an in-memory copy of the batch, so they cannot come
+    // from bytes after the batch's end.
     let own: BatchHeader = header.limited_to(batch.size);
     let attributes = own.attributes().ok()?;
     if has_unknown_codec {
@@ -198,7 +205,8 @@ fn emit_v2_batch_fields(
     Some(())
 }
 
-/// Emits the fields of a v0 or v1 message. `is_legacy_release` is true for a release before 0.11, which does not know zstd.
+/// Emits the fields of a v0 or v1 message. `is_legacy_release` is true for a release before 0.11,
+/// which does not know zstd.
 fn emit_legacy_message_fields(
     batch: &LocatedBatchHeader,
     bytes: &[u8],

@@ -1,6 +1,8 @@
-//! Presents a partition's index entries as table rows, and checks each against the batch that it points to.
+//! Presents a partition's index entries as table rows, and checks each against the batch that it
+//! points to.
 //!
-//! The broker's own index code is in `crate::kafka::startup::index`, and [`crate::kafka::check`] checks an entire directory.
+//! The broker's own index code is in `crate::kafka::startup::index`, and [`crate::kafka::check`]
+//! checks an entire directory.
 
 use super::index_file::{IndexEntry, IndexFileKind, written_entry_count};
 use super::segment_log::{BatchWithOffsets, SegmentBatchLookup, SegmentLookup};
@@ -20,11 +22,12 @@ use crate::recovery::replay::map::LaneKind;
 use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::store::{ReadError, ReadWindow, Store, StorePath};
 
-/// The column names of a partition's index table, which shows the entries of both its offset and time indexes.
+/// The column names of a partition's index table, which shows the entries of both its offset and
+/// time indexes.
 const PARTITION_COLUMNS: [&str; 4] = ["index", "offset", "position", "timestamp"];
 
-/// Returns the columns and entry counts for a table of index entries.
-/// `name` is either one index file, or a partition, whose offset and time indexes are listed in segment order.
+/// Returns the columns and entry counts for a table of index entries. `name` is either one index
+/// file, or a partition, whose offset and time indexes are listed in segment order.
 pub fn list(
     store: &Store,
     kind: LaneKind,
@@ -62,8 +65,8 @@ pub fn list(
     })
 }
 
-/// Returns the name of the index table that shows `path`: the index file's own path for `LaneKind::Index`, or its partition folder for
-/// `LaneKind::Queue`.
+/// Returns the name of the index table that shows `path`: the index file's own path for
+/// `LaneKind::Index`, or its partition folder for `LaneKind::Queue`.
 pub fn list_of(kind: LaneKind, path: &StorePath) -> Option<String> {
     let is_log = path.name().ends_with(layout::LOG);
     match kind {
@@ -90,7 +93,8 @@ fn partition_index_paths(store: &Store, dir: &StorePath) -> Vec<StorePath> {
     found.into_iter().map(|(_, path)| path).collect()
 }
 
-/// Passes each index entry of `list` to `visit` as a table row, in order, until `visit` returns false.
+/// Passes each index entry of `list` to `visit` as a table row, in order, until `visit` returns
+/// false.
 pub fn for_each_entry(
     store: &Store,
     recovered: &RecoveredLogState,
@@ -238,7 +242,8 @@ impl IndexEntryCheckResult {
     }
 }
 
-/// How many bytes are searched for the batch that ends at an entry's offset. One entry can cover an append of several batches.
+/// How many bytes are searched for the batch that ends at an entry's offset. One entry can cover an
+/// append of several batches.
 const MAX_APPEND_BYTES: u64 = 16 << 20;
 
 impl SegmentBatchLookup<'_> {
@@ -272,8 +277,9 @@ impl SegmentBatchLookup<'_> {
         }
     }
 
-    /// Checks an offset index entry, which holds a batch's position and an offset. Up to 0.10 that is the batch's first offset. Later it is
-    /// the last offset of the append, which may span several batches.
+    /// Checks an offset index entry, which holds a batch's position and an offset. Up to 0.10 that
+    /// is the batch's first offset. Later it is the last offset of the append, which may span
+    /// several batches.
     fn check_offset_entry(
         &mut self,
         offset: i64,
@@ -319,7 +325,8 @@ impl SegmentBatchLookup<'_> {
         })
     }
 
-    /// Checks a time index entry, which holds the largest timestamp so far and the offset that has it.
+    /// Checks a time index entry, which holds the largest timestamp so far and the offset that has
+    /// it.
     fn check_time_entry(
         &mut self,
         timestamp: i64,
@@ -348,7 +355,8 @@ impl SegmentBatchLookup<'_> {
         })
     }
 
-    /// Checks a transaction index entry, whose last offset must be a control batch of the same producer.
+    /// Checks a transaction index entry, whose last offset must be a control batch of the same
+    /// producer.
     fn check_aborted_entry(
         &mut self,
         txn: &AbortedTxn,

@@ -53,7 +53,8 @@ impl IndexFileKind {
     }
 }
 
-/// Returns the number of entries in an index. Offset and time indexes are preallocated, so their trailing zeros do not count.
+/// Returns the number of entries in an index. Offset and time indexes are preallocated, so their
+/// trailing zeros do not count.
 pub(crate) fn written_entry_count(
     store: &Store,
     path: &StorePath,

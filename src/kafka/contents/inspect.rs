@@ -1,4 +1,5 @@
-//! Decodes the fields at a location in a log directory, and lists the batches around it, without simulating a startup.
+//! Decodes the fields at a location in a log directory, and lists the batches around it, without
+//! simulating a startup.
 //!
 //! [`super::dump`] and [`super::records`] cover all batches and records of a directory.
 
@@ -88,7 +89,8 @@ fn batch_fields(
     Ok(tree)
 }
 
-/// Decodes the header of a batch or legacy message and verifies its checksum. The flag is true if the batch is complete.
+/// Decodes the header of a batch or legacy message and verifies its checksum. The flag is true if
+/// the batch is complete.
 pub(crate) fn header_fields(bytes: &[u8], at: u64) -> (FieldTree, bool) {
     let is_v2 = bytes.get(16).is_some_and(|magic| (2..=127).contains(magic));
     let mut tree = FieldTree::new(if is_v2 { "record batch" } else { "message" }, at);
@@ -100,7 +102,8 @@ pub(crate) fn header_fields(bytes: &[u8], at: u64) -> (FieldTree, bool) {
     };
     let claimed = header.length().map(i64::from).unwrap_or(-1);
     let is_torn = claimed.saturating_add(long_of(batch::LOG_OVERHEAD)) > long_len(bytes.len());
-    // The checksum of a torn batch cannot match, so verifying it would say nothing about the remaining bytes.
+    // The checksum of a torn batch cannot match, so verifying it would say nothing about the
+    // remaining bytes.
     if !is_complete || is_torn {
         return (tree, false);
     }
@@ -123,8 +126,8 @@ pub(crate) fn header_fields(bytes: &[u8], at: u64) -> (FieldTree, bool) {
     (tree, true)
 }
 
-/// Returns the batch that contains byte `offset` and its position, reading forward from `from`. If reading stops earlier, returns no batch
-/// and the position at which it stopped.
+/// Returns the batch that contains byte `offset` and its position, reading forward from `from`. If
+/// reading stops earlier, returns no batch and the position at which it stopped.
 fn batch_containing_byte(
     file: &dyn ReadAt,
     path: &StorePath,
@@ -188,7 +191,8 @@ fn text_lines_as_fields(file: &dyn ReadAt) -> Result<FieldTree, ReadError> {
     Ok(tree)
 }
 
-/// Returns the batches within `bytes` of `around`, which is a byte position in the concatenation of all segment files.
+/// Returns the batches within `bytes` of `around`, which is a byte position in the concatenation of
+/// all segment files.
 pub fn records(
     store: &Store,
     outcome: &Outcome,

@@ -1,4 +1,5 @@
-//! Traces how the broker serves a fetch by offset or by timestamp, step by step through the indexes and the log.
+//! Traces how the broker serves a fetch by offset or by timestamp, step by step through the indexes
+//! and the log.
 //!
 //! The filtering that a `read_committed` consumer applies afterwards is not simulated.
 
@@ -80,8 +81,8 @@ impl<'s> FetchTracer<'s> {
         });
     }
 
-    /// Reproduces `UnifiedLog.read`: begins in the last segment whose base offset is at or below `offset`, and continues until a segment
-    /// has a batch.
+    /// Reproduces `UnifiedLog.read`: begins in the last segment whose base offset is at or below
+    /// `offset`, and continues until a segment has a batch.
     fn fetch_by_offset(&mut self, offset: i64) -> Result<&'static str, ReadError> {
         if let Some((start, end)) = self.bounds {
             self.add_step("bounds", facts! { start = start, end = end }, None);
@@ -150,7 +151,8 @@ impl<'s> FetchTracer<'s> {
         Ok(Some((path, index)))
     }
 
-    /// Returns the log position of the last index entry at or below `offset`, where the scan begins.
+    /// Returns the log position of the last index entry at or below `offset`, where the scan
+    /// begins.
     fn indexed_position(
         &mut self,
         base: i64,
@@ -174,7 +176,8 @@ impl<'s> FetchTracer<'s> {
         Ok(log_position_of_entry(entry))
     }
 
-    /// Scans a segment from position `from` for the first batch whose last offset is at least `offset`. Returns false if there is none.
+    /// Scans a segment from position `from` for the first batch whose last offset is at least
+    /// `offset`. Returns false if there is none.
     fn scan_for_offset(
         &mut self,
         number: usize,
@@ -204,7 +207,8 @@ impl<'s> FetchTracer<'s> {
         Ok(true)
     }
 
-    /// Adds a step to the fetch trace for each batch that the scan skipped between positions `from` and `to`.
+    /// Adds a step to the fetch trace for each batch that the scan skipped between positions `from`
+    /// and `to`.
     fn trace_skipped_batches(
         &mut self,
         number: usize,
@@ -241,7 +245,8 @@ impl<'s> FetchTracer<'s> {
         Ok(())
     }
 
-    /// Adds steps to the fetch trace for the matching batch and for its first record that satisfies `is_wanted`.
+    /// Adds steps to the fetch trace for the matching batch and for its first record that satisfies
+    /// `is_wanted`.
     fn trace_matching_batch(
         &mut self,
         number: usize,
@@ -289,8 +294,8 @@ impl<'s> FetchTracer<'s> {
         Ok(())
     }
 
-    /// Reproduces `fetchOffsetByTimestamp`: picks the first segment whose largest timestamp is at least `time`, searches its time index and
-    /// offset index, and then scans batches and records.
+    /// Reproduces `fetchOffsetByTimestamp`: picks the first segment whose largest timestamp is at
+    /// least `time`, searches its time index and offset index, and then scans batches and records.
     fn fetch_by_timestamp(&mut self, time: i64) -> Result<&'static str, ReadError> {
         if !self.policy.has_time_index() {
             return Ok("NO_TIME_INDEX");
@@ -321,7 +326,8 @@ impl<'s> FetchTracer<'s> {
                         Some(place),
                     );
                 }
-                // The segment has no time index entry. The broker would use the file's modification time, which is not available here.
+                // The segment has no time index entry. The broker would use the file's modification
+                // time, which is not available here.
                 None => self.add_step(
                     "segment-untimed",
                     facts! { path = &path, base = base },

@@ -1,7 +1,8 @@
 //! Finds the next intact batch after damage, which the broker itself never does.
 //!
-//! Many positions look like the start of a batch, and each can claim to be as long as the file. The checksum of a range is therefore
-//! derived from the prefix checksums at its two ends, so each byte is read once however many candidates cover it.
+//! Many positions look like the start of a batch, and each can claim to be as long as the file. The
+//! checksum of a range is therefore derived from the prefix checksums at its two ends, so each byte
+//! is read once however many candidates cover it.
 
 use crate::decode::num::{long_of, pos_of, u64_of, usize_of};
 use crate::kafka::format::batch;
@@ -12,8 +13,9 @@ use crate::store::find::search;
 use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
 use std::ops::Range;
 
-/// A candidate that claims to be larger must have consistent fields before its checksum is computed. Damaged bytes often claim a length
-/// near that of the file, and checking such a candidate would read the file again.
+/// A candidate that claims to be larger must have consistent fields before its checksum is
+/// computed. Damaged bytes often claim a length near that of the file, and checking such a
+/// candidate would read the file again.
 const LARGE_BATCH_BYTES: u64 = 1 << 20;
 
 /// Searches one segment file for batches with a valid checksum.
@@ -27,7 +29,8 @@ pub(crate) struct IntactBatchFinder<'f> {
 }
 
 impl<'f> IntactBatchFinder<'f> {
-    /// Creates a finder, which reads nothing until it is used. Searches should go from lower to higher positions.
+    /// Creates a finder, which reads nothing until it is used. Searches should go from lower to
+    /// higher positions.
     pub fn new(file: &'f dyn ReadAt, path: &'f StorePath) -> Self {
         Self {
             file,
@@ -51,7 +54,8 @@ impl<'f> IntactBatchFinder<'f> {
         self
     }
 
-    /// Returns the position of the first intact batch after `from`, or the file size if there is none.
+    /// Returns the position of the first intact batch after `from`, or the file size if there is
+    /// none.
     pub fn next_intact_position(&mut self, from: u64) -> Result<u64, ReadError> {
         let size = self.file.size();
         let mut at = from;
@@ -97,12 +101,14 @@ impl<'f> IntactBatchFinder<'f> {
         Ok(is_intact.then_some(batch))
     }
 
-    /// Returns true if the fields of a candidate agree with each other, as they do in everything that a broker writes.
+    /// Returns true if the fields of a candidate agree with each other, as they do in everything
+    /// that a broker writes.
     fn has_consistent_fields(&self, batch: &LocatedBatchHeader) -> Result<bool, ReadError> {
         if batch.is_v2() {
             return Ok(has_consistent_header(&batch.header));
         }
-        // A legacy message ends with its key and its value, each with a length of four bytes. A negative length means null.
+        // A legacy message ends with its key and its value, each with a length of four bytes. A
+        // negative length means null.
         let mut at = batch.position.saturating_add(key_length_position(batch));
         for _ in ["key", "value"] {
             let mut length = [0; 4];
@@ -116,7 +122,8 @@ impl<'f> IntactBatchFinder<'f> {
         Ok(at == batch.end())
     }
 
-    /// Returns the next position in `from..end` with a plausible length and magic, or `end` if there is none.
+    /// Returns the next position in `from..end` with a plausible length and magic, or `end` if
+    /// there is none.
     pub fn next_candidate(&mut self, from: u64, end: u64) -> Result<u64, ReadError> {
         let could_begin = |head: &[u8]| {
             let length = head
@@ -135,7 +142,8 @@ impl<'f> IntactBatchFinder<'f> {
     }
 }
 
-/// Returns true if the header fields are plausible. This rejects most false candidates without computing a checksum.
+/// Returns true if the header fields are plausible. This rejects most false candidates without
+/// computing a checksum.
 fn has_plausible_header(batch: &LocatedBatchHeader) -> bool {
     let head = batch.header.bytes();
     let int = |at: usize| {
@@ -156,7 +164,8 @@ fn key_length_position(message: &LocatedBatchHeader) -> u64 {
     if message.magic == 0 { 18 } else { 26 }
 }
 
-/// Returns the I/O error in `thrown`, if any. Every other exception just means that there is no batch.
+/// Returns the I/O error in `thrown`, if any. Every other exception just means that there is no
+/// batch.
 pub(crate) fn into_read_error(thrown: BrokerException) -> Option<ReadError> {
     match thrown {
         BrokerException::Read(error) => Some(error),
@@ -177,7 +186,8 @@ struct RangeChecksums<'f> {
     /// The checksum of the bytes from `from` to the end of each block.
     known: Vec<u32>,
     append: fn(u32, &[u8]) -> u32,
-    /// Shifts a CRC past a number of bytes, so that XOR can remove a prefix's contribution from a longer range's CRC.
+    /// Shifts a CRC past a number of bytes, so that XOR can remove a prefix's contribution from a
+    /// longer range's CRC.
     shift: fn(u32, usize) -> u32,
     block: Vec<u8>,
 }
@@ -203,7 +213,8 @@ impl<'f> RangeChecksums<'f> {
     /// Returns the checksum of `start..end`, derived from the prefix checksums at both ends.
     fn range_checksum(&mut self, start: u64, end: u64) -> Result<u32, ReadError> {
         let known = u64_of(self.known.len().saturating_sub(1)).saturating_mul(Self::BLOCK);
-        // The cached prefixes help only with overlapping ranges, so a range outside them restarts the cache.
+        // The cached prefixes help only with overlapping ranges, so a range outside them restarts
+        // the cache.
         if !(self.from..self.from.saturating_add(known)).contains(&start) {
             self.from = start;
             self.known.truncate(1);

@@ -1,4 +1,5 @@
-//! Decodes Kafka's internal records for display after a batch's header fields: consumer group records, KRaft metadata and control records.
+//! Decodes Kafka's internal records for display after a batch's header fields: consumer group
+//! records, KRaft metadata and control records.
 
 use crate::decode::num::u64_of;
 use crate::decode::{FieldRow, FieldTree, Value};
@@ -11,7 +12,8 @@ use crate::kafka::startup::BrokerException;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
 use crate::store::{ReadError, StorePath};
 
-/// The maximum number of records shown for one batch, which can hold thousands. The rest are only counted.
+/// The maximum number of records shown for one batch, which can hold thousands. The rest are only
+/// counted.
 const MAX_SHOWN_RECORDS: usize = 64;
 
 /// The kind of internal records that a batch holds.
@@ -114,7 +116,8 @@ pub(crate) fn append_internal_records(
     Ok(())
 }
 
-/// Returns the file position and length of each record. Returns `None` for a compressed or legacy batch.
+/// Returns the file position and length of each record. Returns `None` for a compressed or legacy
+/// batch.
 pub(crate) fn record_byte_ranges(
     batch: &LocatedBatchHeader,
     bytes: &[u8],

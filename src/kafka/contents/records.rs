@@ -1,7 +1,9 @@
-//! Presents the records of a log directory as table rows, and opens a single record. Batches are read as the selected release reads them,
-//! and compressed batches and legacy wrappers are decompressed. After damage, reading continues at the next intact batch.
+//! Presents the records of a log directory as table rows, and opens a single record. Batches are
+//! read as the selected release reads them, and compressed batches and legacy wrappers are
+//! decompressed. After damage, reading continues at the next intact batch.
 //!
-//! [`super::dump`] exports the same records as JSON lines, and [`crate::contents::filter`] selects rows.
+//! [`super::dump`] exports the same records as JSON lines, and [`crate::contents::filter`] selects
+//! rows.
 
 use super::anchor::indexed_batch_start;
 use super::inspect;
@@ -30,8 +32,9 @@ use crate::recovery::Location;
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 
-/// Passes the rows that match `filter` to `hit`, beginning at `from`. Stops after about `budget` bytes or when `hit` returns false. `hit`
-/// receives the position of the row's batch, the number of log bytes before it, and the row.
+/// Passes the rows that match `filter` to `hit`, beginning at `from`. Stops after about `budget`
+/// bytes or when `hit` returns false. `hit` receives the position of the row's batch, the number of
+/// log bytes before it, and the row.
 pub fn search(
     store: &Store,
     options: &RecoveryOptions,
@@ -156,7 +159,8 @@ impl RecordRowBuilder<'_> {
         Ok(self.build_row(place, RowContent::End(word.to_owned()), wrong))
     }
 
-    /// Passes each record of a batch that matches the filter to `pass` as a table row. Returns false as soon as `pass` returns false.
+    /// Passes each record of a batch that matches the filter to `pass` as a table row. Returns
+    /// false as soon as `pass` returns false.
     fn emit_batch_rows(
         &self,
         batches: &mut BatchReader<'_>,
@@ -217,7 +221,8 @@ impl RecordRowBuilder<'_> {
         Ok(!self.filter.matches_row(&row, |_| None) || pass(&row))
     }
 
-    /// Returns the errors that the broker's validation finds in a batch, if checksum verification is enabled.
+    /// Returns the errors that the broker's validation finds in a batch, if checksum verification
+    /// is enabled.
     fn validation_errors(
         &self,
         batches: &mut BatchReader<'_>,
@@ -270,7 +275,8 @@ pub(crate) fn batch_summary(
     batches: &mut BatchReader<'_>,
     batch: &LocatedBatchHeader,
 ) -> Result<crate::contents::rows::Batch, ReadError> {
-    // Releases before 0.11 have no base offset field, and decompressing a message to find its first offset could throw.
+    // Releases before 0.11 have no base offset field, and decompressing a message to find its first
+    // offset could throw.
     let base = if batches.is_legacy() {
         None
     } else {
@@ -333,7 +339,8 @@ fn key_or_value_preview(bytes: &[u8]) -> TextPrefix {
     }
 }
 
-/// Returns the details of the record at a location: its fields, its batch's header, and its headers, key and value.
+/// Returns the details of the record at a location: its fields, its batch's header, and its
+/// headers, key and value.
 pub fn open(
     store: &Store,
     place: &Location,

@@ -62,7 +62,8 @@ impl<'s> SegmentLookup<'s> {
     }
 }
 
-/// A reader for one segment. It is fastest for ascending lookups, which is the order of index entries.
+/// A reader for one segment. It is fastest for ascending lookups, which is the order of index
+/// entries.
 pub(crate) struct SegmentBatchLookup<'s> {
     store: &'s Store,
     known: &'s RecoveredLogState,
@@ -123,7 +124,8 @@ impl SegmentBatchLookup<'_> {
         Ok(None)
     }
 
-    /// Returns the position at which to begin searching for `offset`: the indexed position if it is correct, and otherwise 0.
+    /// Returns the position at which to begin searching for `offset`: the indexed position if it is
+    /// correct, and otherwise 0.
     fn search_start_position(&mut self, offset: i64) -> Result<u64, ReadError> {
         let base = layout::offset_from_name(self.path.name()).unwrap_or(0);
         let path = layout::segment_file_path(&self.path.parent(), base, layout::INDEX, "");
@@ -160,7 +162,8 @@ impl SegmentBatchLookup<'_> {
         Ok(if fits { position } else { 0 })
     }
 
-    /// Describes the batch that an index entry points to: its location, its label and whether recovery keeps it.
+    /// Describes the batch that an index entry points to: its location, its label and whether
+    /// recovery keeps it.
     pub fn target(&self, span: &BatchWithOffsets) -> TargetMessage {
         let position = span.batch.position;
         let on_axis = self
@@ -175,7 +178,8 @@ impl SegmentBatchLookup<'_> {
             } else {
                 format!("{dir} #{}–{}", span.base, span.last)
             },
-            // `known` describes the files before recovery. A batch that is read from the files after recovery has necessarily been kept.
+            // `known` describes the files before recovery. A batch that is read from the files
+            // after recovery has necessarily been kept.
             fate: match self.image {
                 StoreSnapshotPoint::Before => self.known.fate(on_axis),
                 _ => RowFate::Kept,

@@ -1,5 +1,5 @@
-//! Iterates over the segments of a directory, their batches, and each batch's records with their locations. After damage, iteration
-//! continues at the next intact batch.
+//! Iterates over the segments of a directory, their batches, and each batch's records with their
+//! locations. After damage, iteration continues at the next intact batch.
 //!
 //! `crate::kafka::startup::segment` reproduces how a starting broker reads segments.
 
@@ -163,7 +163,8 @@ pub(crate) fn decode_batch_records(
     }))
 }
 
-/// Returns the location of each record. Compressed records share the batch's location and are distinguished by their index.
+/// Returns the location of each record. Compressed records share the batch's location and are
+/// distinguished by their index.
 pub(crate) fn record_locations(
     batches: &mut BatchReader<'_>,
     batch: &LocatedBatchHeader,

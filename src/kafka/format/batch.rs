@@ -32,8 +32,9 @@ pub const HEADER_U64: u64 = 61;
 /// The size of a batch that holds a COMMIT or ABORT marker.
 pub(crate) const MARKER_BYTES: u64 = 78;
 
-/// The header of a record batch: the first 61 bytes at the batch's position, or fewer at the end of the file. The bytes may extend past a
-/// short batch, because a corrupt length makes the broker read that far too.
+/// The header of a record batch: the first 61 bytes at the batch's position, or fewer at the end of
+/// the file. The bytes may extend past a short batch, because a corrupt length makes the broker
+/// read that far too.
 #[derive(Clone, Debug)]
 pub struct BatchHeader {
     bytes: [u8; HEADER],
@@ -167,7 +168,8 @@ impl BatchHeader {
         Ok(increment_sequence(base, self.last_offset_delta()?))
     }
 
-    /// Reports each field of a v2 header to the visitor `fields`, under Kafka's name for the field. Stops at the first missing field.
+    /// Reports each field of a v2 header to the visitor `fields`, under Kafka's name for the field.
+    /// Stops at the first missing field.
     pub fn visit_fields(&self, fields: &mut impl Fields) -> Result<(), TruncatedFieldError> {
         let mut at = 0usize;
         let mut field = |name, bytes, value| {
@@ -219,7 +221,8 @@ pub const NO_TIMESTAMP: i64 = -1;
 /// The sequence number of a batch whose producer is not idempotent.
 pub const NO_SEQUENCE: i32 = -1;
 
-/// Adds to a sequence number, wrapping from `i32::MAX` to 0 (`DefaultRecordBatch.incrementSequence`).
+/// Adds to a sequence number, wrapping from `i32::MAX` to 0
+/// (`DefaultRecordBatch.incrementSequence`).
 pub fn increment_sequence(sequence: i32, by: i32) -> i32 {
     if sequence > i32::MAX.wrapping_sub(by) {
         return by
@@ -229,7 +232,8 @@ pub fn increment_sequence(sequence: i32, by: i32) -> i32 {
     sequence.wrapping_add(by)
 }
 
-/// Subtracts from a sequence number, wrapping from 0 to `i32::MAX` (`DefaultRecordBatch.decrementSequence`).
+/// Subtracts from a sequence number, wrapping from 0 to `i32::MAX`
+/// (`DefaultRecordBatch.decrementSequence`).
 pub fn decrement_sequence(sequence: i32, by: i32) -> i32 {
     if sequence < by {
         return i32::MAX
@@ -249,7 +253,8 @@ pub const LOG_APPEND_TIME: i16 = 0x08;
 pub const TRANSACTIONAL: i16 = 0x10;
 /// The attribute bit for a control batch.
 pub const CONTROL: i16 = 0x20;
-/// The attribute bit that makes `baseTimestamp` the delete horizon, after which compaction may remove the batch's tombstones and markers.
+/// The attribute bit that makes `baseTimestamp` the delete horizon, after which compaction may
+/// remove the batch's tombstones and markers.
 pub const DELETE_HORIZON: i16 = 0x40;
 
 /// Computes the checksum of a complete v2 batch.

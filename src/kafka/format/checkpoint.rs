@@ -1,5 +1,5 @@
-//! Kafka's text checkpoint files. Each has a version line, a count line, and then one entry per line with whitespace-separated fields.
-//! `partition.metadata` has its own two-line format.
+//! Kafka's text checkpoint files. Each has a version line, a count line, and then one entry per
+//! line with whitespace-separated fields. `partition.metadata` has its own two-line format.
 //!
 //! | file | entry |
 //! |---|---|
@@ -16,8 +16,8 @@ pub enum TextFileError {
     Encoding,
     /// This line, counted from 1, is malformed.
     Line(usize),
-    /// A field on this line is not a number, or the entry count is negative. Some Kafka releases throw a different exception for this than
-    /// for a malformed line.
+    /// A field on this line is not a number, or the entry count is negative. Some Kafka releases
+    /// throw a different exception for this than for a malformed line.
     Number(usize),
     Version {
         found: i32,
@@ -74,8 +74,8 @@ pub fn entries<T>(
     counted_entries(bytes, entry, <[T]>::len)
 }
 
-/// Parses a checkpoint file like [`entries`], but lets the caller count the entries. The result of `count` must equal the number that the
-/// file states on its second line.
+/// Parses a checkpoint file like [`entries`], but lets the caller count the entries. The result of
+/// `count` must equal the number that the file states on its second line.
 pub fn counted_entries<T>(
     bytes: &[u8],
     entry: impl Fn(&[&str]) -> Option<Result<T, ()>>,
@@ -116,7 +116,8 @@ pub fn counted_entries<T>(
     Ok(read)
 }
 
-/// Parses `topic partition offset`. Returns `None` for a wrong number of fields, and an error for an invalid number.
+/// Parses `topic partition offset`. Returns `None` for a wrong number of fields, and an error for
+/// an invalid number.
 pub fn offset_entry(words: &[&str]) -> Option<Result<(String, i32, i64), ()>> {
     let [topic, partition, offset] = words else {
         return None;
@@ -129,7 +130,8 @@ pub fn offset_entry(words: &[&str]) -> Option<Result<(String, i32, i64), ()>> {
     )
 }
 
-/// Parses `epoch startOffset`. Returns `None` for a wrong number of fields, and an error for an invalid number.
+/// Parses `epoch startOffset`. Returns `None` for a wrong number of fields, and an error for an
+/// invalid number.
 pub fn epoch_entry(words: &[&str]) -> Option<Result<(i32, i64), ()>> {
     let [epoch, offset] = words else { return None };
     Some(
@@ -154,11 +156,13 @@ pub fn write<'a>(entries: impl ExactSizeIterator<Item = String> + 'a) -> Vec<u8>
 pub enum PartitionMetadataError {
     /// The file is malformed, and the broker throws an `IOException`.
     Text(TextFileError),
-    /// A line is missing, or the id is not 16 bytes of base64. The broker throws an exception that fails startup.
+    /// A line is missing, or the id is not 16 bytes of base64. The broker throws an exception that
+    /// fails startup.
     Id,
 }
 
-/// Parses `partition.metadata` and returns the topic id. `later_versions` accepts file versions above 0.
+/// Parses `partition.metadata` and returns the topic id. `later_versions` accepts file versions
+/// above 0.
 pub fn topic_id(bytes: &[u8], later_versions: bool) -> Result<String, PartitionMetadataError> {
     let text = std::str::from_utf8(bytes)
         .map_err(|_| PartitionMetadataError::Text(TextFileError::Encoding))?;

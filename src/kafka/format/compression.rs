@@ -1,4 +1,5 @@
-//! Decompresses Kafka's batches, and reproduces which malformed streams the broker's libraries accept.
+//! Decompresses Kafka's batches, and reproduces which malformed streams the broker's libraries
+//! accept.
 //!
 //! | codec | form |
 //! |---|---|
@@ -66,9 +67,11 @@ pub const TOO_LARGE: &str = "the decompressed size exceeds storescope's limit";
 /// The most that one zstd block can expand to.
 const ZSTD_BLOCK_BYTES: usize = 128 << 10;
 
-/// Returns the least and the most that a zstd stream expands to, from the block headers of its first frame.
+/// Returns the least and the most that a zstd stream expands to, from the block headers of its
+/// first frame.
 ///
-/// A few bytes of zstd can expand without a practical bound, also in real data. Readers therefore charge this size to a budget.
+/// A few bytes of zstd can expand without a practical bound, also in real data. Readers therefore
+/// charge this size to a budget.
 pub(crate) fn zstd_size_bounds(stream: &[u8]) -> RangeInclusive<usize> {
     const RAW: u8 = 0;
     const ONE_BYTE_REPEATED: u8 = 1;
@@ -94,8 +97,8 @@ pub(crate) fn zstd_size_bounds(stream: &[u8]) -> RangeInclusive<usize> {
     least.min(MAX_OUTPUT_BYTES)..=most.saturating_add(later).min(MAX_OUTPUT_BYTES)
 }
 
-/// Returns a frame with only the first block of a zstd stream. The decoder would otherwise fill the stream's entire window before it
-/// returns a byte.
+/// Returns a frame with only the first block of a zstd stream. The decoder would otherwise fill the
+/// stream's entire window before it returns a byte.
 fn first_zstd_block_as_frame(stream: &[u8]) -> Option<Vec<u8>> {
     const ONE_BYTE_REPEATED: u8 = 0b010;
     const WINDOW_OF_ONE_BLOCK: u8 = 0x38;
@@ -169,7 +172,8 @@ pub fn decompress_stream(codec: Codec, bytes: &[u8], checks: CodecChecks) -> Dec
         Codec::Gzip => decompress_gzip(bytes, &mut out.bytes),
         Codec::Snappy => decompress_snappy(bytes, checks.snappy, &mut out.bytes),
         Codec::Lz4 => decompress_lz4(bytes, checks.lz4_header, &mut out.bytes),
-        // A stream that is certain to exceed the limit can only show whether its first records are valid.
+        // A stream that is certain to exceed the limit can only show whether its first records are
+        // valid.
         Codec::Zstd if *zstd_size_bounds(bytes).start() == MAX_OUTPUT_BYTES => {
             let first = first_zstd_block_as_frame(bytes).unwrap_or_default();
             decompress_zstd(&first, checks.zstd, &mut out.bytes).and(Err(TOO_LARGE))
@@ -233,8 +237,9 @@ fn skip_gzip_header(bytes: &[u8]) -> Option<&[u8]> {
     Some(rest)
 }
 
-/// Inflates one deflate stream and returns the input bytes after the stream. All output stays in one buffer, so that a back-reference that
-/// points before the start of the output is an error, as in zlib.
+/// Inflates one deflate stream and returns the input bytes after the stream. All output stays in
+/// one buffer, so that a back-reference that points before the start of the output is an error, as
+/// in zlib.
 fn inflate<'a>(bytes: &'a [u8], out: &mut Vec<u8>) -> Result<&'a [u8], &'static str> {
     let mut state = DecompressorOxide::new();
     let mut decompressed = vec![
@@ -403,8 +408,8 @@ fn decompress_lz4(bytes: &[u8], checked_header: bool, out: &mut Vec<u8>) -> Deco
     }
 }
 
-/// Decompresses an lz4 block that has a back-reference of distance 0. The lz4 format forbids that distance, but the broker's library
-/// accepts it and outputs zeros.
+/// Decompresses an lz4 block that has a back-reference of distance 0. The lz4 format forbids that
+/// distance, but the broker's library accepts it and outputs zeros.
 fn decompress_lz4_with_zero_distance(mut block: &[u8], limit: usize) -> Option<Vec<u8>> {
     fn read_lz4_length(nibble: u8, block: &mut &[u8]) -> Option<usize> {
         let mut length = usize::from(nibble);
@@ -470,8 +475,9 @@ fn decompress_zstd(
     }
 }
 
-/// Returns a copy of a zstd frame in which empty compressed blocks are marked as raw blocks, or `None` if the frame has no such block. The
-/// broker's library accepts empty compressed blocks, but `ruzstd` rejects them.
+/// Returns a copy of a zstd frame in which empty compressed blocks are marked as raw blocks, or
+/// `None` if the frame has no such block. The broker's library accepts empty compressed blocks, but
+/// `ruzstd` rejects them.
 fn rewrite_empty_zstd_blocks(frame: &[u8]) -> Option<Vec<u8>> {
     const KIND: u8 = 0b110;
     const ONE_BYTE_REPEATED: u8 = 0b010;
@@ -517,7 +523,8 @@ pub use crate::kafka::compat::format_compression::*;
 mod tests {
     use super::*;
 
-    /// These results were observed with Kafka's own classes: 2.8.2 and 3.1.2 ignore the extra bytes, and 3.6.2 and 3.9.2 reject them.
+    /// These results were observed with Kafka's own classes: 2.8.2 and 3.1.2 ignore the extra
+    /// bytes, and 3.6.2 and 3.9.2 reject them.
     #[test]
     fn only_newer_releases_reject_a_few_bytes_after_a_zstd_frame() {
         let frame = [

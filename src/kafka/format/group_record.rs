@@ -1,9 +1,11 @@
 //! The records of `__consumer_offsets`: committed offsets and group membership.
 //!
-//! The key and the value each begin with a two-byte number: the record type in the key, and the version in the value. A record without a
-//! value is a tombstone, which deletes the commit or group.
+//! The key and the value each begin with a two-byte number: the record type in the key, and the
+//! version in the value. A record without a value is a tombstone, which deletes the commit or
+//! group.
 //!
-//! For the newer protocols (consumer, share and streams groups), only the type and the key are decoded.
+//! For the newer protocols (consumer, share and streams groups), only the type and the key are
+//! decoded.
 
 use super::schema::{self, Field, FieldType, Members, Version};
 use crate::decode::num::u64_of;
@@ -184,7 +186,8 @@ fn read_value(bytes: &[u8], fields: Option<&'static [Field]>) -> GroupValue {
 }
 
 impl GroupRecord {
-    /// Returns the fields as a flat list, with paths such as `key.group` and `value.members[0].clientId`.
+    /// Returns the fields as a flat list, with paths such as `key.group` and
+    /// `value.members[0].clientId`.
     pub fn rows(&self) -> Vec<(String, Value)> {
         let mut rows = Vec::new();
         schema::rows("key", &self.key, &mut rows);

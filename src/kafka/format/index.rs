@@ -1,5 +1,5 @@
-//! The entries of a segment's three index files. Offset and time indexes are memory-mapped at their full size, so they end in zeros until
-//! they are trimmed.
+//! The entries of a segment's three index files. Offset and time indexes are memory-mapped at their
+//! full size, so they end in zeros until they are trimmed.
 //!
 //! | file | entry |
 //! |---|---|
@@ -16,7 +16,8 @@ pub const TIME_ENTRY: u64 = 12;
 /// The size of a transaction index entry.
 pub const ABORTED_TXN: u64 = 34;
 
-/// An entry of the transaction index: an aborted transaction's producer and offset range, and the last stable offset at the abort.
+/// An entry of the transaction index: an aborted transaction's producer and offset range, and the
+/// last stable offset at the abort.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct AbortedTxn {
     pub version: i16,
@@ -44,7 +45,8 @@ impl AbortedTxn {
 }
 
 impl AbortedTxn {
-    /// Returns the version as `AbortedTxn.version()` reads it. Two bytes are written, but releases before 4.4 read only the first.
+    /// Returns the version as `AbortedTxn.version()` reads it. Two bytes are written, but releases
+    /// before 4.4 read only the first.
     pub fn version_read(&self, first_byte_only: bool) -> i16 {
         let [first, _] = self.version.to_be_bytes();
         if first_byte_only {
@@ -55,7 +57,8 @@ impl AbortedTxn {
     }
 }
 
-/// Decodes a transaction index entry and reports each field's name, position and value to the visitor `fields`.
+/// Decodes a transaction index entry and reports each field's name, position and value to the
+/// visitor `fields`.
 pub fn aborted_txn(
     cursor: &mut Cursor<'_>,
     fields: &mut impl Fields,
@@ -79,7 +82,8 @@ pub fn aborted_txn(
     })
 }
 
-/// Reads an offset index entry and reports each field's name, position and value to the visitor `fields`.
+/// Reads an offset index entry and reports each field's name, position and value to the visitor
+/// `fields`.
 pub fn offset_entry(cursor: &mut Cursor<'_>, fields: &mut impl Fields) -> Result<(), CursorError> {
     let relative = cursor.i32()?;
     fields.field("relativeOffset", 0, 4, || Value::Int(relative.into()));
@@ -88,7 +92,8 @@ pub fn offset_entry(cursor: &mut Cursor<'_>, fields: &mut impl Fields) -> Result
     Ok(())
 }
 
-/// Reads a time index entry and reports each field's name, position and value to the visitor `fields`.
+/// Reads a time index entry and reports each field's name, position and value to the visitor
+/// `fields`.
 pub fn time_entry(cursor: &mut Cursor<'_>, fields: &mut impl Fields) -> Result<(), CursorError> {
     let timestamp = cursor.i64()?;
     fields.field("timestamp", 0, 8, || Value::Time(timestamp));

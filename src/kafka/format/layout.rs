@@ -17,7 +17,8 @@ pub(crate) const PARTITION_METADATA: &str = "partition.metadata";
 /// The folder that caches the indexes of tiered segments. It is not a partition.
 pub(crate) const REMOTE_INDEX_CACHE: &str = "remote-log-index-cache";
 
-/// The topic name of the KRaft metadata log. The next four constants name that log's folder and the files in the folder.
+/// The topic name of the KRaft metadata log. The next four constants name that log's folder and the
+/// files in the folder.
 pub(crate) const METADATA_TOPIC: &str = "__cluster_metadata";
 pub(crate) const METADATA_DIR: &str = "__cluster_metadata-0";
 pub(crate) const QUORUM_STATE: &str = "quorum-state";
@@ -54,7 +55,8 @@ pub(crate) fn segment_file_path(
     dir.join(&[&zero_padded_offset(offset), extension, suffix].concat())
 }
 
-/// Formats an offset as twenty digits, preceded by a sign if it is negative (`filenamePrefixFromOffset`).
+/// Formats an offset as twenty digits, preceded by a sign if it is negative
+/// (`filenamePrefixFromOffset`).
 pub(crate) fn zero_padded_offset(offset: i64) -> String {
     let sign = if offset < 0 { "-" } else { "" };
     format!("{sign}{:020}", offset.unsigned_abs())
@@ -67,7 +69,8 @@ pub(crate) enum FileNameError {
     NoNumber,
 }
 
-/// Parses the number before the first dot of a file name, whatever its length (`offsetFromFileName`).
+/// Parses the number before the first dot of a file name, whatever its length
+/// (`offsetFromFileName`).
 pub(crate) fn offset_from_name(name: &str) -> Result<i64, FileNameError> {
     let (number, _) = name.split_once('.').ok_or(FileNameError::NoDot)?;
     java::parse_long(number).ok_or(FileNameError::NoNumber)
@@ -78,7 +81,8 @@ pub(crate) fn is_index_file_name(name: &str) -> bool {
     name.ends_with(INDEX) || name.ends_with(TIME_INDEX) || name.ends_with(TXN_INDEX)
 }
 
-/// The parsed name of a KRaft metadata snapshot. Snapshots are ordered by epoch first, and only then by offset.
+/// The parsed name of a KRaft metadata snapshot. Snapshots are ordered by epoch first, and only
+/// then by offset.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct RaftSnapshotName {
     pub epoch: i32,
@@ -97,8 +101,8 @@ pub(crate) enum SnapshotState {
     Complete,
 }
 
-/// Parses a name such as `00000000000000007209-0000000001.checkpoint`, optionally with `.part` or `.deleted` (`Snapshots.parse`). The extra
-/// digits in a partial snapshot's name are ignored.
+/// Parses a name such as `00000000000000007209-0000000001.checkpoint`, optionally with `.part` or
+/// `.deleted` (`Snapshots.parse`). The extra digits in a partial snapshot's name are ignored.
 pub(crate) fn parse_raft_snapshot_name(name: &str) -> Option<RaftSnapshotName> {
     let (numbers, state) = split_raft_snapshot_extension(name)?;
     let (offset, rest) = numbers.split_at_checked(20)?;
@@ -110,7 +114,8 @@ pub(crate) fn parse_raft_snapshot_name(name: &str) -> Option<RaftSnapshotName> {
     })
 }
 
-/// Splits a name with a snapshot's extension into the part before the extension and the snapshot's state.
+/// Splits a name with a snapshot's extension into the part before the extension and the snapshot's
+/// state.
 pub(crate) fn split_raft_snapshot_extension(name: &str) -> Option<(&str, SnapshotState)> {
     let (plain, state) = [
         (PART, SnapshotState::Partial),
@@ -144,8 +149,9 @@ impl DirSuffix {
     pub const ALL: [Self; 3] = [Self::Delete, Self::Future, Self::Stray];
 }
 
-/// Pairs each suffix kind in `names` with its text, such as `-delete`. Callers pass the kinds that their Kafka release knows, because a
-/// release treats any other suffix as part of the partition's name.
+/// Pairs each suffix kind in `names` with its text, such as `-delete`. Callers pass the kinds that
+/// their Kafka release knows, because a release treats any other suffix as part of the partition's
+/// name.
 pub(crate) fn known_dir_suffixes(
     names: &[DirSuffix],
 ) -> impl Iterator<Item = (DirSuffix, &'static str)> {
@@ -158,7 +164,8 @@ pub(crate) fn known_dir_suffixes(
     .filter(|(mark, _)| names.contains(mark))
 }
 
-/// Parses `topic-7` or `topic-7.UNIQUE-delete`, recognising only the suffixes in `known` (`parseTopicPartitionName`).
+/// Parses `topic-7` or `topic-7.UNIQUE-delete`, recognising only the suffixes in `known`
+/// (`parseTopicPartitionName`).
 pub(crate) fn parse_dir_name(name: &str, known: &[DirSuffix]) -> Option<PartitionDirName> {
     let (mark, plain) = match known_dir_suffixes(known).find(|(_, suffix)| name.ends_with(suffix)) {
         None => (DirSuffix::None, name),
@@ -182,7 +189,8 @@ pub(crate) fn parse_dir_name(name: &str, known: &[DirSuffix]) -> Option<Partitio
     })
 }
 
-/// Parses the name of a `-delete` folder as 0.10.2.1 does, where the partition's name ends at the first dot.
+/// Parses the name of a `-delete` folder as 0.10.2.1 does, where the partition's name ends at the
+/// first dot.
 pub(crate) fn parse_deleted_dir_to_first_dot(name: &str) -> Option<PartitionDirName> {
     let (plain, _) = name.split_once('.')?;
     Some(PartitionDirName {
@@ -191,8 +199,8 @@ pub(crate) fn parse_deleted_dir_to_first_dot(name: &str) -> Option<PartitionDirN
     })
 }
 
-/// Returns the kind of a file, such as `"segment"` or `"checkpoint"`, from its path in the log directory. The result is stored in
-/// [`crate::recovery::result::outcome::FileFate::role`].
+/// Returns the kind of a file, such as `"segment"` or `"checkpoint"`, from its path in the log
+/// directory. The result is stored in [`crate::recovery::result::outcome::FileFate::role`].
 pub(crate) fn file_role(path: &StorePath) -> &'static str {
     let name = path.name();
     if path.parent().as_str().is_empty() {

@@ -1,4 +1,5 @@
-//! Messages of the formats v0 and v1. A compressed message is a *wrapper*: its value is another message set, the *inner* messages.
+//! Messages of the formats v0 and v1. A compressed message is a *wrapper*: its value is another
+//! message set, the *inner* messages.
 //!
 //! | at | bytes | field | |
 //! |---|---|---|---|
@@ -82,7 +83,8 @@ impl<'a> LegacyMessage<'a> {
         self.is_valid() && self.key().is_some() && self.value().is_some()
     }
 
-    /// Returns the timestamp, which is [`batch::NO_TIMESTAMP`] for v0, or `None` if the message is too short.
+    /// Returns the timestamp, which is [`batch::NO_TIMESTAMP`] for v0, or `None` if the message is
+    /// too short.
     pub fn timestamp(&self) -> Option<i64> {
         if !self.has_timestamp()? {
             return Some(batch::NO_TIMESTAMP);
@@ -111,8 +113,8 @@ impl<'a> LegacyMessage<'a> {
             .map(i32::from_be_bytes)
     }
 
-    /// Reads a length-prefixed field. Returns `None` if the field extends past the message, where the broker throws, and `Some(None)` if
-    /// the field is null.
+    /// Reads a length-prefixed field. Returns `None` if the field extends past the message, where
+    /// the broker throws, and `Some(None)` if the field is null.
     fn length_prefixed_bytes_at(&self, at: usize) -> Option<Option<&'a [u8]>> {
         let Ok(length) = usize::try_from(self.length_at(at)?) else {
             return Some(None);
@@ -121,12 +123,14 @@ impl<'a> LegacyMessage<'a> {
         Some(Some(self.bytes.get(from..from.checked_add(length)?)?))
     }
 
-    /// Returns the key: `None` if the key extends past the end of the message, and `Some(None)` if the key is null.
+    /// Returns the key: `None` if the key extends past the end of the message, and `Some(None)` if
+    /// the key is null.
     pub fn key(&self) -> Option<Option<&'a [u8]>> {
         self.length_prefixed_bytes_at(self.key_position()?)
     }
 
-    /// Returns the value: `None` if the value extends past the end of the message, and `Some(None)` if the value is null.
+    /// Returns the value: `None` if the value extends past the end of the message, and `Some(None)`
+    /// if the value is null.
     pub fn value(&self) -> Option<Option<&'a [u8]>> {
         let at = self.key_position()?;
         let key = usize::try_from(self.length_at(at)?.max(0)).ok()?;
@@ -154,24 +158,27 @@ impl<'a> LegacyMessage<'a> {
 pub enum WrapperDecodingMode {
     /// 0.8: inner offsets are used as stored, and an inner message's codec is ignored.
     AsTheyStand,
-    /// Kafka 0.9 uses inner offsets as stored, like 0.8. It decodes one message at a time, so the messages before an error are returned.
+    /// Kafka 0.9 uses inner offsets as stored, like 0.8. It decodes one message at a time, so the
+    /// messages before an error are returned.
     OneByOne,
-    /// Kafka 0.10.0.0 decodes a v0 wrapper one message at a time, and each inner message must have the wrapper's magic. A v1 wrapper is
-    /// read as in 0.10.0.1.
+    /// Kafka 0.10.0.0 decodes a v0 wrapper one message at a time, and each inner message must have
+    /// the wrapper's magic. A v1 wrapper is read as in 0.10.0.1.
     OneByOneInV0,
-    /// 0.10.0.1: v1 offsets are relative to the wrapper's, and each message must have the wrapper's magic. A broken stream is corruption.
+    /// 0.10.0.1: v1 offsets are relative to the wrapper's, and each message must have the wrapper's
+    /// magic. A broken stream is corruption.
     OfOneMagic,
     /// 0.10.1: like 0.10.0.1, but inner messages may have any magic.
     OfAnyMagic,
-    /// In Kafka 0.10.2, v1 inner offsets are relative to the wrapper's offset. If `up_to_cuts` is set (up to 0.10.2.1), a truncated
-    /// compressed stream counts as complete.
+    /// In Kafka 0.10.2, v1 inner offsets are relative to the wrapper's offset. If `up_to_cuts` is
+    /// set (up to 0.10.2.1), a truncated compressed stream counts as complete.
     Relative { up_to_cuts: bool },
     /// From 0.11: like 0.10.2, and the wrapper's magic, codec, value and offset are validated.
     Checked,
 }
 
 impl WrapperDecodingMode {
-    /// Returns true if inner messages are decoded one at a time, so that those before an error are kept.
+    /// Returns true if inner messages are decoded one at a time, so that those before an error are
+    /// kept.
     fn is_lazy(self) -> bool {
         matches!(self, Self::OneByOne | Self::OneByOneInV0)
     }
@@ -197,7 +204,8 @@ impl WrapperDecodingMode {
         }
     }
 
-    /// Returns the error for a malformed wrapper. Only releases that validate wrappers report it as corruption.
+    /// Returns the error for a malformed wrapper. Only releases that validate wrappers report it as
+    /// corruption.
     fn malformed_wrapper_error(self, why: &'static str) -> RecordError {
         match self {
             Self::Checked => RecordError::Invalid(why),
@@ -205,7 +213,8 @@ impl WrapperDecodingMode {
         }
     }
 
-    /// Returns the error that the release reports if decompression stopped for the reason `why`, or `None` if it does not notice.
+    /// Returns the error that the release reports if decompression stopped for the reason `why`, or
+    /// `None` if it does not notice.
     fn stream_error(self, why: &'static str) -> Option<RecordError> {
         if why == GZIP_TRUNCATED && !self.rejects_truncated_stream() {
             return None;
@@ -219,7 +228,8 @@ impl WrapperDecodingMode {
     }
 }
 
-/// Decodes a top-level message into records: the message itself or, for a wrapper, its inner messages.
+/// Decodes a top-level message into records: the message itself or, for a wrapper, its inner
+/// messages.
 pub fn records(
     message: LegacyMessage<'_>,
     offset: i64,
@@ -253,8 +263,8 @@ pub fn records(
     }
 }
 
-/// Returns the offset of each contained message, and whether a client accepts that message. In a compressed message (a wrapper), a client
-/// verifies the checksums of the inner messages only.
+/// Returns the offset of each contained message, and whether a client accepts that message. In a
+/// compressed message (a wrapper), a client verifies the checksums of the inner messages only.
 pub fn messages(
     message: LegacyMessage<'_>,
     offset: i64,
@@ -308,8 +318,8 @@ pub fn first_offset(
     }
 }
 
-/// The messages inside a compressed message (a wrapper). For releases that decode one message at a time, `fault` holds the error that ended
-/// decoding.
+/// The messages inside a compressed message (a wrapper). For releases that decode one message at a
+/// time, `fault` holds the error that ended decoding.
 #[derive(Default)]
 struct InnerMessages {
     messages: Vec<(i64, OwnedMessage)>,
@@ -317,8 +327,9 @@ struct InnerMessages {
 }
 
 impl InnerMessages {
-    /// Handles a decode error inside a compressed message. A release that decodes one message at a time (`is_lazy`) keeps the messages
-    /// before the error. Other releases reject all the messages.
+    /// Handles a decode error inside a compressed message. A release that decodes one message at a
+    /// time (`is_lazy`) keeps the messages before the error. Other releases reject all the
+    /// messages.
     fn partial_if_lazy(
         messages: Vec<(i64, OwnedMessage)>,
         fault: RecordError,
@@ -340,7 +351,8 @@ impl OwnedMessage {
     }
 }
 
-/// Decompresses a wrapper, and returns its inner messages with their absolute offsets. `offset` is the wrapper's own.
+/// Decompresses a wrapper, and returns its inner messages with their absolute offsets. `offset` is
+/// the wrapper's own.
 fn decompress_inner_messages(
     wrapper: LegacyMessage<'_>,
     offset: i64,
@@ -360,7 +372,8 @@ fn decompress_inner_messages(
         _ => mode,
     };
     let stream_error = stream.fault.and_then(|why| mode.stream_error(why));
-    // Kafka 0.8 decompresses everything first. Later releases meet a broken stream only after the messages before it.
+    // Kafka 0.8 decompresses everything first. Later releases meet a broken stream only after the
+    // messages before it.
     if let (WrapperDecodingMode::AsTheyStand, Some(error)) = (mode, stream_error) {
         return Err(error);
     }
@@ -376,7 +389,8 @@ fn decompress_inner_messages(
     Ok(inner)
 }
 
-/// Returns the compressed bytes of a wrapper, after the checks that the release makes before it decompresses them.
+/// Returns the compressed bytes of a wrapper, after the checks that the release makes before it
+/// decompresses them.
 fn compressed_value(
     wrapper: LegacyMessage<'_>,
     codec: Codec,
@@ -402,7 +416,8 @@ fn compressed_value(
     }
 }
 
-/// Splits a decompressed message set into messages with their stored offsets. An incomplete last message is ignored.
+/// Splits a decompressed message set into messages with their stored offsets. An incomplete last
+/// message is ignored.
 fn split_inner_messages(
     mut rest: &[u8],
     wrapper_magic: Option<i8>,
@@ -441,8 +456,9 @@ fn split_inner_messages(
     })
 }
 
-/// Returns the number to add to the stored offsets of inner messages. In v1 they are relative, and the wrapper has the absolute offset of
-/// the last one. `last` is the stored offset of the last inner message, if there is any.
+/// Returns the number to add to the stored offsets of inner messages. In v1 they are relative, and
+/// the wrapper has the absolute offset of the last one. `last` is the stored offset of the last
+/// inner message, if there is any.
 fn inner_offset_base(
     mode: WrapperDecodingMode,
     magic: i8,
@@ -510,7 +526,8 @@ fn inner_messages_to_records(
     read
 }
 
-/// Reads a v0 or v1 message, including its offset and size, and reports each field to the visitor `fields` under Kafka's name.
+/// Reads a v0 or v1 message, including its offset and size, and reports each field to the visitor
+/// `fields` under Kafka's name.
 pub fn read_fields(cursor: &mut Cursor<'_>, fields: &mut impl Fields) -> Result<(), CursorError> {
     let mut at = cursor.pos();
     let mut note = |cursor: &Cursor<'_>, name, value: Value| {

@@ -1,12 +1,13 @@
 //! The records of the KRaft metadata log, and of the control batches that any log may hold.
 //!
-//! A metadata record has no key. Its value begins with three unsigned varints: the frame version (always 1), the record's api key and its
-//! version. The fields follow in Kafka's flexible encoding (see [`super::schema`]).
+//! A metadata record has no key. Its value begins with three unsigned varints: the frame version
+//! (always 1), the record's api key and its version. The fields follow in Kafka's flexible encoding
+//! (see [`super::schema`]).
 //!
 //! A control record's key is a two-byte version and a two-byte type.
 //!
-//! Source: `MetadataRecordSerde`, `ControlRecordType`, `ControlRecordUtils` of 3.9 and 4.4. The KRaft preview in 2.8 encoded some of these
-//! records differently.
+//! Source: `MetadataRecordSerde`, `ControlRecordType`, `ControlRecordUtils` of 3.9 and 4.4. The
+//! KRaft preview in 2.8 encoded some of these records differently.
 
 use super::schema::{self, Field, FieldType, Members, Version};
 use crate::decode::{Cursor, CursorError, Value};
@@ -17,8 +18,8 @@ pub struct MetadataRecord {
     /// The name of the record type, such as `PartitionChangeRecord`.
     pub name: &'static str,
     pub version: i16,
-    /// The record's fields, or `None` if the value does not match the schema. As in Kafka, a record of a newer version is decoded with the
-    /// newest known schema if its bytes fit that schema.
+    /// The record's fields, or `None` if the value does not match the schema. As in Kafka, a record
+    /// of a newer version is decoded with the newest known schema if its bytes fit that schema.
     pub members: Option<Members>,
 }
 
@@ -270,7 +271,8 @@ const VOTER_OF_SET: &[Field] = &[
 ];
 const END_TXN: &[Field] = &[VERSION, field("coordinatorEpoch", FieldType::Int)];
 
-/// The control record types. The first two are transaction markers, which do not use the flexible encoding.
+/// The control record types. The first two are transaction markers, which do not use the flexible
+/// encoding.
 const CONTROL_TYPES: &[MetadataRecordType] = &[
     record_type(0, "ABORT", END_TXN),
     record_type(1, "COMMIT", END_TXN),
@@ -296,18 +298,20 @@ const CONTROL_TYPES: &[MetadataRecordType] = &[
     ),
 ];
 const FIRST_FLEXIBLE_CONTROL: usize = 2;
-/// The tag of a padding field. A storescope repair overwrites destroyed records with a filler batch, and uses this field to pad the
-/// batch to the same size. Kafka ignores tags that it does not know.
+/// The tag of a padding field. A storescope repair overwrites destroyed records with a filler
+/// batch, and uses this field to pad the batch to the same size. Kafka ignores tags that it does
+/// not know.
 pub(crate) const FILLER_TAG: u8 = 0x53;
-/// The first bytes of the padding field in a filler batch, which a storescope repair writes over destroyed records. These bytes
-/// identify the placeholder later.
+/// The first bytes of the padding field in a filler batch, which a storescope repair writes over
+/// destroyed records. These bytes identify the placeholder later.
 pub(crate) const FILLER_MARK: &[u8] = b"lost";
 /// The type name of a snapshot's first record.
 pub const SNAPSHOT_HEADER: &str = "SnapshotHeaderRecord";
 /// The type name of a snapshot's last record.
 pub const SNAPSHOT_FOOTER: &str = "SnapshotFooterRecord";
 
-/// Decodes a record of the metadata log or of a snapshot. Returns `None` if the frame or the type is unknown.
+/// Decodes a record of the metadata log or of a snapshot. Returns `None` if the frame or the type
+/// is unknown.
 pub fn read(value: &[u8]) -> Option<MetadataRecord> {
     let mut cursor = Cursor::whole(value);
     let (frame, id, version) = read_frame_header(&mut cursor).ok()?;

@@ -1,4 +1,5 @@
-//! Kafka's on-disk formats. These modules only decode and encode; recovery decisions are made elsewhere.
+//! Kafka's on-disk formats. These modules only decode and encode; recovery decisions are made
+//! elsewhere.
 
 pub mod batch;
 pub mod checkpoint;

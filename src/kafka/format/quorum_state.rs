@@ -1,5 +1,5 @@
-//! The `quorum-state` file, in which a KRaft node stores the current leader and its own vote. It is one line of JSON, and anything after
-//! the object is ignored.
+//! The `quorum-state` file, in which a KRaft node stores the current leader and its own vote. It is
+//! one line of JSON, and anything after the object is ignored.
 //!
 //! | `data_version` | members |
 //! |---|---|
@@ -28,7 +28,8 @@ impl QuorumState {
         Some(Self { version, members })
     }
 
-    /// Returns the ids of the controllers. The list is empty for a version 1 file, because the ids are then stored in the metadata log.
+    /// Returns the ids of the controllers. The list is empty for a version 1 file, because the ids
+    /// are then stored in the metadata log.
     pub(crate) fn voters(&self) -> Vec<i64> {
         let voters = self.members.get("currentVoters").and_then(Value::as_array);
         voters

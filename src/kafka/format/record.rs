@@ -1,4 +1,5 @@
-//! The records of a v2 batch. Every number except the attributes is a varint (see [`super::varint`]).
+//! The records of a v2 batch. Every number except the attributes is a varint (see
+//! [`super::varint`]).
 //!
 //! | field | |
 //! |---|---|
@@ -38,7 +39,8 @@ impl Record {
 /// The reason why decoding a batch's records failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RecordError {
-    /// An `InvalidRecordException` or `CorruptRecordException`, which recovery treats as corruption.
+    /// An `InvalidRecordException` or `CorruptRecordException`, which recovery treats as
+    /// corruption.
     Invalid(&'static str),
     /// Any other exception, which ends recovery.
     Throws(&'static str),
@@ -84,8 +86,8 @@ impl DecodedRecords {
     }
 }
 
-/// Decodes a batch as `DefaultRecordBatch.iterator` does. After an error, a compressed batch yields no records, and an uncompressed batch
-/// yields the records before the error.
+/// Decodes a batch as `DefaultRecordBatch.iterator` does. After an error, a compressed batch yields
+/// no records, and an uncompressed batch yields the records before the error.
 pub fn records(batch: &[u8], zstd: ZstdTrailingBytesHandling) -> DecodedRecords {
     let read = decode_records_until_error(batch, zstd);
     let attributes = BatchHeader::new(batch).attributes().unwrap_or(0);
@@ -95,7 +97,8 @@ pub fn records(batch: &[u8], zstd: ZstdTrailingBytesHandling) -> DecodedRecords 
     }
 }
 
-/// Decodes a batch as `DefaultRecordBatch.streamingIterator` does for clients. An error yields the records before it.
+/// Decodes a batch as `DefaultRecordBatch.streamingIterator` does for clients. An error yields the
+/// records before it.
 pub fn decode_records_until_error(batch: &[u8], zstd: ZstdTrailingBytesHandling) -> DecodedRecords {
     let header = BatchHeader::new(batch);
     let (Ok(count), Ok(attributes)) = (header.count(), header.attributes()) else {
@@ -115,8 +118,9 @@ pub fn decode_records_until_error(batch: &[u8], zstd: ZstdTrailingBytesHandling)
     })
 }
 
-/// Returns true if every client decodes exactly one record for each offset of a batch. This copies no record. It returns false for a batch
-/// that may expand very much, which is left to a reader with a budget for decompression.
+/// Returns true if every client decodes exactly one record for each offset of a batch. This copies
+/// no record. It returns false for a batch that may expand very much, which is left to a reader
+/// with a budget for decompression.
 pub(crate) fn has_record_for_every_offset(batch: &[u8]) -> bool {
     let header = BatchHeader::new(batch);
     let check = || {
@@ -128,7 +132,8 @@ pub(crate) fn has_record_for_every_offset(batch: &[u8]) -> bool {
             && (1..=MAX_RECORDS).contains(&usize::try_from(count).ok()?)
             && zstd_expansion(batch) <= 4 << 20;
         let payload = batch.get(batch::HEADER..).filter(|_| is_candidate)?;
-        // Use the strictest zstd mode, so that an accepted batch is valid for every release that supports zstd.
+        // Use the strictest zstd mode, so that an accepted batch is valid for every release that
+        // supports zstd.
         let zstd = ZstdTrailingBytesHandling::ToTheEnd;
         Some(with_reader(&header, codec, payload, zstd, |mut reader| {
             let is_at = |fields: RecordFields<'_>, delta| fields.offset_delta == delta;
@@ -239,7 +244,8 @@ impl<'a> RecordReader<'a> {
         read
     }
 
-    /// Returns the error for input that ends too early: the decompression error if decompression failed, or else the message `otherwise`.
+    /// Returns the error for input that ends too early: the decompression error if decompression
+    /// failed, or else the message `otherwise`.
     fn end_of_input_error(&self, otherwise: &'static str) -> RecordError {
         match self.fault {
             Some(why) if self.is_stream => RecordError::from_decompression(why),
@@ -295,8 +301,8 @@ impl<'a> RecordReader<'a> {
                 .ok_or_else(|| self.end_of_input_error("a record is longer than what is left"))?,
             Err(_) => return Err(RecordError::Invalid("a record length below zero")),
         };
-        // In an uncompressed batch, Kafka lets a record's fields run past the record's stated length, and checks that length only
-        // afterwards.
+        // In an uncompressed batch, Kafka lets a record's fields run past the record's stated
+        // length, and checks that length only afterwards.
         let from = if self.is_stream { body } else { rest };
         let mut fields = RecordFieldReader { bytes: from, at: 0 };
         let record = fields
@@ -387,8 +393,8 @@ pub struct EndMarker {
     pub coordinator_epoch: i32,
 }
 
-/// Decodes a marker as `EndTransactionMarker.deserialize` does. The key holds a version and the type, and the value a version and the
-/// coordinator epoch.
+/// Decodes a marker as `EndTransactionMarker.deserialize` does. The key holds a version and the
+/// type, and the value a version and the coordinator epoch.
 pub fn end_marker(record: &Record) -> Result<EndMarker, RecordError> {
     let key = record.key.as_deref().ok_or(RecordError::Throws("no key"))?;
     let (version, rest) = key

@@ -1,12 +1,13 @@
-//! A decoder for Kafka's message schemas, as far as on-disk records need it. A schema is an ordered list of named, versioned fields, with
-//! one of two encodings.
+//! A decoder for Kafka's message schemas, as far as on-disk records need it. A schema is an ordered
+//! list of named, versioned fields, with one of two encodings.
 //!
 //! | encoding | layout |
 //! |---|---|
 //! | plain | fields in order; strings have a two-byte length and byte arrays a four-byte length; -1 is null |
 //! | flexible | lengths are varints of the length plus one, and 0 is null; tagged fields follow at the end of the struct |
 //!
-//! Each message type has its own first flexible version (see [`Version`]). The schemas themselves are in the modules of their records.
+//! Each message type has its own first flexible version (see [`Version`]). The schemas themselves
+//! are in the modules of their records.
 
 use crate::decode::num::u64_of;
 use crate::decode::{Cursor, CursorError, Value};
@@ -205,7 +206,8 @@ pub fn unsigned_varint(cursor: &mut Cursor<'_>) -> Result<usize, CursorError> {
             return Ok(value);
         }
     }
-    // The varint is longer than five bytes. To return a `CursorError`, request more bytes than any input can have.
+    // The varint is longer than five bytes. To return a `CursorError`, request more bytes than any
+    // input can have.
     cursor.take(usize::MAX).map(<[u8]>::len)
 }
 
@@ -296,7 +298,8 @@ pub fn number(members: &Members, name: &str) -> Option<i64> {
     }
 }
 
-/// Appends a struct's fields to `rows` as a flat list, with paths such as `key.group` and `value.members[0].clientId`.
+/// Appends a struct's fields to `rows` as a flat list, with paths such as `key.group` and
+/// `value.members[0].clientId`.
 pub fn rows(path: &str, members: &Members, rows: &mut Vec<(String, Value)>) {
     for (name, node) in members {
         append_flattened_rows(format!("{path}.{name}"), node, rows);

@@ -9,7 +9,8 @@
 
 use crate::decode::{Cursor, CursorError, Fields, Value, num};
 
-/// The reason why a snapshot is corrupt. The broker deletes such a file and loads the previous snapshot.
+/// The reason why a snapshot is corrupt. The broker deletes such a file and loads the previous
+/// snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SnapshotError {
     Cut,
@@ -46,7 +47,8 @@ pub fn read(bytes: &[u8]) -> Result<Vec<SnapshotEntry>, SnapshotError> {
     Ok(entries)
 }
 
-/// Decodes the version, checksum and entries without verifying them. A negative count is reported as a truncated file.
+/// Decodes the version, checksum and entries without verifying them. A negative count is reported
+/// as a truncated file.
 pub fn read_fields(
     cursor: &mut Cursor<'_>,
     fields: &mut impl Fields,

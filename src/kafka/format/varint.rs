@@ -1,4 +1,5 @@
-//! The zigzag varints of v2 records (`ByteUtils`). Each byte holds seven bits, and the lowest bit of the number is its sign.
+//! The zigzag varints of v2 records (`ByteUtils`). Each byte holds seven bits, and the lowest bit
+//! of the number is its sign.
 
 /// The reason why a varint cannot be decoded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,7 +1,9 @@
-//! Validates `bootstrap.checkpoint`, which holds the initial records of a KRaft cluster. `kafka-storage.sh` writes it once, but every
-//! startup reads it, so a damaged file stops even a broker whose cluster has long had its own metadata.
+//! Validates `bootstrap.checkpoint`, which holds the initial records of a KRaft cluster.
+//! `kafka-storage.sh` writes it once, but every startup reads it, so a damaged file stops even a
+//! broker whose cluster has long had its own metadata.
 //!
-//! Source: `BootstrapDirectory#read`, `BatchFileReader`, `BootstrapMetadata#fromRecords` (3.9, 4.0, 4.1, 4.4).
+//! Source: `BootstrapDirectory#read`, `BatchFileReader`, `BootstrapMetadata#fromRecords` (3.9, 4.0,
+//! 4.1, 4.4).
 
 use super::cluster::startup_refusal_finding;
 use crate::facts;
@@ -18,7 +20,8 @@ use crate::store::{ReadAt, ReadError, Store, StorePath};
 /// The reason why a broker rejects `bootstrap.checkpoint`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum BootstrapError {
-    /// The batches or records cannot be read to the end. The broker does not verify their checksums.
+    /// The batches or records cannot be read to the end. The broker does not verify their
+    /// checksums.
     Damaged,
     /// The file does not set the feature `metadata.version`.
     NoLevel,
@@ -26,7 +29,8 @@ pub enum BootstrapError {
     Level(i64),
 }
 
-/// The newest `metadata.version` level that each release knows. From 4.0, the broker accepts any level in `bootstrap.checkpoint`.
+/// The newest `metadata.version` level that each release knows. From 4.0, the broker accepts any
+/// level in `bootstrap.checkpoint`.
 const NEWEST_LEVELS: &[(&str, i64)] = &[
     ("4.0", i64::MAX),
     ("3.9", 23),
@@ -40,8 +44,8 @@ const NEWEST_LEVELS: &[(&str, i64)] = &[
 /// The level of 3.3-IV0, the oldest with which a cluster can be bootstrapped.
 const FIRST_LEVEL: i64 = 4;
 
-/// Returns the reason why a broker rejects `bootstrap.checkpoint`, if any. `newest` is the highest `metadata.version` level that the
-/// broker's release knows.
+/// Returns the reason why a broker rejects `bootstrap.checkpoint`, if any. `newest` is the highest
+/// `metadata.version` level that the broker's release knows.
 pub fn find_bootstrap_error(
     file: &dyn ReadAt,
     newest: i64,

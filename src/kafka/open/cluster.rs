@@ -1,5 +1,5 @@
-//! Identifies the cluster and node of a log directory from `meta.properties`. A broker compares these files across all its `log.dirs`
-//! before it loads any log.
+//! Identifies the cluster and node of a log directory from `meta.properties`. A broker compares
+//! these files across all its `log.dirs` before it loads any log.
 
 use crate::facts;
 use crate::kafka::format::layout::{self, META_PROPERTIES};
@@ -8,8 +8,9 @@ use crate::kafka::startup::batches::read_small_file;
 use crate::recovery::{Facts, Finding, Location};
 use crate::store::{Store, StorePath};
 
-/// Reports a log directory in the input whose cluster id differs from that of `folder`. A broker that has both directories does not start.
-/// `is_considered` selects the `meta.properties` files to compare.
+/// Reports a log directory in the input whose cluster id differs from that of `folder`. A broker
+/// that has both directories does not start. `is_considered` selects the `meta.properties` files to
+/// compare.
 pub fn other_cluster_finding(
     input: &Store,
     folder: &StorePath,
@@ -27,8 +28,9 @@ pub fn other_cluster_finding(
     Some(startup_refusal_finding(ids::K_OTHER_CLUSTER, &path, facts))
 }
 
-/// Reports partitions that exist in two log directories of the same broker. The broker does not start with such duplicates. They arise when
-/// a partition is recreated while its disk is offline (KAFKA-16234). Replicas on other brokers do not count.
+/// Reports partitions that exist in two log directories of the same broker. The broker does not
+/// start with such duplicates. They arise when a partition is recreated while its disk is offline
+/// (KAFKA-16234). Replicas on other brokers do not count.
 pub fn duplicate_partition_finding(input: &Store, folder: &StorePath) -> Option<Finding> {
     let owner = |folder: &StorePath| {
         let path = folder.join(META_PROPERTIES);
@@ -71,21 +73,22 @@ pub fn duplicate_partition_finding(input: &Store, folder: &StorePath) -> Option<
     Some(startup_refusal_finding(ids::K_PARTITION_TWICE, path, facts))
 }
 
-/// Creates a finding (a reported problem) saying that the broker refuses to start, even if this log directory alone would load. The finding
-/// appears in the headline of the report.
+/// Creates a finding (a reported problem) saying that the broker refuses to start, even if this log
+/// directory alone would load. The finding appears in the headline of the report.
 pub(super) fn startup_refusal_finding(id: &str, path: &StorePath, facts: Facts) -> Finding {
     Finding::startup_blocker(id, Some(Location::whole(path, 0)), facts)
 }
 
-/// Reports a `.lock` file that a running process holds. A leftover file is harmless (`LogManager#lockLogDirs`).
+/// Reports a `.lock` file that a running process holds. A leftover file is harmless
+/// (`LogManager#lockLogDirs`).
 pub fn held_lock_finding(store: &Store) -> Option<Finding> {
     let path = StorePath::new(layout::LOCK);
     let is_held = store.get(&path)?.is_locked();
     is_held.then(|| startup_refusal_finding(ids::K_LOCK_HELD, &path, facts! {}))
 }
 
-/// Returns the base offset and size of a partition's newest segment. If a partition exists twice, the copy with the lower values is the
-/// stale one.
+/// Returns the base offset and size of a partition's newest segment. If a partition exists twice,
+/// the copy with the lower values is the stale one.
 fn newest_segment_base_and_size(input: &Store, partition: &StorePath) -> (i64, u64) {
     let entries = input.list(partition).unwrap_or_default();
     let logs = entries
@@ -110,13 +113,15 @@ pub fn is_kraft_meta_properties(store: &Store, path: &StorePath) -> bool {
     read_property(store, path, "version").as_deref() == Some("1")
 }
 
-/// Returns true if the directory was created under ZooKeeper, and has no metadata log from a migration to KRaft.
+/// Returns true if the directory was created under ZooKeeper, and has no metadata log from a
+/// migration to KRaft.
 pub(crate) fn is_zookeeper_directory(store: &Store) -> bool {
     let version = read_property(store, &StorePath::new(META_PROPERTIES), "version");
     version.as_deref() == Some("0") && !store.is_dir(&StorePath::new(layout::METADATA_DIR))
 }
 
-/// Reads one property from a file that Java's `Properties` wrote. Escapes are not handled, because the names and ids in it need none.
+/// Reads one property from a file that Java's `Properties` wrote. Escapes are not handled, because
+/// the names and ids in it need none.
 pub fn read_property(store: &Store, path: &StorePath, name: &str) -> Option<String> {
     let bytes = read_small_file(&**store.get(path)?).ok()?;
     let text = String::from_utf8_lossy(&bytes);

@@ -1,8 +1,9 @@
-//! Rebuilds the KRaft metadata image (partition assignments and configs) from the broker's local copy of the metadata log. It replays the
-//! newest complete snapshot and then the records after it.
+//! Rebuilds the KRaft metadata image (partition assignments and configs) from the broker's local
+//! copy of the metadata log. It replays the newest complete snapshot and then the records after it.
 //!
-//! The image is only as recent as that copy. A real broker fetches newer records from the controllers before it loads its logs.
-//! Source: `MetadataLoader`, `MetadataBatchLoader`, `MetadataDelta#replay`.
+//! The image is only as recent as that copy. A real broker fetches newer records from the
+//! controllers before it loads its logs. Source: `MetadataLoader`, `MetadataBatchLoader`,
+//! `MetadataDelta#replay`.
 
 use crate::decode::num::u64_of;
 use crate::kafka::contents::next_batch::IntactBatchFinder;
@@ -27,7 +28,8 @@ pub struct ClusterImage {
     brokers: ConfigsByResource,
     /// The offset after the last replayed record.
     pub end: i64,
-    /// The first location at which records are missing: a snapshot without a footer, a gap in the offsets, or an unreadable record.
+    /// The first location at which records are missing: a snapshot without a footer, a gap in the
+    /// offsets, or an unreadable record.
     pub first_hole: Option<Location>,
     /// True if a segment ends inside a batch, as it does if the last writes did not reach the disk.
     has_torn_segment: bool,
@@ -43,10 +45,11 @@ pub struct ClusterImage {
     pub(crate) registered: BTreeMap<i64, i64>,
     /// The first producer id that no broker has been given.
     pub(crate) next_producer_id: i64,
-    /// True if a record refers to something, such as a topic, that no earlier record created, or creates a topic whose name is in use.
-    /// A controller fails when it replays that record.
+    /// True if a record refers to something, such as a topic, that no earlier record created, or
+    /// creates a topic whose name is in use. A controller fails when it replays that record.
     pub(crate) has_dangling_record: bool,
-    /// The number of destroyed metadata records that an earlier storescope repair replaced with filler records.
+    /// The number of destroyed metadata records that an earlier storescope repair replaced with
+    /// filler records.
     pub(crate) replaced_records: u64,
 }
 
@@ -66,7 +69,8 @@ pub(crate) struct PartitionAssignment {
     pub isr: Vec<i64>,
     /// Replicas that have left the ISR and still have every committed record.
     pub eligible: Vec<i64>,
-    /// The id of the log directory of each replica, in the order of `replicas`. It is empty before Kafka 3.7.
+    /// The id of the log directory of each replica, in the order of `replicas`. It is empty before
+    /// Kafka 3.7.
     pub directories: Vec<String>,
 }
 
@@ -75,8 +79,9 @@ const TOPIC_RESOURCE: i64 = 2;
 const BROKER_RESOURCE: i64 = 4;
 
 impl ClusterImage {
-    /// Builds the cluster metadata by replaying the local metadata log. Returns `None` if the log is absent, empty or lacks its beginning.
-    /// A real node then fetches the entire log from the controllers.
+    /// Builds the cluster metadata by replaying the local metadata log. Returns `None` if the log
+    /// is absent, empty or lacks its beginning. A real node then fetches the entire log from the
+    /// controllers.
     pub fn read(store: &Store) -> Result<Option<Self>, ReadError> {
         Self::replay(store, MetadataReplay::default())
     }
@@ -92,7 +97,8 @@ impl ClusterImage {
         )
     }
 
-    /// Returns the damaged snapshot `newest`, and any damaged ones before it, if the other files hold all their metadata.
+    /// Returns the damaged snapshot `newest`, and any damaged ones before it, if the other files
+    /// hold all their metadata.
     pub(crate) fn dispensable_snapshots(
         store: &Store,
         newest: &StorePath,
@@ -166,7 +172,8 @@ impl ClusterImage {
         self.first_hole.is_some() || self.has_torn_segment
     }
 
-    /// Returns the dynamic configs of a broker: the cluster-wide defaults, overridden by those of `node`.
+    /// Returns the dynamic configs of a broker: the cluster-wide defaults, overridden by those of
+    /// `node`.
     pub fn of_broker(&self, node: Option<i64>) -> BTreeMap<String, String> {
         let own = node.map(|node| node.to_string()).unwrap_or_default();
         let set = ["", &own]
@@ -280,8 +287,8 @@ impl ClusterImage {
     }
 }
 
-/// Returns true if the record is the padded last record of a filler batch. A storescope repair writes such batches over destroyed
-/// records.
+/// Returns true if the record is the padded last record of a filler batch. A storescope repair
+/// writes such batches over destroyed records.
 fn is_filler(record: &MetadataRecord) -> bool {
     let last = record.members.as_ref().and_then(|members| members.last());
     matches!(last, Some(("unknown tag", SchemaValue::Bytes(bytes))) if bytes.starts_with(metadata_record::FILLER_MARK))
@@ -306,7 +313,8 @@ struct MetadataReplay {
 }
 
 impl MetadataReplay {
-    /// Replays a snapshot, or a segment from offset `from`. Stops at damage unless `skips_damage` is set, and returns the position reached.
+    /// Replays a snapshot, or a segment from offset `from`. Stops at damage unless `skips_damage`
+    /// is set, and returns the position reached.
     fn replay_file(
         &mut self,
         store: &Store,
@@ -425,7 +433,8 @@ impl MetadataReplay {
 mod tests {
     use super::*;
 
-    /// A repair that replaces a destroyed `RemoveTopicRecord` with a filler would leave the second case behind.
+    /// A repair that replaces a destroyed `RemoveTopicRecord` with a filler would leave the second
+    /// case behind.
     #[test]
     fn a_topic_can_be_created_again_only_after_it_was_removed() {
         let create = |id| [&[1, 2, 0, 6][..], b"again", &[id; 16], &[0]].concat();

@@ -1,7 +1,9 @@
-//! Infers which Kafka release wrote a log directory. Each piece of evidence gives a lower or upper bound on the release.
+//! Infers which Kafka release wrote a log directory. Each piece of evidence gives a lower or upper
+//! bound on the release.
 //!
-//! The newest data decides, because a directory survives broker upgrades. A file that only later releases write is evidence. Its absence is
-//! evidence only if the files around it are those that an earlier release would leave.
+//! The newest data decides, because a directory survives broker upgrades. A file that only later
+//! releases write is evidence. Its absence is evidence only if the files around it are those that
+//! an earlier release would leave.
 
 use super::cluster::is_zookeeper_directory;
 use super::cluster_image::ClusterImage;
@@ -44,8 +46,8 @@ pub fn detect_release(store: &Store) -> Result<DetectedVersion<SupportedRelease>
         );
     }
     let mut detected = DetectedVersion::from_hints(hints);
-    // Most clusters run the Kafka version that introduced their `metadata.version`, so prefer that version's newest patch release. Later
-    // releases remain candidates.
+    // Most clusters run the Kafka version that introduced their `metadata.version`, so prefer that
+    // version's newest patch release. Later releases remain candidates.
     let newest_patch = line.and_then(|line| {
         SupportedRelease::all_proved()
             .into_iter()
@@ -62,7 +64,8 @@ pub fn detect_release(store: &Store) -> Result<DetectedVersion<SupportedRelease>
     Ok(detected)
 }
 
-/// Returns the release line that introduced a level of `metadata.version`. Source: `MetadataVersion` (4.4).
+/// Returns the release line that introduced a level of `metadata.version`. Source:
+/// `MetadataVersion` (4.4).
 pub(crate) fn release_line_for_metadata_version(level: i64) -> Option<&'static str> {
     const FIRST_LEVELS: [(i64, &str); 12] = [
         (4, "3.3"),
@@ -84,7 +87,8 @@ pub(crate) fn release_line_for_metadata_version(level: i64) -> Option<&'static s
         .map(|(_, line)| line)
 }
 
-/// Collects evidence from `.kafka_cleanshutdown`, which is empty up to 3.6 and holds the broker's epoch from 3.7.
+/// Collects evidence from `.kafka_cleanshutdown`, which is empty up to 3.6 and holds the broker's
+/// epoch from 3.7.
 fn add_clean_shutdown_evidence(store: &Store, hints: &mut Vec<VersionHint>) {
     let path = StorePath::new(layout::CLEAN_SHUTDOWN_FILE);
     let Some(size) = store.get(&path).map(|file| file.size()) else {
@@ -142,8 +146,8 @@ fn add_file_evidence(store: &Store, hints: &mut Vec<VersionHint>) {
     }
 }
 
-/// Collects evidence from KRaft files. `kafka-storage.sh` writes `bootstrap.checkpoint` from 3.3, dynamic voters came with 3.9, and
-/// 4.0 removed ZooKeeper mode.
+/// Collects evidence from KRaft files. `kafka-storage.sh` writes `bootstrap.checkpoint` from 3.3,
+/// dynamic voters came with 3.9, and 4.0 removed ZooKeeper mode.
 fn add_kraft_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Result<(), ReadError> {
     let mut since = |line, id, path: &StorePath| {
         let bound = VersionBound::Since(line);

@@ -1,8 +1,9 @@
 //! Joins the several log directories of one broker (`log.dirs`) into one store.
 //!
-//! A broker loads each directory by itself, but its metadata and its consumer groups cover all of them. The joined store gives the same
-//! result as long as no partition is in two directories, and all of them agree on whether the shutdown was clean. A corrupt
-//! checkpoint takes its directory offline, so the joined store has that file in place of the merged one.
+//! A broker loads each directory by itself, but its metadata and its consumer groups cover all of
+//! them. The joined store gives the same result as long as no partition is in two directories, and
+//! all of them agree on whether the shutdown was clean. A corrupt checkpoint takes its directory
+//! offline, so the joined store has that file in place of the merged one.
 
 use super::cluster::read_property;
 use crate::facts;
@@ -23,7 +24,8 @@ pub(crate) const CHECKPOINTS: [&str; 4] = [
     layout::CLEANER_OFFSETS,
 ];
 
-/// Returns the main directory if `folders` are several log directories of one broker that can be joined.
+/// Returns the main directory if `folders` are several log directories of one broker that can be
+/// joined.
 ///
 /// The main directory is the one with the metadata log, or else the first.
 pub(crate) fn main_directory_if_mergeable<'f>(
@@ -53,7 +55,8 @@ pub(crate) fn main_directory_if_mergeable<'f>(
     let mut shutdowns = BTreeSet::new();
     for folder in folders {
         let partitions = partition_folder_names(input, folder);
-        // A directory that holds only the metadata log never has a clean shutdown file, so skip it when comparing how the broker stopped.
+        // A directory that holds only the metadata log never has a clean shutdown file, so skip it
+        // when comparing how the broker stopped.
         if partitions.iter().any(|name| name != layout::METADATA_DIR) {
             shutdowns.insert(is_clean(folder));
         }
@@ -65,8 +68,8 @@ pub(crate) fn main_directory_if_mergeable<'f>(
     (shutdowns.len() <= 1).then_some(main)
 }
 
-/// Merges a broker's log directories into one: the files of `main`, plus the partitions and checkpoint entries of all `folders`. Also
-/// returns a finding that tells the user about the merge.
+/// Merges a broker's log directories into one: the files of `main`, plus the partitions and
+/// checkpoint entries of all `folders`. Also returns a finding that tells the user about the merge.
 pub(crate) fn merge_log_directories(
     input: &Store,
     main: &StorePath,

@@ -8,7 +8,8 @@ use crate::kafka::startup::log_dir::parse_offset_checkpoint;
 use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
 
-/// The name endings of files that need no write permission, because the broker only reads them or replaces them by a rename.
+/// The name endings of files that need no write permission, because the broker only reads them or
+/// replaces them by a rename.
 const READ_ONLY_ENDINGS: [&str; 6] = [
     layout::META_PROPERTIES,
     layout::QUORUM_STATE,
@@ -18,8 +19,8 @@ const READ_ONLY_ENDINGS: [&str; 6] = [
     "partition.metadata",
 ];
 
-/// Returns a function that tells which access (read, write or none) the broker needs to each path of a log directory. See
-/// [`crate::broker::Broker::file_uses`].
+/// Returns a function that tells which access (read, write or none) the broker needs to each path
+/// of a log directory. See [`crate::broker::Broker::file_uses`].
 pub(crate) fn file_access_classifier<'s>(
     store: &'s Store,
     policy: &ReleaseBehavior,
@@ -44,8 +45,9 @@ pub(crate) fn file_access_classifier<'s>(
     })
 }
 
-/// Returns, for each partition, the base offset of the segment that holds the recovery point. Startup does not open the indexes of earlier
-/// segments. Internal topics are left out, because the broker reads them from their first segment.
+/// Returns, for each partition, the base offset of the segment that holds the recovery point.
+/// Startup does not open the indexes of earlier segments. Internal topics are left out, because the
+/// broker reads them from their first segment.
 fn recovery_point_segment_bases(
     store: &Store,
     policy: &ReleaseBehavior,
@@ -60,7 +62,8 @@ fn recovery_point_segment_bases(
         let is_users_log = path.name().ends_with(layout::LOG) && !folder.as_str().starts_with("__");
         (is_users_log && base <= *points.get(folder.as_str())?).then_some((folder, base))
     };
-    // The files are in name order, so later matches overwrite earlier ones and the map keeps each partition's last matching segment.
+    // The files are in name order, so later matches overwrite earlier ones and the map keeps each
+    // partition's last matching segment.
     store
         .files()
         .filter_map(|(path, _)| segment_up_to_point(path))

@@ -8,7 +8,8 @@ use std::collections::BTreeMap;
 
 const ID_KEYS: [&str; 2] = ["node.id", "broker.id"];
 
-/// Returns the IDs and the partitions of a log directory, or `None` if it has no `meta.properties` with a node ID.
+/// Returns the IDs and the partitions of a log directory, or `None` if it has no `meta.properties`
+/// with a node ID.
 pub(crate) fn of_directory(directory: &Store) -> Option<DirectoryEvidence> {
     let read = |key| read_property(directory, &StorePath::new(META_PROPERTIES), key);
     let node = ID_KEYS.into_iter().find_map(read)?;

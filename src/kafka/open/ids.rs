@@ -1,7 +1,8 @@
-//! Validates the cluster, node and directory ids in `meta.properties`. A KRaft broker reads the files of all its directories before it
-//! opens any log, and does not start if they are invalid.
+//! Validates the cluster, node and directory ids in `meta.properties`. A KRaft broker reads the
+//! files of all its directories before it opens any log, and does not start if they are invalid.
 //!
-//! Source: `KafkaRaftServer#initializeLogDirs`, `MetaProperties$Builder`, `MetaPropertiesEnsemble#verify` (3.9, 4.4).
+//! Source: `KafkaRaftServer#initializeLogDirs`, `MetaProperties$Builder`,
+//! `MetaPropertiesEnsemble#verify` (3.9, 4.4).
 
 use super::cluster::{self, startup_refusal_finding};
 use crate::broker::RecoveryOptions;
@@ -49,8 +50,8 @@ struct MetaPropertiesIds {
     directory: Option<u128>,
 }
 
-/// Returns the reason why a broker with these directories does not start, if any. The metadata log directory must be first in `dirs`.
-/// `node` is the configured node id, if known.
+/// Returns the reason why a broker with these directories does not start, if any. The metadata log
+/// directory must be first in `dirs`. `node` is the configured node id, if known.
 pub fn find_meta_properties_error(
     dirs: &[LogDirMeta<'_>],
     node: Option<i32>,
@@ -105,8 +106,9 @@ pub fn find_meta_properties_error(
 /// Directory ids below this value are reserved for lost or unknown directories.
 const RESERVED_DIRECTORY_IDS: u128 = 100;
 
-/// Returns a finding if the directory's `meta.properties` stops the broker from starting. The check runs only for KRaft brokers, which are
-/// recognised by a metadata log, by `process.roles` or by the file's version.
+/// Returns a finding if the directory's `meta.properties` stops the broker from starting. The check
+/// runs only for KRaft brokers, which are recognised by a metadata log, by `process.roles` or by
+/// the file's version.
 pub fn finding(store: &Store, options: &RecoveryOptions) -> Option<Finding> {
     let path = StorePath::new(layout::META_PROPERTIES);
     let has_metadata_log = store.is_dir(&StorePath::new(METADATA_DIR));
@@ -148,8 +150,9 @@ pub(crate) fn is_empty_directory(store: &Store) -> bool {
     store.is_listed().is_ok() && store.files().all(|(path, _)| path.name() == layout::LOCK)
 }
 
-/// Reports a log directory in the input whose ids conflict with those of `folder`. Such a conflict stops the broker from starting. An input
-/// with several metadata logs is not checked, because it comes from several nodes. A differing cluster id is reported by
+/// Reports a log directory in the input whose ids conflict with those of `folder`. Such a conflict
+/// stops the broker from starting. An input with several metadata logs is not checked, because it
+/// comes from several nodes. A differing cluster id is reported by
 /// [`cluster::other_cluster_finding`] instead.
 pub fn conflicting_dir_ids_finding(input: &Store, folder: &StorePath) -> Option<Finding> {
     let marks = [layout::META_PROPERTIES, layout::RECOVERY_POINTS];
@@ -204,8 +207,8 @@ pub fn conflicting_dir_ids_finding(input: &Store, folder: &StorePath) -> Option<
 /// The most directories that are compared. No real broker has more disks.
 const MAX_DIRS: usize = 128;
 
-/// Returns true if the `meta.properties` at `path` can be parsed. A file that cannot be parsed only takes its own directory offline, and
-/// its ids are not compared with those of other directories.
+/// Returns true if the `meta.properties` at `path` can be parsed. A file that cannot be parsed only
+/// takes its own directory offline, and its ids are not compared with those of other directories.
 pub fn is_readable(store: &Store, path: &StorePath) -> bool {
     let bytes = store
         .get(path)

@@ -1,4 +1,5 @@
-//! Builds a log directory around segments that were provided without one: a partition folder under any name, or single files.
+//! Builds a log directory around segments that were provided without one: a partition folder under
+//! any name, or single files.
 
 use crate::decode::num::usize_of;
 use crate::facts;
@@ -13,8 +14,8 @@ use crate::store::{ReadAt, ReadWindow, Store, StorePath};
 /// The folder for segments whose partition is not known.
 const UNKNOWN_PARTITION: &str = "unknown-0";
 
-/// Builds a log directory around segment files that the user provided without one. Returns `None` if no top-level file is recognised as a
-/// segment, by name or by content.
+/// Builds a log directory around segment files that the user provided without one. Returns `None`
+/// if no top-level file is recognised as a segment, by name or by content.
 pub(crate) fn wrap_loose_segments(input: &Store) -> Option<(Store, Vec<Finding>)> {
     if super::is_lone_partition(input) {
         return Some((super::as_log_dir(input), Vec::new()));
@@ -50,10 +51,11 @@ fn partition_from_copy_name(name: &str) -> &str {
     partition.unwrap_or(UNKNOWN_PARTITION)
 }
 
-/// Returns the segment file name that a broker would give this file, or `None` if the file is not a segment with a valid first batch.
+/// Returns the segment file name that a broker would give this file, or `None` if the file is not a
+/// segment with a valid first batch.
 fn infer_segment_file_name(name: &str, file: &dyn ReadAt) -> Option<StorePath> {
-    // Metadata snapshots and `.deleted`, `.cleaned` or `.swap` files also begin with a valid batch, so they are excluded by their
-    // extension.
+    // Metadata snapshots and `.deleted`, `.cleaned` or `.swap` files also begin with a valid batch,
+    // so they are excluded by their extension.
     let number = name
         .get(..20)
         .filter(|number| number.bytes().all(|byte| byte.is_ascii_digit()));

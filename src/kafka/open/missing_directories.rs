@@ -1,4 +1,5 @@
-//! Detects that the input has only some of a broker's directories. A verdict on them would not hold for the broker.
+//! Detects that the input has only some of a broker's directories. A verdict on them would not hold
+//! for the broker.
 
 use super::cluster::{is_kraft_meta_properties, read_node_id, read_property};
 use super::cluster_image::ClusterImage;
@@ -14,8 +15,8 @@ use std::collections::BTreeSet;
 /// The start of the directory ids that Kafka reserves for "unassigned", "lost" and "migrating".
 const RESERVED_ID_PREFIX: &str = "AAAAAAAAAAAAAAAAAAAA";
 
-/// Returns a limiting finding if a directory of the broker is not in the input. The settings decide if they list the directories.
-/// Otherwise the KRaft metadata (`image`) does.
+/// Returns a limiting finding if a directory of the broker is not in the input. The settings decide
+/// if they list the directories. Otherwise the KRaft metadata (`image`) does.
 pub(crate) fn missing_directories_finding(
     store: &Store,
     options: &RecoveryOptions,
@@ -57,7 +58,8 @@ fn directory_in_settings(store: &Store, configured: &BTreeSet<&str>) -> Option<F
     ))
 }
 
-/// Every KRaft node has a metadata log, so a directory of partitions without one is not the node's only directory.
+/// Every KRaft node has a metadata log, so a directory of partitions without one is not the node's
+/// only directory.
 fn absent_metadata_log(store: &Store) -> Option<Finding> {
     let is_partition =
         |dir: &StorePath| layout::parse_dir_name(dir.as_str(), &DirSuffix::ALL).is_some();
@@ -74,8 +76,8 @@ fn absent_metadata_log(store: &Store) -> Option<Finding> {
     })
 }
 
-/// From Kafka 3.7 the metadata has the id of the directory that holds each replica. Before that, any absent replica may be in another
-/// directory.
+/// From Kafka 3.7 the metadata has the id of the directory that holds each replica. Before that,
+/// any absent replica may be in another directory.
 fn directory_in_metadata(store: &Store, image: &ClusterImage) -> Option<Finding> {
     let node = read_node_id(store)?;
     let directories = store

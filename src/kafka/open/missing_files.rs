@@ -6,8 +6,9 @@ use crate::kafka::ids;
 use crate::recovery::{Finding, Severity};
 use crate::store::{Store, StorePath};
 
-/// Returns the paths of the clean shutdown file and the recovery point checkpoint if the input has only partition folders. A real log
-/// directory always has top-level files, so these two were probably left out of the copy.
+/// Returns the paths of the clean shutdown file and the recovery point checkpoint if the input has
+/// only partition folders. A real log directory always has top-level files, so these two were
+/// probably left out of the copy.
 pub fn missing_top_level_files(store: &Store) -> Vec<StorePath> {
     let has_own_file = store
         .files()
@@ -20,8 +21,8 @@ pub fn missing_top_level_files(store: &Store) -> Vec<StorePath> {
         .into()
 }
 
-/// Reports a directory that was probably copied with `*`, which skips hidden files. A crash leaves `.lock` and a clean shutdown leaves
-/// `.kafka_cleanshutdown`, so one of them should exist.
+/// Reports a directory that was probably copied with `*`, which skips hidden files. A crash leaves
+/// `.lock` and a clean shutdown leaves `.kafka_cleanshutdown`, so one of them should exist.
 pub(crate) fn missing_hidden_files_finding(input: &Store, folder: &StorePath) -> Option<Finding> {
     let has = |name| input.get(&folder.join(name)).is_some();
     let is_missing =

@@ -1,4 +1,5 @@
-//! Recognises a Kafka log directory in the input files, and checks what a broker validates before it loads any log.
+//! Recognises a Kafka log directory in the input files, and checks what a broker validates before
+//! it loads any log.
 //!
 //! | module | purpose |
 //! |---|---|
@@ -35,8 +36,8 @@ pub mod server_properties;
 use super::format::layout::{self, DirSuffix};
 use crate::store::{Store, StorePath};
 
-/// Returns true if a folder is a Kafka log directory. It must contain a partition folder with a segment, or any folder together with the
-/// clean shutdown file or a checkpoint.
+/// Returns true if a folder is a Kafka log directory. It must contain a partition folder with a
+/// segment, or any folder together with the clean shutdown file or a checkpoint.
 pub fn is_log_dir(store: &Store, dir: &StorePath) -> bool {
     let entries = store.list(dir).unwrap_or_default();
     let has_own_file = entries.iter().any(|entry| {

@@ -1,6 +1,8 @@
-//! Settings that stop a broker before it opens a log: invalid values, and values that contradict each other or the directory.
+//! Settings that stop a broker before it opens a log: invalid values, and values that contradict
+//! each other or the directory.
 //!
-//! Source: `KafkaConfig#validateValues`, `KafkaServer#startup`, `QuorumState#initialize` (3.7, 3.8).
+//! Source: `KafkaConfig#validateValues`, `KafkaServer#startup`, `QuorumState#initialize` (3.7,
+//! 3.8).
 
 use super::cluster::{is_kraft_meta_properties, is_zookeeper_directory, read_property};
 use crate::broker::RecoveryOptions;
@@ -65,7 +67,8 @@ pub(crate) fn provided_setting_findings(
     })
 }
 
-/// Reports a broker in ZooKeeper mode that is to be started with Kafka 4, which exits without `process.roles`.
+/// Reports a broker in ZooKeeper mode that is to be started with Kafka 4, which exits without
+/// `process.roles`.
 fn zookeeper_removed_finding(
     store: &Store,
     options: &RecoveryOptions,
@@ -74,7 +77,8 @@ fn zookeeper_removed_finding(
     let path = StorePath::new(layout::META_PROPERTIES);
     let roles = options.settings.get("process.roles");
     let has_roles = roles.is_some_and(|roles| !roles.trim().is_empty());
-    // A migrated broker keeps version 0 in `meta.properties`, but has given each of its directories an id.
+    // A migrated broker keeps version 0 in `meta.properties`, but has given each of its directories
+    // an id.
     let is_unmigrated =
         is_zookeeper_directory(store) && read_property(store, &path, "directory.id").is_none();
     let uses_zookeeper = is_unmigrated
@@ -105,7 +109,8 @@ fn configured_voters(options: &RecoveryOptions) -> BTreeSet<i64> {
     voters.into_iter().flatten().collect()
 }
 
-/// Returns the first conflict between settings, as a pair: the configured setting, and what that setting requires.
+/// Returns the first conflict between settings, as a pair: the configured setting, and what that
+/// setting requires.
 fn setting_conflict(
     store: &Store,
     options: &RecoveryOptions,
@@ -158,7 +163,8 @@ fn setting_conflict(
     }
 }
 
-/// Reports that `quorum-state` lists different controllers than `controller.quorum.voters` does. Up to 3.7, the node then exits.
+/// Reports that `quorum-state` lists different controllers than `controller.quorum.voters` does. Up
+/// to 3.7, the node then exits.
 fn changed_voters_finding(
     store: &Store,
     options: &RecoveryOptions,

@@ -1,9 +1,11 @@
-//! Reads from the metadata log which other nodes have a copy of each partition, and of the metadata log itself.
+//! Reads from the metadata log which other nodes have a copy of each partition, and of the metadata
+//! log itself.
 //!
-//! A ZooKeeper broker has no such log. The options or its settings then suggest one state for all partitions.
+//! A ZooKeeper broker has no such log. The options or its settings then suggest one state for all
+//! partitions.
 //!
-//! A copy of the metadata that has lost records cannot show that another replica is still in sync. Even
-//! an intact copy can lag, so plans that rely on another replica say what to verify first.
+//! A copy of the metadata that has lost records cannot show that another replica is still in sync.
+//! Even an intact copy can lag, so plans that rely on another replica say what to verify first.
 
 use super::cluster::read_node_id;
 use super::cluster_image::ClusterImage;
@@ -49,7 +51,8 @@ impl NodeReplicationState {
         )
     }
 
-    /// Determines the replication state from cluster metadata (`image`) that the caller has already read from the metadata log.
+    /// Determines the replication state from cluster metadata (`image`) that the caller has already
+    /// read from the metadata log.
     pub fn from_image(
         store: &Store,
         options: &RecoveryOptions,
@@ -102,7 +105,8 @@ impl NodeReplicationState {
             Some(_) if is_outdated => (ReplicationRole::Unknown, PremiseState::Given),
             _ if image.is_some() => (ReplicationRole::Unknown, PremiseState::Read),
             Some(_) => (ReplicationRole::Follower, PremiseState::Given),
-            // If the other nodes' files are at hand, a plan copies what they have and nothing needs to be assumed.
+            // If the other nodes' files are at hand, a plan copies what they have and nothing needs
+            // to be assumed.
             None if store.replicas.is_empty() && settings_suggest_replicas(options) => {
                 (ReplicationRole::Follower, PremiseState::Inferred)
             }
@@ -140,7 +144,8 @@ impl NodeReplicationState {
             .all(|role| *role == ReplicationRole::Follower)
     }
 
-    /// Counts the partitions that the metadata assigns to this node, and that have no folder in `store`.
+    /// Counts the partitions that the metadata assigns to this node, and that have no folder in
+    /// `store`.
     pub fn count_absent_partitions(&self, store: &Store) -> usize {
         self.assigned
             .iter()

@@ -1,5 +1,5 @@
-//! Finds and parses `server.properties` as the broker does. If it is provided with a log directory, it supplies settings that the data
-//! files cannot show.
+//! Finds and parses `server.properties` as the broker does. If it is provided with a log directory,
+//! it supplies settings that the data files cannot show.
 
 use super::cluster::is_kraft_meta_properties;
 use crate::broker::BrokerConf;
@@ -25,7 +25,8 @@ const DISTRIBUTION_PATHS: [&str; 3] = [
     "etc/kafka/server.properties",
 ];
 
-/// Finds the broker configuration in the input, at the top level or where a Kafka distribution keeps it.
+/// Finds the broker configuration in the input, at the top level or where a Kafka distribution
+/// keeps it.
 pub fn find(input: &Store) -> Option<BrokerConf> {
     let packaged = DISTRIBUTION_PATHS.map(StorePath::new);
     let at_top = input.files().filter(|(path, _)| {
@@ -40,7 +41,8 @@ pub fn find(input: &Store) -> Option<BrokerConf> {
             read_if(path.clone(), &**file, |key| IDENTIFYING_KEYS.contains(&key))
         })
         .collect();
-    // A distribution has one file for ZooKeeper and one for KRaft. The log directories show which is in use.
+    // A distribution has one file for ZooKeeper and one for KRaft. The log directories show which
+    // is in use.
     let has_roles = |conf: &BrokerConf| conf.settings.contains_key("process.roles");
     let mut metas = input.files().map(|(path, _)| path);
     let without =
@@ -49,8 +51,9 @@ pub fn find(input: &Store) -> Option<BrokerConf> {
     (!found.is_empty()).then(|| found.swap_remove(fits.unwrap_or(0)))
 }
 
-/// Reads the settings that affect startup from a file that the user chose. It may hold only the lines that differ from the defaults.
-/// Returns `None` if the file is unreadable or has no broker setting.
+/// Reads the settings that affect startup from a file that the user chose. It may hold only the
+/// lines that differ from the defaults. Returns `None` if the file is unreadable or has no broker
+/// setting.
 pub fn read(file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
     read_if(file, bytes, |key| {
         [IDENTIFYING_KEYS.as_slice(), &SETTINGS, &constraints::KEYS]
@@ -60,7 +63,8 @@ pub fn read(file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
     })
 }
 
-/// Reads the settings that affect startup, if the file has a key that `identifies` a broker configuration.
+/// Reads the settings that affect startup, if the file has a key that `identifies` a broker
+/// configuration.
 fn read_if(
     file: StorePath,
     bytes: &dyn ReadAt,
@@ -74,9 +78,10 @@ fn read_if(
     let mut host_settings = all.clone();
     host_settings.retain(|key, _| DIRECTORY_KEYS.contains(&key.as_str()));
     mark_provided_values(&mut all);
-    // The settings that only `constraints` checks include listeners, which contain host names. Kept settings end up in exported support
-    // bundles, so keep these only if they stop the broker.
-    // The version is not known yet, and these two stand for the versions with the fewest and the most constraints.
+    // The settings that only `constraints` checks include listeners, which contain host names. Kept
+    // settings end up in exported support bundles, so keep these only if they stop the broker. The
+    // version is not known yet, and these two stand for the versions with the fewest and the most
+    // constraints.
     let is_violated = [false, true].into_iter().any(|is_new| {
         constraints::first_violated_constraint(&all, &|line| is_new && line != "4.2").is_some()
     });

@@ -1,4 +1,5 @@
-//! Checks the settings of `server.properties` that recovery does not use against each other: listeners, timeouts and buffers.
+//! Checks the settings of `server.properties` that recovery does not use against each other:
+//! listeners, timeouts and buffers.
 //!
 //! Source: `KafkaConfig#validateValues`, `CoreUtils#listenerListToEndPoints` (3.9, 4.1).
 
@@ -11,7 +12,8 @@ type Settings = BTreeMap<String, String>;
 /// A violated constraint: the configured setting, and what that setting requires.
 type SettingViolation = (&'static str, &'static str);
 
-/// The settings that do not affect recovery and are read only to check that `server.properties` is consistent.
+/// The settings that do not affect recovery and are read only to check that `server.properties` is
+/// consistent.
 pub(crate) const KEYS: [&str; 17] = [
     "listeners",
     "advertised.listeners",
@@ -52,7 +54,8 @@ pub(crate) type IsSince<'r> = &'r dyn Fn(&str) -> bool;
 
 const PROTOCOLS: [&str; 4] = ["PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"];
 
-/// Returns the first constraint that the settings violate. A constraint on a value from a config provider is not checked.
+/// Returns the first constraint that the settings violate. A constraint on a value from a config
+/// provider is not checked.
 pub(crate) fn first_violated_constraint(
     settings: &Settings,
     is_since: IsSince<'_>,
@@ -190,8 +193,8 @@ fn has_shared_port(listeners: &[Listener<'_>]) -> bool {
     fixed.any(|listener| !taken.insert((listener.port, listener.host.contains(':'))))
 }
 
-/// Returns the listener names that have a security protocol. Controller listeners are plaintext by default, unless another listener is
-/// secured.
+/// Returns the listener names that have a security protocol. Controller listeners are plaintext by
+/// default, unless another listener is secured.
 fn listener_names_with_protocol(
     settings: &Settings,
     bound: &BTreeSet<String>,
@@ -207,7 +210,8 @@ fn listener_names_with_protocol(
     implied.chain(PROTOCOLS.map(str::to_owned)).collect()
 }
 
-/// Returns true if this node's own entry in `controller.quorum.voters` names a local port on which it does not listen.
+/// Returns true if this node's own entry in `controller.quorum.voters` names a local port on which
+/// it does not listen.
 fn has_voter_port_without_listener(settings: &Settings, bound: &[Listener<'_>]) -> bool {
     let own = split_list(setting_text(settings, VOTERS)).filter_map(|voter| {
         let (id, address) = voter.split_once('@')?;
@@ -223,8 +227,8 @@ fn has_voter_port_without_listener(settings: &Settings, bound: &[Listener<'_>]) 
             .any(|port| bound.iter().all(|own| own.port != *port))
 }
 
-/// Returns the first violated listener constraint. Without a `listeners` line nothing is checked, because a start script often supplies
-/// that setting with `--override`.
+/// Returns the first violated listener constraint. Without a `listeners` line nothing is checked,
+/// because a start script often supplies that setting with `--override`.
 fn listener_violation(settings: &Settings, is_since: IsSince<'_>) -> Option<SettingViolation> {
     const FORM: &str = "NAME://HOST:PORT,...";
     const INTER_BROKER: &str = "inter.broker.listener.name";
@@ -242,7 +246,8 @@ fn listener_violation(settings: &Settings, is_since: IsSince<'_>) -> Option<Sett
     };
     let controllers = split_list(setting_text(settings, "controller.listener.names"));
     let controllers: BTreeSet<String> = controllers.map(str::to_ascii_uppercase).collect();
-    // The broker compares these names as they are written with the upper-case names of its listeners.
+    // The broker compares these names as they are written with the upper-case names of its
+    // listeners.
     let has_lower_case_controller = setting_text(settings, "controller.listener.names")
         .contains(|letter: char| letter.is_ascii_lowercase());
     // A controller listener may be bound to the wildcard address, but not advertised with it.

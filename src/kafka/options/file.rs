@@ -1,6 +1,7 @@
 //! Validates the lines of `server.properties` as the broker does.
 //!
-//! Kafka trims every value, ignores keys that it does not know, and exits if a value has the wrong type or is out of range.
+//! Kafka trims every value, ignores keys that it does not know, and exits if a value has the wrong
+//! type or is out of range.
 //!
 //! Source: `ConfigDef#parseType`, `KafkaConfig`.
 
@@ -15,13 +16,15 @@ pub(crate) const VOTERS: &str = "controller.quorum.voters";
 pub(crate) const ZOOKEEPER: &str = "zookeeper.connect";
 /// The setting that can switch compaction off. It does not affect log recovery.
 pub(crate) const CLEANER_ENABLED: &str = "log.cleaner.enable";
-/// Replaces a value that a config provider supplies when the broker starts. It passes every check, because the real value is unknown.
+/// Replaces a value that a config provider supplies when the broker starts. It passes every check,
+/// because the real value is unknown.
 pub(crate) const PROVIDED: &str = "${config.providers}";
 
 const TYPES: &str = include_str!("types.tsv");
 
-/// Replaces each value that has a variable such as `${env:NAME}` with [`PROVIDED`]. Kafka resolves the variables before it checks any value,
-/// and leaves those of an undeclared provider as they are (`AbstractConfig#resolveConfigVariables`).
+/// Replaces each value that has a variable such as `${env:NAME}` with [`PROVIDED`]. Kafka resolves
+/// the variables before it checks any value, and leaves those of an undeclared provider as they are
+/// (`AbstractConfig#resolveConfigVariables`).
 pub(crate) fn mark_provided_values(settings: &mut BTreeMap<String, String>) {
     let declared = settings
         .get("config.providers")
@@ -45,7 +48,8 @@ pub(crate) fn is_provided(settings: &BTreeMap<String, String>, key: &str) -> boo
     settings.get(key).is_some_and(|value| value == PROVIDED)
 }
 
-/// Returns true if `key` is a setting that only a broker has. Clients share many of the other names.
+/// Returns true if `key` is a setting that only a broker has. Clients share many of the other
+/// names.
 pub(crate) fn is_broker_setting(key: &str) -> bool {
     const PREFIXES: [&str; 9] = [
         "log.",
@@ -61,8 +65,8 @@ pub(crate) fn is_broker_setting(key: &str) -> bool {
     PREFIXES.iter().any(|prefix| key.starts_with(prefix)) && validation_rules(key).next().is_some()
 }
 
-/// Returns a setting's validation rules from `types.tsv`, each with the Kafka versions that it applies to. A rule such as `INT >= 1` needs
-/// no translation, so it is also shown to the user.
+/// Returns a setting's validation rules from `types.tsv`, each with the Kafka versions that it
+/// applies to. A rule such as `INT >= 1` needs no translation, so it is also shown to the user.
 fn validation_rules(key: &str) -> impl Iterator<Item = (&'static str, &'static str)> {
     TYPES.lines().filter_map(move |line| {
         let (versions, rest) = line.split_once('\t')?;
@@ -75,8 +79,8 @@ pub(crate) fn is_rejected_by_any_version(key: &str, value: &str) -> bool {
     validation_rules(key).any(|(_, rule)| !rule_accepts(rule, value))
 }
 
-/// Returns the validation rule that `value` violates, if the broker rejects it. If the rules of the requested release are not known, a
-/// value counts as rejected only if every version rejects it.
+/// Returns the validation rule that `value` violates, if the broker rejects it. If the rules of the
+/// requested release are not known, a value counts as rejected only if every version rejects it.
 pub(crate) fn violated_constraint(
     key: &str,
     value: &str,
@@ -122,7 +126,8 @@ fn rule_accepts(rule: &str, value: &str) -> bool {
     }
 }
 
-/// Returns true if `number` is within `range`, such as `>= 1` or `1..17`. An empty `range` accepts every number.
+/// Returns true if `number` is within `range`, such as `>= 1` or `1..17`. An empty `range` accepts
+/// every number.
 fn is_within_range(range: &str, number: i64) -> bool {
     let range = range.trim_start_matches(">= ");
     let (least, most) = range.split_once("..").unwrap_or((range, ""));

@@ -1,7 +1,9 @@
-//! Builds filler: filler batches that take the place of destroyed ones, so that recovery and consumers get past the damage.
+//! Builds filler: filler batches that take the place of destroyed ones, so that recovery and
+//! consumers get past the damage.
 //!
-//! Lost transaction markers come first, and empty batches cover the remaining bytes and offsets. If an empty batch does not fit, or the
-//! release has none, the filler is a message that repeats the previous offset. A consumer that has passed that offset discards it.
+//! Lost transaction markers come first, and empty batches cover the remaining bytes and offsets. If
+//! an empty batch does not fit, or the release has none, the filler is a message that repeats the
+//! previous offset. A consumer that has passed that offset discards it.
 
 use crate::decode::num::{long_len, long_of, u64_of, usize_of};
 use crate::kafka::analysis::transactions::MissingTransactionMarker;
@@ -15,7 +17,8 @@ use crate::recovery::edit::{Edit, HexBytes};
 use crate::store::{ReadError, ReadWindow, Store, StorePath};
 use std::ops::Range;
 
-/// The maximum size of a filler batch that overwrites damage. Some releases treat a larger batch as corrupt.
+/// The maximum size of a filler batch that overwrites damage. Some releases treat a larger batch as
+/// corrupt.
 const MAX_FILLER_BYTES: u64 = 1_000_000;
 /// The size of a message with an empty key and no value.
 pub(super) const MIN_MESSAGE_BYTES: u64 = 26;
@@ -26,14 +29,15 @@ const CRC: usize = 17;
 pub(super) struct MissingBatchRange {
     pub path: StorePath,
     pub position: u64,
-    /// The size in bytes, or `None` at the end of a segment, where any number of bytes can be appended.
+    /// The size in bytes, or `None` at the end of a segment, where any number of bytes can be
+    /// appended.
     pub size: Option<u64>,
     /// The missing offsets, which no intact batch has and which filler batches may use.
     pub offsets: Range<i64>,
 }
 
-/// Returns the edits that fill a destroyed range with the lost `markers` and filler batches. Markers for which the range has no free
-/// offset or no space are left out.
+/// Returns the edits that fill a destroyed range with the lost `markers` and filler batches.
+/// Markers for which the range has no free offset or no space are left out.
 pub(super) fn fill_hole_with_filler_batches(
     store: &Store,
     read_mode: SegmentReadMode,
@@ -58,7 +62,8 @@ pub(super) fn fill_hole_with_filler_batches(
         .saturating_sub(MARKER_BYTES.saturating_mul(u64_of(placed.len())));
     let mut front = Vec::new();
     for (marker, offset) in placed {
-        // Pad the last marker to cover the rest of the range if no filler batch can follow it, for lack of space or of a free offset.
+        // Pad the last marker to cover the rest of the range if no filler batch can follow it, for
+        // lack of space or of a free offset.
         let is_last = offset.saturating_add(1) == next;
         let absorbs = is_last && (left < HEADER_U64 || next >= hole.offsets.end);
         let padding = if absorbs {
@@ -84,7 +89,8 @@ pub(super) fn fill_hole_with_filler_batches(
     let last_free = hole.offsets.end.saturating_sub(1);
     let mut window = ReadWindow::for_point_reads(&**file);
     while left > 0 {
-        // If the gap needs several batches, leave at least a header's worth of bytes for the next one.
+        // If the gap needs several batches, leave at least a header's worth of bytes for the next
+        // one.
         let size = if left <= MAX_FILLER_BYTES {
             left
         } else {
@@ -116,7 +122,8 @@ pub(super) fn fill_hole_with_filler_batches(
     Ok(edits)
 }
 
-/// Encodes a COMMIT or ABORT marker of `size` bytes. Kafka ignores what follows the coordinator's epoch in the value.
+/// Encodes a COMMIT or ABORT marker of `size` bytes. Kafka ignores what follows the coordinator's
+/// epoch in the value.
 fn encode_transaction_marker(
     marker: &MissingTransactionMarker,
     offset: i64,
@@ -152,8 +159,9 @@ fn encode_transaction_marker(
 
 /// Returns a batch of exactly `size` bytes, by calling `encode` with the right amount of padding.
 ///
-/// Padding alone cannot reach every size, because a varint length grows by a byte at certain values.
-/// In that case the first record's length gets a redundant byte, which Kafka's varint decoder accepts.
+/// Padding alone cannot reach every size, because a varint length grows by a byte at certain
+/// values. In that case the first record's length gets a redundant byte, which Kafka's varint
+/// decoder accepts.
 pub(super) fn encode_batch_padded_to_size(
     size: u64,
     encode: impl Fn(usize) -> Option<Vec<u8>>,
@@ -183,7 +191,8 @@ pub(super) fn encode_batch_padded_to_size(
     Some(bytes)
 }
 
-/// Turns `old_bytes` into a v2 batch with no records. The bytes after the header stay, covered by the checksum but never read.
+/// Turns `old_bytes` into a v2 batch with no records. The bytes after the header stay, covered by
+/// the checksum but never read.
 fn empty_batch(old_bytes: &[u8], first: i64, last: i64) -> Vec<u8> {
     let no_epoch = [0xff; 4];
     let magic = [2];
@@ -212,7 +221,8 @@ fn empty_batch(old_bytes: &[u8], first: i64, last: i64) -> Vec<u8> {
     new_bytes
 }
 
-/// Turns `old_bytes` into a v0 message of the same size with no value. The remaining old bytes become its key.
+/// Turns `old_bytes` into a v0 message of the same size with no value. The remaining old bytes
+/// become its key.
 fn placeholder_message(old_bytes: &[u8], offset: i64) -> Vec<u8> {
     let size = long_of(u64_of(old_bytes.len()));
     let no_crc = [0; 4];

@@ -1,4 +1,5 @@
-//! Raises the message size limit for Kafka 0.8 to 0.10, whose recovery truncates at a message above it.
+//! Raises the message size limit for Kafka 0.8 to 0.10, whose recovery truncates at a message above
+//! it.
 
 use super::served_partitions;
 use crate::broker::RecoveryOptions;
@@ -18,7 +19,8 @@ use std::collections::BTreeMap;
 const TOPIC_LIMIT_KEY: &str = "max.message.bytes";
 const BROKER_LIMIT_KEY: &str = "message.max.bytes";
 
-/// Returns a repair that raises the message size limit, so that recovery accepts every valid message. Returns `None` if none is too large.
+/// Returns a repair that raises the message size limit, so that recovery accepts every valid
+/// message. Returns `None` if none is too large.
 pub(super) fn raise_message_size_limit(
     store: &Store,
     options: &RecoveryOptions,

@@ -1,11 +1,16 @@
-//! Repairs the metadata log of a cluster's only controller. If startup truncates that log, the broker no longer knows its topics.
+//! Repairs the metadata log of a cluster's only controller. If startup truncates that log, the
+//! broker no longer knows its topics.
 //!
-//! KRaft accepts neither an empty batch nor a gap in the offsets, so a destroyed range is filled with one record for each offset:
+//! KRaft accepts neither an empty batch nor a gap in the offsets, so a destroyed range is filled
+//! with one record for each offset:
 //!
-//! - An idle controller writes only `NoOpRecord`s, each in a batch of 72 bytes. A range of exactly that density held nothing else.
-//! - Otherwise the range gets records for the topics whose folders the metadata no longer knows, and `NoOpRecord`s for the rest.
+//! - An idle controller writes only `NoOpRecord`s, each in a batch of 72 bytes. A range of exactly
+//!   that density held nothing else.
+//! - Otherwise the range gets records for the topics whose folders the metadata no longer knows,
+//!   and `NoOpRecord`s for the rest.
 //!
-//! The repair is offered only if no remaining record depends on a lost one, because the controller fails on replaying such a record.
+//! The repair is offered only if no remaining record depends on a lost one, because the controller
+//! fails on replaying such a record.
 
 use super::filler::{MissingBatchRange, encode_batch_padded_to_size};
 use super::segments;
@@ -35,7 +40,8 @@ const NO_OP_BATCH_BYTES: u64 = 72;
 /// The largest batch that KRaft accepts (`KafkaRaftClient.MAX_BATCH_SIZE_BYTES`).
 const LARGEST_BATCH: u64 = 8 << 20;
 
-/// Returns a repair of the metadata log, if it is damaged and the repaired log replays without errors.
+/// Returns a repair of the metadata log, if it is damaged and the repaired log replays without
+/// errors.
 pub(super) fn repair_metadata_log(
     store: &Store,
     read_mode: SegmentReadMode,
@@ -88,8 +94,8 @@ pub(super) fn repair_metadata_log(
     Ok((replays && rebuilt.is_empty()).then(|| Repair::new(id, edits)))
 }
 
-/// Returns the batches that fill a destroyed range of the metadata log. They hold as many records from `rebuilt` as the range has offsets,
-/// and those records are removed from `rebuilt`.
+/// Returns the batches that fill a destroyed range of the metadata log. They hold as many records
+/// from `rebuilt` as the range has offsets, and those records are removed from `rebuilt`.
 fn encode_replacement_metadata_batches(
     store: &Store,
     read_mode: SegmentReadMode,
@@ -102,8 +108,8 @@ fn encode_replacement_metadata_batches(
     ) else {
         return Ok(None);
     };
-    // Copy the leader epoch and the timestamp from the batch after the hole. KRaft requires only that epochs do not decrease, and does not
-    // check them against the leader.
+    // Copy the leader epoch and the timestamp from the batch after the hole. KRaft requires only
+    // that epochs do not decrease, and does not check them against the leader.
     let after = hole.position.saturating_add(size);
     let mut batches = BatchReader::with_small_buffer(&**file, &hole.path, after, file.size())
         .with_read_mode(read_mode);
@@ -143,7 +149,8 @@ fn encode_replacement_metadata_batches(
     Ok(encode_batch_padded_to_size(size, |padding| {
         let mut values = values.clone();
         let last = values.last_mut()?;
-        // Replace the record's last byte, a tagged field count of 0, with one tagged field that holds the padding.
+        // Replace the record's last byte, a tagged field count of 0, with one tagged field that
+        // holds the padding.
         last.pop();
         last.extend([1, FILLER_TAG]);
         put_unsigned_varint(last, FILLER_MARK.len().saturating_add(padding));
@@ -163,7 +170,8 @@ fn encode_replacement_metadata_batches(
     }))
 }
 
-/// Rebuilds the topic, partition and producer id records that the cluster metadata `image` lacks, from the partition folders.
+/// Rebuilds the topic, partition and producer id records that the cluster metadata `image` lacks,
+/// from the partition folders.
 fn rebuild_lost_records(
     store: &Store,
     read_mode: SegmentReadMode,
@@ -237,8 +245,8 @@ fn rebuild_lost_records(
         }
     }
     if highest_producer >= image.next_producer_id {
-        // Reserve the producer ids that are in use, because reusing one makes the broker drop new batches as duplicates. Ids are allocated
-        // in blocks of 1000.
+        // Reserve the producer ids that are in use, because reusing one makes the broker drop new
+        // batches as duplicates. Ids are allocated in blocks of 1000.
         let next = highest_producer.saturating_add(1000);
         let epoch = image.registered.get(&node.into()).copied().unwrap_or(0);
         records.push(
@@ -289,7 +297,8 @@ const CONFIG: u8 = 4;
 const PRODUCER_IDS: u8 = 15;
 const NO_OP: u8 = 20;
 
-/// Writes version 0 of a metadata record. [`crate::kafka::format::metadata_record`] lists the fields.
+/// Writes version 0 of a metadata record. [`crate::kafka::format::metadata_record`] lists the
+/// fields.
 struct MetadataEncoder(Vec<u8>);
 
 impl MetadataEncoder {

@@ -1,7 +1,9 @@
-//! Repairs that an operator can apply to a log directory before startup, so that fewer records are lost.
+//! Repairs that an operator can apply to a log directory before startup, so that fewer records are
+//! lost.
 //!
-//! The repairs do not interfere with each other, so a plan can combine any of them. Their effect is measured elsewhere, by simulating
-//! startup on the edited copy. Restoring from a backup is not covered here.
+//! The repairs do not interfere with each other, so a plan can combine any of them. Their effect is
+//! measured elsewhere, by simulating startup on the edited copy. Restoring from a backup is not
+//! covered here.
 
 mod filler;
 mod message_limit;
@@ -35,7 +37,8 @@ use crate::recovery::result::plan::Repair;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Returns a repair for a file that lets the broker load its logs, but stops or misleads it afterwards.
+/// Returns a repair for a file that lets the broker load its logs, but stops or misleads it
+/// afterwards.
 pub(super) fn repair_for_loaded_broker(
     store: &Store,
     outcome: &Outcome,
@@ -55,7 +58,8 @@ pub(super) fn repair_for_loaded_broker(
     Ok((!corrupt.is_empty()).then(|| Repair::new(ids::REPAIR_CHECKPOINTS_AWAY, corrupt)))
 }
 
-/// Limits the deletion of a checkpoint in a joined store to the directories in which it is corrupt. The others keep their entries.
+/// Limits the deletion of a checkpoint in a joined store to the directories in which it is corrupt.
+/// The others keep their entries.
 pub(super) fn keep_intact_checkpoints(store: &Store, mut repair: Repair) -> Repair {
     for edit in &mut repair.edits {
         if let Edit::Delete { path } = edit
@@ -71,7 +75,8 @@ pub(super) fn keep_intact_checkpoints(store: &Store, mut repair: Repair) -> Repa
     repair
 }
 
-/// Returns a repair that deletes a damaged metadata snapshot, if the older files hold all its metadata.
+/// Returns a repair that deletes a damaged metadata snapshot, if the older files hold all its
+/// metadata.
 fn delete_dispensable_snapshots(
     store: &Store,
     newest: &StorePath,
@@ -81,8 +86,8 @@ fn delete_dispensable_snapshots(
     Ok(edits.map(|edits| Repair::new(ids::REPAIR_SNAPSHOT_AWAY, edits)))
 }
 
-/// Returns a repair for the file or folder that stops startup. Only the first failure is addressed, because it may have caused the later
-/// ones.
+/// Returns a repair for the file or folder that stops startup. Only the first failure is addressed,
+/// because it may have caused the later ones.
 pub(super) fn repair_for_failed_startup(
     store: &Store,
     options: &RecoveryOptions,
@@ -103,7 +108,8 @@ pub(super) fn repair_for_failed_startup(
     }
     let is_segment =
         layout::file_role(&path) == "segment" && layout::offset_from_name(path.name()).is_ok();
-    // An index that this startup has just rebuilt cannot be the cause of the failure, so in that case the segment is repaired instead.
+    // An index that this startup has just rebuilt cannot be the cause of the failure, so in that
+    // case the segment is repaired instead.
     let mut built = outcome
         .trace
         .steps
@@ -158,21 +164,24 @@ pub(super) fn repair_for_failed_startup(
     Ok(Some(Repair::new(id, edits)))
 }
 
-/// Returns a repair that deletes the metadata log of a broker-only node, which then fetches the log again.
-/// Returns `None` for a controller, whose log may be the only copy and determines how it votes.
+/// Returns a repair that deletes the metadata log of a broker-only node, which then fetches the log
+/// again. Returns `None` for a controller, whose log may be the only copy and determines how it
+/// votes.
 fn delete_metadata_log_for_refetch(options: &RecoveryOptions) -> Option<Repair> {
     let is_broker = options.settings.get("process.roles")?.trim() == "broker";
     let edits = vec![Edit::delete(StorePath::new(layout::METADATA_DIR))];
     is_broker.then(|| Repair::new(ids::REPAIR_METADATA_ANEW, edits))
 }
 
-/// The ids of the repairs that overwrite lost records with filler batches. The repaired log then differs from its other replicas.
+/// The ids of the repairs that overwrite lost records with filler batches. The repaired log then
+/// differs from its other replicas.
 pub(super) const FILLER_REPAIR_IDS: [&str; 2] = [ids::REPAIR_LOG_MENDED, ids::REPAIR_BATCH_EMPTIED];
 
 /// Returns the repairs that may save records, the least invasive first.
 ///
-/// No repair creates `.kafka_cleanshutdown`. With that file, the broker would trust the zero-padded time indexes that a crash leaves,
-/// consider the segments very old, and delete them within a minute.
+/// No repair creates `.kafka_cleanshutdown`. With that file, the broker would trust the zero-padded
+/// time indexes that a crash leaves, consider the segments very old, and delete them within a
+/// minute.
 pub(super) fn available_repairs(
     store: &Store,
     options: &RecoveryOptions,
@@ -246,7 +255,8 @@ pub(super) fn available_repairs(
     Ok(remedies)
 }
 
-/// Counts the locations at which a consumer cannot decode what it receives, and so is stuck until an operator moves it on.
+/// Counts the locations at which a consumer cannot decode what it receives, and so is stuck until
+/// an operator moves it on.
 pub(super) fn count_consumer_blocking_batches(
     ready: &Store,
     policy: &ReleaseBehavior,
@@ -275,7 +285,8 @@ fn damage_positions(damaged: &[Loss]) -> BTreeSet<(&StorePath, u64)> {
     places.map(|place| (&place.file, place.offset)).collect()
 }
 
-/// Returns the folders of the damaged partitions. A folder must be restored entirely, because replicas have different segment boundaries.
+/// Returns the folders of the damaged partitions. A folder must be restored entirely, because
+/// replicas have different segment boundaries.
 pub(super) fn partitions_to_restore(damaged: &[Loss]) -> BTreeSet<StorePath> {
     let places = damaged.iter().filter_map(|loss| loss.place.as_ref());
     places.map(|place| place.file.parent()).collect()
@@ -301,8 +312,8 @@ struct PartitionRepairs {
     ends: BTreeMap<String, i64>,
 }
 
-/// Repairs every partition that no other replica can resend. If startup `truncates_tails` by itself, a partition whose only damage is a torn
-/// tail is left as it is.
+/// Repairs every partition that no other replica can resend. If startup `truncates_tails` by
+/// itself, a partition whose only damage is a torn tail is left as it is.
 fn repair_partitions(
     store: &Store,
     policy: &ReleaseBehavior,
@@ -358,7 +369,8 @@ fn repair_partitions(
     })
 }
 
-/// Writes `partition.metadata` where it is missing, because a KRaft broker does not serve such a partition.
+/// Writes `partition.metadata` where it is missing, because a KRaft broker does not serve such a
+/// partition.
 fn restore_topic_ids(store: &Store, policy: &ReleaseBehavior) -> Result<Option<Repair>, ReadError> {
     let paths = served_partitions(store, policy).map(|dir| dir.join(layout::PARTITION_METADATA));
     let missing: Vec<StorePath> = paths
@@ -386,7 +398,8 @@ fn topic_ids(store: &Store) -> Result<BTreeMap<String, String>, ReadError> {
     Ok(ids.collect())
 }
 
-/// Returns the right contents of the `partition.metadata` at `path`, from the metadata log's `ids` or from another partition.
+/// Returns the right contents of the `partition.metadata` at `path`, from the metadata log's `ids`
+/// or from another partition.
 fn partition_metadata(
     store: &Store,
     ids: &BTreeMap<String, String>,
@@ -400,8 +413,9 @@ fn partition_metadata(
     }
 }
 
-/// Returns an edit that renames a segment to the 20-digit name that Kafka expects, or `None` if that name is taken. Under any other name,
-/// the broker creates an empty segment in its place. The base offset comes from the old name or the first batch.
+/// Returns an edit that renames a segment to the 20-digit name that Kafka expects, or `None` if
+/// that name is taken. Under any other name, the broker creates an empty segment in its place. The
+/// base offset comes from the old name or the first batch.
 fn rename_to_canonical_segment_name(
     store: &Store,
     policy: &ReleaseBehavior,
@@ -460,7 +474,8 @@ fn segment_stem(path: &StorePath) -> (StorePath, &str) {
     (path.parent(), name)
 }
 
-/// Returns a valid `partition.metadata` from another partition of the same topic, which has the same topic id.
+/// Returns a valid `partition.metadata` from another partition of the same topic, which has the
+/// same topic id.
 fn sibling_partition_metadata(
     store: &Store,
     path: &StorePath,

@@ -12,9 +12,11 @@ use crate::recovery::edit::{self, Edit};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeSet;
 
-/// Restores the batches that can be corrected, replaces the others with fillers, and rewrites the lost transaction markers.
+/// Restores the batches that can be corrected, replaces the others with fillers, and rewrites the
+/// lost transaction markers.
 ///
-/// `appends_markers` allows appending a missing marker to an undamaged log. Set it only if no other replica can supply the marker.
+/// `appends_markers` allows appending a missing marker to an undamaged log. Set it only if no other
+/// replica can supply the marker.
 pub(super) fn repair_partition(
     store: &Store,
     read_mode: SegmentReadMode,
@@ -50,7 +52,8 @@ pub(super) fn repair_partition(
         }
         repaired.edits.extend(edits);
     }
-    // Delete the offset index of each changed segment. The broker then recovers the segment and rebuilds its transaction index.
+    // Delete the offset index of each changed segment. The broker then recovers the segment and
+    // rebuilds its transaction index.
     for segment in changed.into_iter().filter(|_| has_transactions) {
         let index = layout::offset_from_name(segment.name())
             .map(|base| layout::segment_file_path(dir, base, layout::INDEX, ""));

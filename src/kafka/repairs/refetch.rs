@@ -1,4 +1,5 @@
-//! Makes a follower fetch damaged records again by truncating its log, because a follower fetches only what follows its own log end.
+//! Makes a follower fetch damaged records again by truncating its log, because a follower fetches
+//! only what follows its own log end.
 
 use crate::kafka::format::layout;
 use crate::kafka::ids;
@@ -10,7 +11,8 @@ use std::collections::BTreeMap;
 
 const REPAIR_ID: &str = ids::REPAIR_REFETCH_PARTITIONS;
 
-/// Truncates each partition at its first damaged record. `damaged` holds the damaged records that startup would keep on followers.
+/// Truncates each partition at its first damaged record. `damaged` holds the damaged records that
+/// startup would keep on followers.
 pub(super) fn truncate_at_first_damage<'l>(
     store: &Store,
     damaged: impl Iterator<Item = &'l Loss>,
@@ -33,7 +35,8 @@ pub(super) fn truncate_at_first_damage<'l>(
     with_unclean_shutdown(store, remedy)
 }
 
-/// Truncates a partition before the segment that `file` belongs to, because that segment stops startup.
+/// Truncates a partition before the segment that `file` belongs to, because that segment stops
+/// startup.
 pub(super) fn truncate_before_segment(store: &Store, file: &StorePath) -> Option<Repair> {
     let dir = file.parent();
     let base = layout::offset_from_name(file.name()).ok()?;
@@ -74,7 +77,8 @@ fn truncation_edits(
     edits
 }
 
-/// Adds deleting the clean shutdown file to `remedy`. Otherwise the controller might elect this truncated replica, assuming it is complete.
+/// Adds deleting the clean shutdown file to `remedy`. Otherwise the controller might elect this
+/// truncated replica, assuming it is complete.
 fn with_unclean_shutdown(store: &Store, mut remedy: Repair) -> Option<Repair> {
     if remedy.edits.is_empty() {
         return None;

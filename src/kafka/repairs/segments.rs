@@ -29,7 +29,8 @@ use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 /// The result of repairing a partition's segments.
 pub(super) struct SegmentRepairs {
     pub edits: Vec<Edit>,
-    /// The ranges into which filler batches or markers can be written, in log order: destroyed ranges, and the end of each segment.
+    /// The ranges into which filler batches or markers can be written, in log order: destroyed
+    /// ranges, and the end of each segment.
     pub holes: Vec<MissingBatchRange>,
     /// The offsets of the records whose batch is intact again.
     pub restored: OffsetSet,
@@ -47,7 +48,8 @@ const MAGIC: usize = 16;
 const CRC: usize = 17;
 const LAST_OFFSET_DELTA: usize = 23;
 
-/// Returns the edits that restore a partition's correctable batches, and the destroyed ranges that remain.
+/// Returns the edits that restore a partition's correctable batches, and the destroyed ranges that
+/// remain.
 pub(super) fn repair_segments(
     store: &Store,
     read_mode: SegmentReadMode,
@@ -169,8 +171,9 @@ impl SegmentRepairer {
         }
     }
 
-    /// Repairs a byte range that has no intact batch with the expected offsets. `next_base` is the base offset of the next batch in the
-    /// file. Returns the position up to which batches were restored.
+    /// Repairs a byte range that has no intact batch with the expected offsets. `next_base` is the
+    /// base offset of the next batch in the file. Returns the position up to which batches were
+    /// restored.
     fn repair_range(
         &mut self,
         segment: &InputSegment,
@@ -200,7 +203,8 @@ impl SegmentRepairer {
         Ok(at)
     }
 
-    /// Corrects minor damage in the batch at the start of a byte range. Returns the batch's end if it succeeds.
+    /// Corrects minor damage in the batch at the start of a byte range. Returns the batch's end if
+    /// it succeeds.
     fn restore_batch(
         &mut self,
         segment: &InputSegment,
@@ -254,7 +258,8 @@ impl SegmentRepairer {
         Ok(None)
     }
 
-    /// Corrects a batch's stored base offset, so that the batch has the offsets that its neighbours leave unused.
+    /// Corrects a batch's stored base offset, so that the batch has the offsets that its neighbours
+    /// leave unused.
     fn correct_base_offset(
         &mut self,
         segment: &InputSegment,
@@ -273,7 +278,8 @@ impl SegmentRepairer {
         Ok(())
     }
 
-    /// Lowers the last offset in a batch's header if it overlaps the next batch but no actual record does. Returns true if it was lowered.
+    /// Lowers the last offset in a batch's header if it overlaps the next batch but no actual
+    /// record does. Returns true if it was lowered.
     fn correct_last_offset(
         &mut self,
         segment: &InputSegment,
@@ -326,8 +332,8 @@ impl SegmentRepairer {
     }
 }
 
-/// Returns the original bytes of a batch and its first and last offset, if correcting the length, the magic or one byte makes the checksum
-/// match.
+/// Returns the original bytes of a batch and its first and last offset, if correcting the length,
+/// the magic or one byte makes the checksum match.
 fn correct_batch_by_checksum(
     old_bytes: &[u8],
     path: &StorePath,
@@ -418,8 +424,8 @@ pub(super) fn is_decodable(
     )
 }
 
-/// Counts the batches that contain one of `places` (ascending file positions) and that a consumer cannot get past. The batches are read
-/// again because a repair may have moved their boundaries.
+/// Counts the batches that contain one of `places` (ascending file positions) and that a consumer
+/// cannot get past. The batches are read again because a repair may have moved their boundaries.
 pub(super) fn count_blocking_batches_in_file(
     file: &dyn ReadAt,
     path: &StorePath,
@@ -490,7 +496,8 @@ pub(super) fn replace_batch_with_filler(
     filler::fill_hole_with_filler_batches(store, read_mode, &hole, &[])
 }
 
-/// Returns the edits that replace the batch at `at` with a filler, if it has a valid checksum but a consumer cannot decode it.
+/// Returns the edits that replace the batch at `at` with a filler, if it has a valid checksum but a
+/// consumer cannot decode it.
 pub(super) fn replace_batch_if_undecodable(
     store: &Store,
     read_mode: SegmentReadMode,

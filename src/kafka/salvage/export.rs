@@ -1,4 +1,5 @@
-//! Writes the intact records of a log directory as JSON Lines, partition by partition, without markers and aborted records.
+//! Writes the intact records of a log directory as JSON Lines, partition by partition, without
+//! markers and aborted records.
 
 use super::skipped::SkippedRanges;
 use super::truncation::truncated_segments;
@@ -43,13 +44,15 @@ struct ExportedRecord<'r> {
     key: Option<String>,
     value: Option<String>,
     headers: Vec<ExportedHeader<'r>>,
-    /// The codec of the record's batch. A large record may fit the broker's size limit only with it.
+    /// The codec of the record's batch. A large record may fit the broker's size limit only with
+    /// it.
     compression: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]
     transaction: Option<&'static str>,
     #[serde(skip_serializing_if = "Option::is_none")]
     consumed: Option<bool>,
-    /// The file of a record that the broker no longer serves, because its partition is stray or its segment was truncated.
+    /// The file of a record that the broker no longer serves, because its partition is stray or its
+    /// segment was truncated.
     #[serde(skip_serializing_if = "Option::is_none")]
     file: Option<&'r str>,
 }
@@ -70,7 +73,8 @@ struct SegmentsToExport<'s> {
     start: i64,
     /// The lowest committed offset of any group.
     committed: Option<i64>,
-    /// True if the broker no longer serves these segments, because an earlier startup truncated them or marked the partition as stray.
+    /// True if the broker no longer serves these segments, because an earlier startup truncated
+    /// them or marked the partition as stray.
     is_out_of_service: bool,
 }
 
@@ -87,7 +91,8 @@ struct Exporter<'e> {
     summary: ExportSummary,
 }
 
-/// Passes each selected intact record to `line` as one line of JSON. See [`crate::broker::salvage::Salvager::export`].
+/// Passes each selected intact record to `line` as one line of JSON. See
+/// [`crate::broker::salvage::Salvager::export`].
 pub(super) fn export(
     store: &Store,
     started: &RecoveryResult,
@@ -265,7 +270,8 @@ impl Exporter<'_> {
                 });
             }
             let Some(reader) = &mut reader else { continue };
-            // Shift the record offsets if the scan corrected the batch's base offset from its neighbours. No checksum protects that field.
+            // Shift the record offsets if the scan corrected the batch's base offset from its
+            // neighbours. No checksum protects that field.
             let shift = if batch.is_v2() {
                 range.first.wrapping_sub(batch.offset)
             } else {

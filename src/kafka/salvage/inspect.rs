@@ -32,7 +32,8 @@ pub(super) fn inspect_record(bytes: &[u8]) -> RecordInspection {
     }
 }
 
-/// Returns the checksum's polynomial, the XOR of the stored and the computed checksum, and the number of bytes that it covers.
+/// Returns the checksum's polynomial, the XOR of the stored and the computed checksum, and the
+/// number of bytes that it covers.
 fn checksum_difference(header: &BatchHeader, bytes: &[u8]) -> Option<(u32, u32, usize)> {
     let (polynomial, difference, from) = match (header.magic(), header.crc(), header.legacy_crc()) {
         (Ok(2), Ok(stored), _) => (
@@ -49,9 +50,11 @@ fn checksum_difference(header: &BatchHeader, bytes: &[u8]) -> Option<(u32, u32, 
     Some((polynomial, difference, bytes.len().checked_sub(from)?))
 }
 
-/// Returns true if the batch is intact when it ends with `bytes`, or if another batch begins within `bytes`.
+/// Returns true if the batch is intact when it ends with `bytes`, or if another batch begins within
+/// `bytes`.
 fn has_corrupt_length(header: &BatchHeader, bytes: &[u8]) -> bool {
-    /// The offsets of two consecutive batches differ by less than this, unless compaction has removed that many.
+    /// The offsets of two consecutive batches differ by less than this, unless compaction has
+    /// removed that many.
     const MAX_OFFSET_STEP: i64 = 1 << 16;
     if checksum_difference(header, bytes).is_some_and(|(_, difference, _)| difference == 0) {
         return true;

@@ -1,4 +1,5 @@
-//! Reads a partition as one of several replicas. Replicas have the same batches, but each rolls and compacts its own segments.
+//! Reads a partition as one of several replicas. Replicas have the same batches, but each rolls and
+//! compacts its own segments.
 
 use super::read_if_present;
 use crate::broker::RecoveryOptions;
@@ -82,8 +83,8 @@ pub(super) fn read_partition_replicas(
     Ok(copies)
 }
 
-/// Returns the offsets in the checkpoint file `name`, by partition. A missing or corrupt file gives an empty map, so that the entire log is
-/// compared.
+/// Returns the offsets in the checkpoint file `name`, by partition. A missing or corrupt file gives
+/// an empty map, so that the entire log is compared.
 fn read_checkpoint_offsets(store: &Store, name: &str) -> Result<BTreeMap<String, i64>, ReadError> {
     let bytes = read_if_present(store, &StorePath::new(name))?;
     let Some(Ok(entries)) =
@@ -97,7 +98,8 @@ fn read_checkpoint_offsets(store: &Store, name: &str) -> Result<BTreeMap<String,
         .collect())
 }
 
-/// Returns the id in a partition's `partition.metadata`. A corrupt file shows none, and recovery reports it.
+/// Returns the id in a partition's `partition.metadata`. A corrupt file shows none, and recovery
+/// reports it.
 fn read_topic_id(store: &Store, dir: &StorePath) -> Result<Option<String>, ReadError> {
     let bytes = read_if_present(store, &dir.join(layout::PARTITION_METADATA))?;
     match bytes.map(|bytes| checkpoint::topic_id(&bytes, true)) {
@@ -123,8 +125,9 @@ impl LogCopy for PartitionReplica {
         ))
     }
 
-    /// Returns the edits that copy the batches missing in `gap` from the replica `source`.
-    /// The indexes of each changed segment are deleted, so that startup rebuilds them, including the transaction index.
+    /// Returns the edits that copy the batches missing in `gap` from the replica `source`. The
+    /// indexes of each changed segment are deleted, so that startup rebuilds them, including the
+    /// transaction index.
     fn fill(&self, gap: &LogGap, source: &Store) -> Result<Option<Vec<Edit>>, ReadError> {
         let mut writes: Vec<(&InputSegment, u64, Vec<u8>)> = Vec::new();
         for entry in &gap.entries {
@@ -215,7 +218,8 @@ fn to_log_item(range: KnownOffsetRange) -> LogEntryOrDamage {
         unprotected_hash: epoch.cast_unsigned().into(),
         epoch: epoch.into(),
         time_ms: header.max_timestamp().unwrap_or(0),
-        // Recognize a filler batch from a repair: it is empty or a marker, and lacks the leader epoch that every real batch has.
+        // Recognize a filler batch from a repair: it is empty or a marker, and lacks the leader
+        // epoch that every real batch has.
         is_filler: epoch < 0 && (records == 0 || batch.is_control()),
         place: Location::before(path, batch.position, batch.size),
     })

@@ -1,4 +1,5 @@
-//! Salvages records from a Kafka log directory: exports them, detects earlier truncations, and copies missing batches from a replica.
+//! Salvages records from a Kafka log directory: exports them, detects earlier truncations, and
+//! copies missing batches from a replica.
 
 mod export;
 mod inspect;
@@ -104,7 +105,8 @@ impl Salvager for KafkaSalvager {
             .downcast_ref::<LoadedBroker>()
             .into_iter()
             .flat_map(|loaded| &loaded.partitions);
-        // A stray partition's log end counts as 0, because the broker does not serve its data and the partition starts again empty.
+        // A stray partition's log end counts as 0, because the broker does not serve its data and
+        // the partition starts again empty.
         let ends =
             partitions.map(|log| (log.dir.to_string(), if log.is_stray { 0 } else { log.end }));
         let fates = started

@@ -1,7 +1,8 @@
-//! Divides a plan among a broker's log directories, and works out `log.dirs` and `metadata.log.dir` for the repaired copies.
+//! Divides a plan among a broker's log directories, and works out `log.dirs` and `metadata.log.dir`
+//! for the repaired copies.
 //!
-//! A broker that starts without one of its directories creates that directory's partitions again, empty. A value for `log.dirs` is
-//! therefore given only if it is known to be complete.
+//! A broker that starts without one of its directories creates that directory's partitions again,
+//! empty. A value for `log.dirs` is therefore given only if it is known to be complete.
 
 use crate::broker::RecoveryOptions;
 use crate::broker::repaired_copy::{CopyLayout, PathEntry, PathSetting, PlannedDirectory};
@@ -92,7 +93,8 @@ fn divide_steps<'s>(store: &'s Store, plan: &Plan) -> Result<Vec<PlannedDirector
             directory.steps.push(step.clone());
         }
     }
-    // A plan that changes only settings still starts the broker on a copy, so that it can be undone.
+    // A plan that changes only settings still starts the broker on a copy, so that it can be
+    // undone.
     let changes_no_file = directories.iter().all(|one| one.steps.is_empty());
     for directory in &mut directories {
         directory.is_copied = changes_no_file || !directory.steps.is_empty();
@@ -100,7 +102,8 @@ fn divide_steps<'s>(store: &'s Store, plan: &Plan) -> Result<Vec<PlannedDirector
     Ok(directories)
 }
 
-/// Returns the step that makes a directory's own copy of a checkpoint or of the clean shutdown file agree with the `repaired` joined store.
+/// Returns the step that makes a directory's own copy of a checkpoint or of the clean shutdown file
+/// agree with the `repaired` joined store.
 fn shared_file_step(
     directory: &Store,
     repaired: &Store,
@@ -123,7 +126,8 @@ fn shared_file_step(
         (Some(old), Some(new)) if old == new => None,
         (None, Some(new)) if new.is_empty() => deletion,
         _ if deletion.is_none() && !is_data(directory) => None,
-        // An offset into the merged file means nothing in a directory's own file. Kafka ignores the lines of other directories.
+        // An offset into the merged file means nothing in a directory's own file. Kafka ignores the
+        // lines of other directories.
         _ => Some(Edit::Create {
             path: path.clone(),
             bytes: HexBytes(read_small_file(&**file)?),
@@ -135,8 +139,9 @@ fn top_level_name(path: &StorePath) -> StorePath {
     StorePath::new(path.as_str().split('/').next().unwrap_or_default())
 }
 
-/// Returns the directory that has a top-level file or folder, or that should get a new one. A joined store shows the files of the
-/// directory with the metadata log in preference to those of the others.
+/// Returns the directory that has a top-level file or folder, or that should get a new one. A
+/// joined store shows the files of the directory with the metadata log in preference to those of
+/// the others.
 fn owner_of(name: &StorePath, directories: &[PlannedDirectory<'_>]) -> usize {
     let find = |test: &dyn Fn(&Store) -> bool| directories.iter().position(|one| test(one.files));
     let has = |files: &Store| files.is_dir(name) || files.get(name).is_some();
@@ -150,7 +155,8 @@ fn has_metadata(files: &Store) -> bool {
     files.is_dir(&StorePath::new(layout::METADATA_DIR))
 }
 
-/// Returns true if the files show that a directory is in `log.dirs`, and does not only hold the metadata log.
+/// Returns true if the files show that a directory is in `log.dirs`, and does not only hold the
+/// metadata log.
 fn is_data(files: &Store) -> bool {
     let is_partition = |dir: &StorePath| {
         dir.as_str() != layout::METADATA_DIR
@@ -175,7 +181,8 @@ fn replace_entry(directory: usize) -> PathSetting {
     }
 }
 
-/// Returns the change to `log.dirs` without a settings file. Only the metadata log can then show that no directory is missing.
+/// Returns the change to `log.dirs` without a settings file. Only the metadata log can then show
+/// that no directory is missing.
 fn inferred_log_dirs(
     store: &Store,
     directories: &[PlannedDirectory<'_>],
@@ -201,7 +208,8 @@ fn inferred_log_dirs(
     Ok(settings)
 }
 
-/// Returns true if the store has, or once had, every partition that the metadata log assigns to this node.
+/// Returns true if the store has, or once had, every partition that the metadata log assigns to
+/// this node.
 fn has_every_assigned_partition(store: &Store) -> Result<bool, ReadError> {
     let Some((image, node)) = ClusterImage::read_past_damage(store)?.zip(read_node_id(store))
     else {
@@ -308,15 +316,17 @@ impl<'r> ConfiguredDirectories<'r> {
         directory.filter(|_| self.has_metadata_setting)
     }
 
-    /// Returns for each configured path the given directory that it names, if that can be determined. The files are often a copy in
-    /// another place, so only the ends of the paths are compared.
+    /// Returns for each configured path the given directory that it names, if that can be
+    /// determined. The files are often a copy in another place, so only the ends of the paths are
+    /// compared.
     fn match_directories(
         &self,
         directories: &[PlannedDirectory<'_>],
         location: Option<&str>,
     ) -> Vec<Option<usize>> {
         let metadata = directories.iter().position(|one| has_metadata(one.files));
-        // The metadata log identifies its directory, unless partitions lie beside it where the settings allow none.
+        // The metadata log identifies its directory, unless partitions lie beside it where the
+        // settings allow none.
         let metadata = metadata.filter(|index| {
             self.metadata < self.log_dir_count
                 || directories

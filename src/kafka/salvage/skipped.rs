@@ -1,7 +1,7 @@
 //! Counts the damaged ranges that a scan of one partition skips.
 //!
-//! Offsets do not show damage in a compacted log or at the end of a log, and bytes do not show a segment's zeroed end. Both are therefore
-//! counted, and the higher count is taken.
+//! Offsets do not show damage in a compacted log or at the end of a log, and bytes do not show a
+//! segment's zeroed end. Both are therefore counted, and the higher count is taken.
 
 use crate::kafka::analysis::offset_evidence::InputSegment;
 use crate::kafka::startup::batches::LocatedBatchHeader;

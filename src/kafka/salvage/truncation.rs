@@ -1,11 +1,12 @@
 //! Finds partitions that were truncated earlier and have been written to since.
 //!
-//! Kafka erases what it truncates, so the evidence is indirect. After a restart, a new leader epoch starts where the partition then ends.
-//! If a group had already committed a higher offset in an older epoch, the records in between are lost and their offsets were assigned
-//! again. Consumers detect a truncation by the same rule (KIP-320).
+//! Kafka erases what it truncates, so the evidence is indirect. After a restart, a new leader epoch
+//! starts where the partition then ends. If a group had already committed a higher offset in an
+//! older epoch, the records in between are lost and their offsets were assigned again. Consumers
+//! detect a truncation by the same rule (KIP-320).
 //!
-//! A single 3.x node keeps its epoch after a crash. There the evidence is a group whose committed offset went back, while the record
-//! that it had consumed last is newer than that commit.
+//! A single 3.x node keeps its epoch after a crash. There the evidence is a group whose committed
+//! offset went back, while the record that it had consumed last is newer than that commit.
 
 use crate::broker::RecoveryOptions;
 use crate::contents::rows::RecoveredLogState;
@@ -27,9 +28,11 @@ use crate::recovery::{Fact, Finding, Location, Severity};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Record timestamps come from the producer's clock, which may be ahead of the broker's by this much.
+/// Record timestamps come from the producer's clock, which may be ahead of the broker's by this
+/// much.
 const CLOCK_SKEW_MS: i64 = 5000;
-/// The number of newest leader epochs whose start time is looked up. It is limited because each lookup reads the log.
+/// The number of newest leader epochs whose start time is looked up. It is limited because each
+/// lookup reads the log.
 const MAX_DATED_EPOCHS: usize = 4;
 
 /// The leader epochs of a partition with their start offsets, oldest first.
@@ -54,14 +57,16 @@ impl LeaderEpochs {
     }
 }
 
-/// Maps a truncation offset and a group to that group's highest committed offset past the truncation, and the time of that commit.
+/// Maps a truncation offset and a group to that group's highest committed offset past the
+/// truncation, and the time of that commit.
 type CommitsPastTruncation = BTreeMap<(i64, String), (i64, i64)>;
 
 /// An offset commit of one group.
 struct GroupOffsetCommit {
     group: String,
     partition: String,
-    /// The committed offset, or `None` for a tombstone, which follows the deletion of the topic or the group.
+    /// The committed offset, or `None` for a tombstone, which follows the deletion of the topic or
+    /// the group.
     offset: Option<i64>,
     /// The epoch of the last consumed record, or -1 if the client did not send it.
     leader_epoch: i64,
@@ -204,7 +209,8 @@ impl<'l, 's> BatchTimestampLookup<'l, 's> {
     }
 }
 
-/// Returns the start offset and the first batch's timestamp for each of the newest leader epochs, oldest first.
+/// Returns the start offset and the first batch's timestamp for each of the newest leader epochs,
+/// oldest first.
 fn recent_epoch_start_times(
     store: &Store,
     logs: &mut SegmentLookup<'_>,
@@ -224,8 +230,8 @@ fn recent_epoch_start_times(
     Ok(times)
 }
 
-/// Returns the lowest offset below `committed` whose record is newer than the commit, which shows that the offset was reused after a
-/// truncation.
+/// Returns the lowest offset below `committed` whose record is newer than the commit, which shows
+/// that the offset was reused after a truncation.
 fn first_offset_rewritten_after_commit(
     store: &Store,
     logs: &mut SegmentLookup<'_>,
@@ -237,7 +243,8 @@ fn first_offset_rewritten_after_commit(
     let (mut low, mut high) = (batches.bases.first().copied().unwrap_or(0), committed);
     while low < high {
         let middle = low.midpoint(high);
-        // Treat an offset past the end of the log as newer than the commit, so that the binary search moves to lower offsets.
+        // Treat an offset past the end of the log as newer than the commit, so that the binary
+        // search moves to lower offsets.
         match batches.timestamp_at_offset(middle)?.is_none_or(is_newer) {
             true => high = middle,
             false => low = middle.saturating_add(1),
@@ -246,7 +253,8 @@ fn first_offset_rewritten_after_commit(
     Ok((low < committed && batches.timestamp_at_offset(low)?.is_some_and(is_newer)).then_some(low))
 }
 
-/// Visits every offset commit in `__consumer_offsets`, including those that later ones have replaced.
+/// Visits every offset commit in `__consumer_offsets`, including those that later ones have
+/// replaced.
 fn for_each_offset_commit(
     store: &Store,
     options: &RecoveryOptions,
@@ -310,9 +318,11 @@ fn parse_commit(
     })
 }
 
-/// Returns the segments that a truncation has renamed to `.deleted`. The broker deletes them after `file.delete.delay.ms`.
+/// Returns the segments that a truncation has renamed to `.deleted`. The broker deletes them after
+/// `file.delete.delay.ms`.
 ///
-/// Retention and compaction rename segments in the same way, but those segments lie within their own leader epoch.
+/// Retention and compaction rename segments in the same way, but those segments lie within their
+/// own leader epoch.
 pub(super) fn truncated_segments(
     store: &Store,
     dir: &StorePath,

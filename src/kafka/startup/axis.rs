@@ -1,5 +1,6 @@
-//! Lays out the segments of all partitions end to end on one axis, measured in bytes, for the store map (the diagram of the store's files).
-//! Offsets cannot serve as the axis, because each partition has its own, and a batch of any size can hold one offset or thousands.
+//! Lays out the segments of all partitions end to end on one axis, measured in bytes, for the store
+//! map (the diagram of the store's files). Offsets cannot serve as the axis, because each partition
+//! has its own, and a batch of any size can hold one offset or thousands.
 
 use super::load_log::PartitionLog;
 use crate::decode::num::long_of;
@@ -9,10 +10,12 @@ use crate::recovery::replay::trace::{Change, LaneEnd, LaneMove};
 use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
 
-/// The position of every segment file in the diagram of the store's files, where all segments are drawn end to end on one byte axis.
+/// The position of every segment file in the diagram of the store's files, where all segments are
+/// drawn end to end on one byte axis.
 pub(crate) struct SegmentDiagramLayout {
     before: StoreMap,
-    /// For each segment file: its index in the diagram's file list, and the byte position at which it starts on the diagram's axis.
+    /// For each segment file: its index in the diagram's file list, and the byte position at which
+    /// it starts on the diagram's axis.
     files: BTreeMap<StorePath, (usize, i64)>,
     /// The index of each partition's row in the diagram of the store's files.
     lanes: BTreeMap<StorePath, usize>,
@@ -65,7 +68,8 @@ impl SegmentDiagramLayout {
         self.files.get(path).map(|(no, _)| *no)
     }
 
-    /// Returns the byte position at which a segment file starts in the diagram, where all segments are drawn end to end.
+    /// Returns the byte position at which a segment file starts in the diagram, where all segments
+    /// are drawn end to end.
     pub fn segment_start_position(&self, path: &StorePath) -> Option<i64> {
         self.files.get(path).map(|(_, start)| *start)
     }
@@ -78,7 +82,8 @@ impl SegmentDiagramLayout {
             .collect()
     }
 
-    /// Returns the updates to the store diagram that show a loaded partition: how many offsets it holds, and where its last segment ends.
+    /// Returns the updates to the store diagram that show a loaded partition: how many offsets it
+    /// holds, and where its last segment ends.
     pub fn diagram_changes_for_load(&self, log: &PartitionLog) -> Vec<Change> {
         let Some(lane) = self.lanes.get(&log.dir) else {
             return Vec::new();
@@ -98,7 +103,8 @@ impl SegmentDiagramLayout {
         }]
     }
 
-    /// Returns the diagram of the store's files as they were before recovery, and leaves an empty diagram in its place.
+    /// Returns the diagram of the store's files as they were before recovery, and leaves an empty
+    /// diagram in its place.
     pub fn take_store_map(&mut self) -> StoreMap {
         std::mem::take(&mut self.before)
     }

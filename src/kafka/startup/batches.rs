@@ -1,4 +1,5 @@
-//! Reads the batches of a segment file in order, as `FileLogInputStream` does. Checksums are verified only on request.
+//! Reads the batches of a segment file in order, as `FileLogInputStream` does. Checksums are
+//! verified only on request.
 
 use super::parallel_crc::{BatchScanner, VerifiedBatches};
 use super::{BrokerException, ExceptionDetails, StartupResult, fatal_exception_at};
@@ -61,7 +62,8 @@ impl<'f> BatchReader<'f> {
         }
     }
 
-    /// Starts worker threads that verify the checksums in `part` of the file, for callers that validate every batch in order.
+    /// Starts worker threads that verify the checksums in `part` of the file, for callers that
+    /// validate every batch in order.
     pub fn with_parallel_crc_verification(mut self, file: &dyn ReadAt, part: Range<u64>) -> Self {
         self.ahead = VerifiedBatches::for_range(file, part, BatchScanner::default());
         self
@@ -98,7 +100,8 @@ impl<'f> BatchReader<'f> {
         self.position
     }
 
-    /// Returns the next batch, or `None` if no complete batch remains. An invalid length throws as it does in the broker.
+    /// Returns the next batch, or `None` if no complete batch remains. An invalid length throws as
+    /// it does in the broker.
     pub fn next(&mut self) -> StartupResult<Option<LocatedBatchHeader>> {
         let least = if self.is_legacy() {
             batch::LOG_OVERHEAD
@@ -106,7 +109,8 @@ impl<'f> BatchReader<'f> {
             batch::HEADER_TO_MAGIC
         };
         let header_end = self.position.saturating_add(least);
-        // Releases up to 0.10.1 read a twelve-byte header even if it ends exactly at the end of the file and so has no message body.
+        // Releases up to 0.10.1 read a twelve-byte header even if it ends exactly at the end of the
+        // file and so has no message body.
         if header_end > self.end
             || header_end == self.end && !self.read_mode.stops_at_undersized_message()
         {
@@ -182,8 +186,9 @@ impl<'f> BatchReader<'f> {
             .map_err(|error| error.in_file(self.path.as_str()))
     }
 
-    /// Fails if the bytes after the last batch are the start of a partly written batch. The broker truncates these bytes silently. The
-    /// simulation returns an error so that the report can explain the truncation.
+    /// Fails if the bytes after the last batch are the start of a partly written batch. The broker
+    /// truncates these bytes silently. The simulation returns an error so that the report can
+    /// explain the truncation.
     pub fn ensure_nothing_is_torn(&mut self) -> StartupResult {
         let left = self.end.saturating_sub(self.position);
         let smallest =
@@ -200,7 +205,8 @@ impl<'f> BatchReader<'f> {
         }))
     }
 
-    /// Returns the header at the current position without advancing, even if the batch is incomplete.
+    /// Returns the header at the current position without advancing, even if the batch is
+    /// incomplete.
     pub fn peek(&mut self, end: u64) -> StartupResult<Option<LocatedBatchHeader>> {
         if self.position.saturating_add(batch::LOG_OVERHEAD) >= end {
             return Ok(None);
@@ -286,7 +292,8 @@ impl<'f> BatchReader<'f> {
         Ok(bytes.get(..size).unwrap_or(bytes))
     }
 
-    /// Reproduces `RecordBatch.ensureValid`: verifies the checksum and, for v2, that the header is complete.
+    /// Reproduces `RecordBatch.ensureValid`: verifies the checksum and, for v2, that the header is
+    /// complete.
     pub fn ensure_valid(&mut self, batch: &LocatedBatchHeader) -> StartupResult {
         if batch.crc_verified {
             return Ok(());
@@ -336,8 +343,8 @@ impl<'f> BatchReader<'f> {
         self.decode_with(batch, record::records)
     }
 
-    /// Returns true if a worker thread has already decoded `batch` and found one record for each of its offsets. `batch` must be the one
-    /// that was returned last.
+    /// Returns true if a worker thread has already decoded `batch` and found one record for each of
+    /// its offsets. `batch` must be the one that was returned last.
     pub fn is_known_to_have_every_offset(&self, batch: &LocatedBatchHeader) -> bool {
         let has_every_offset =
             |ahead: &VerifiedBatches| ahead.has_record_for_every_offset(batch.position);
@@ -367,7 +374,8 @@ impl<'f> BatchReader<'f> {
         self.decode_with(batch, record::decode_records_until_error)
     }
 
-    /// Like [`Self::records`], for a caller that makes a reader for each batch. `used` carries the file's decompression budget.
+    /// Like [`Self::records`], for a caller that makes a reader for each batch. `used` carries the
+    /// file's decompression budget.
     pub(crate) fn records_within_budget(
         &mut self,
         batch: &LocatedBatchHeader,
@@ -435,13 +443,15 @@ impl<'f> BatchReader<'f> {
         self.read_mode.lacks_zstd() && codec == Ok(batch::ZSTD)
     }
 
-    /// Returns the limit on decoded bytes for this file. Real data never compresses this well, so the limit stops only decompression bombs.
+    /// Returns the limit on decoded bytes for this file. Real data never compresses this well, so
+    /// the limit stops only decompression bombs.
     fn max_decoded_bytes(&self) -> u64 {
         let packed = self.window.file_size();
         packed.saturating_mul(64).saturating_add(512 << 20)
     }
 
-    /// Returns the offset of each message in a legacy message or wrapper, and whether a client accepts it.
+    /// Returns the offset of each message in a legacy message or wrapper, and whether a client
+    /// accepts it.
     pub fn messages(&mut self, batch: &LocatedBatchHeader) -> StartupResult<Vec<(i64, bool)>> {
         let offset = batch.offset;
         let path = self.path;
@@ -483,7 +493,8 @@ const UNKNOWN_CODEC: RecordError = RecordError::Throws("unknown compression type
 /// The largest Java `int`.
 const JAVA_INT_MAX: u64 = 0x7fff_ffff;
 
-/// Converts a record decoding error to the exception that the broker throws: either corruption or a fatal error.
+/// Converts a record decoding error to the exception that the broker throws: either corruption or a
+/// fatal error.
 pub(crate) fn exception_for_record_error(
     fault: RecordError,
     path: &StorePath,
@@ -515,27 +526,30 @@ fn truncated_header_failure_at(path: &StorePath, at: u64) -> ExceptionDetails {
 }
 
 impl LocatedBatchHeader {
-    /// Returns true if a client can read the batch's format version (magic). Unlike a client, a broker treats any magic above 2 as v2.
+    /// Returns true if a client can read the batch's format version (magic). Unlike a client, a
+    /// broker treats any magic above 2 as v2.
     pub fn has_known_magic(&self) -> bool {
         self.is_message || (0..=2).contains(&self.magic)
     }
 
-    /// Returns true if the batch has fewer records than offsets, which means that compaction removed some.
+    /// Returns true if the batch has fewer records than offsets, which means that compaction
+    /// removed some.
     pub fn is_compacted(&self) -> bool {
         let count = self.header.count();
         let delta = self.header.last_offset_delta();
         self.is_v2() && count.is_ok_and(|count| delta.is_ok_and(|last| (0..=last).contains(&count)))
     }
 
-    /// Returns true for an empty batch or a transaction marker that a repair wrote over destroyed batches. A broker gives each of its own
-    /// a leader epoch.
+    /// Returns true for an empty batch or a transaction marker that a repair wrote over destroyed
+    /// batches. A broker gives each of its own a leader epoch.
     pub(crate) fn is_written_by_repair(&self) -> bool {
         let is_empty = self.header.count() == Ok(0) && self.header.max_timestamp() == Ok(-1);
         self.is_v2() && self.header.leader_epoch() == Ok(-1) && (is_empty || self.is_control())
     }
 
-    /// Returns true for a filler that has no offset of its own, and repeats the one before `next`. A repair writes one where no offset is
-    /// free, or where the message format has no empty batches.
+    /// Returns true for a filler that has no offset of its own, and repeats the one before `next`.
+    /// A repair writes one where no offset is free, or where the message format has no empty
+    /// batches.
     pub(crate) fn is_filler_before(&self, next: i64) -> bool {
         // The key of such a message in format v0 takes all the bytes that the fixed fields leave.
         const KEY_LENGTH: usize = 18;
@@ -548,7 +562,8 @@ impl LocatedBatchHeader {
         self.offset.checked_add(1) == Some(next) && (is_placeholder || self.is_written_by_repair())
     }
 
-    /// Returns true for a control batch, such as a transaction marker. Applications never see these.
+    /// Returns true for a control batch, such as a transaction marker. Applications never see
+    /// these.
     pub fn is_control(&self) -> bool {
         let attributes = self.header.attributes();
         self.is_v2() && attributes.is_ok_and(|attributes| attributes & batch::CONTROL != 0)
@@ -565,7 +580,8 @@ impl LocatedBatchHeader {
         self.magic >= 2 && !self.is_message
     }
 
-    /// Unwraps a header field, or returns Kafka's exception if the header extends past the end of the file.
+    /// Unwraps a header field, or returns Kafka's exception if the header extends past the end of
+    /// the file.
     pub fn field<T>(
         &self,
         path: &StorePath,
@@ -602,7 +618,8 @@ impl LocatedBatchHeader {
     }
 }
 
-/// Returns the record count that a batch states. Returns `None` for a legacy wrapper, which would have to be decompressed.
+/// Returns the record count that a batch states. Returns `None` for a legacy wrapper, which would
+/// have to be decompressed.
 pub(crate) fn record_count(batch: &LocatedBatchHeader) -> Option<u64> {
     if !batch.is_v2() {
         let is_plain = batch
@@ -614,8 +631,9 @@ pub(crate) fn record_count(batch: &LocatedBatchHeader) -> Option<u64> {
     u64::try_from(batch.header.count().ok()?).ok()
 }
 
-/// Returns an upper bound on the number of records that fit in `bytes` bytes. Each record stores its own offset, which takes at least one
-/// bit under any codec. A batch that claims more records is damaged, so callers must not loop over its stated count.
+/// Returns an upper bound on the number of records that fit in `bytes` bytes. Each record stores
+/// its own offset, which takes at least one bit under any codec. A batch that claims more records
+/// is damaged, so callers must not loop over its stated count.
 pub(crate) fn max_records_in(bytes: u64) -> u64 {
     bytes.saturating_mul(8)
 }

@@ -1,4 +1,5 @@
-//! Reproduces `LeaderEpochFileCache`, which keeps the start offset of each leader epoch in `leader-epoch-checkpoint`.
+//! Reproduces `LeaderEpochFileCache`, which keeps the start offset of each leader epoch in
+//! `leader-epoch-checkpoint`.
 
 use super::{BrokerException, ExceptionDetails, StartupContext, StartupResult, fatal_exception_at};
 use crate::facts;
@@ -52,8 +53,9 @@ impl LeaderEpochs {
         Ok(epochs)
     }
 
-    /// Returns the exception for a malformed `leader-epoch-checkpoint`. The exception normally takes the directory offline. It fails
-    /// startup instead before 1.0, and from 3.1 if a field is not a number.
+    /// Returns the exception for a malformed `leader-epoch-checkpoint`. The exception normally
+    /// takes the directory offline. It fails startup instead before 1.0, and from 3.1 if a field is
+    /// not a number.
     fn malformed_file_exception(
         &self,
         broker: &StartupContext<'_>,
@@ -82,7 +84,8 @@ impl LeaderEpochs {
         self.entries.last().map(|(_, start)| *start)
     }
 
-    /// Adds an epoch and removes the entries that it contradicts. Returns true if the cache changed.
+    /// Adds an epoch and removes the entries that it contradicts. Returns true if the cache
+    /// changed.
     fn assign(&mut self, epoch: i32, offset: i64) -> StartupResult<bool> {
         if epoch < 0 || offset < 0 {
             return Err(fatal_exception_at(
@@ -163,8 +166,8 @@ impl LeaderEpochs {
         Ok(())
     }
 
-    /// Rewrites `leader-epoch-checkpoint` and records a recovery step. From 3.8, a background task writes the file after loading, so the
-    /// file stays unchanged if startup fails.
+    /// Rewrites `leader-epoch-checkpoint` and records a recovery step. From 3.8, a background task
+    /// writes the file after loading, so the file stays unchanged if startup fails.
     fn write_truncation_and_record_step(
         &self,
         broker: &mut StartupContext<'_>,
@@ -201,7 +204,8 @@ impl LeaderEpochs {
         )
     }
 
-    /// Removes the epochs that end before the log start offset, and moves the epoch that contains it to begin there.
+    /// Removes the epochs that end before the log start offset, and moves the epoch that contains
+    /// it to begin there.
     pub fn truncate_from_start(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -222,7 +226,8 @@ impl LeaderEpochs {
             return Ok(());
         }
         if is_as_before {
-            // The broker rewrites the file even though the entries are unchanged, which can normalise its formatting.
+            // The broker rewrites the file even though the entries are unchanged, which can
+            // normalise its formatting.
             return self.write_or_schedule_checkpoint(broker, broker.policy.epochs_flush_later);
         }
         self.write_truncation_and_record_step(

@@ -1,7 +1,9 @@
-//! Reproduces the three index files of a segment: `AbstractIndex`, `OffsetIndex`, `TimeIndex`, `LazyIndex` and `TransactionIndex`.
+//! Reproduces the three index files of a segment: `AbstractIndex`, `OffsetIndex`, `TimeIndex`,
+//! `LazyIndex` and `TransactionIndex`.
 //!
-//! Offset and time indexes are memory-mapped, and their entry count exists only in memory. The broker assumes that an existing file is
-//! full, so trailing zeros count as entries at the next startup.
+//! Offset and time indexes are memory-mapped, and their entry count exists only in memory. The
+//! broker assumes that an existing file is full, so trailing zeros count as entries at the next
+//! startup.
 
 use super::batches::read_small_file;
 use super::{BrokerException, ExceptionDetails, StartupResult};
@@ -31,7 +33,8 @@ impl MappedIndexKind {
     }
 }
 
-/// An index entry: `(offset, position)` in an offset index, and `(timestamp, offset)` in a time index.
+/// An index entry: `(offset, position)` in an offset index, and `(timestamp, offset)` in a time
+/// index.
 pub(crate) type MappedIndexEntry = (i64, i64);
 
 /// A memory-mapped offset or time index.
@@ -184,7 +187,8 @@ impl MappedIndex {
         Ok(())
     }
 
-    /// Appends an entry to a time index if its timestamp is larger than the last one (`TimeIndex.maybeAppend`).
+    /// Appends an entry to a time index if its timestamp is larger than the last one
+    /// (`TimeIndex.maybeAppend`).
     pub fn maybe_append(
         &mut self,
         disk: &mut Overlay,
@@ -231,7 +235,8 @@ impl MappedIndex {
         Ok(())
     }
 
-    /// Resizes the file. If the entries no longer fit, loading fails, but only after the file has been resized.
+    /// Resizes the file. If the entries no longer fit, loading fails, but only after the file has
+    /// been resized.
     pub fn resize(&mut self, disk: &mut Overlay, size: u64) -> StartupResult {
         let entry = self.kind.entry_size();
         let size = round_down(size, entry);
@@ -280,8 +285,9 @@ impl MappedIndex {
         }
     }
 
-    /// Returns the slot of the last entry whose offset is at or below `target`. The binary search is exactly the broker's, so that even an
-    /// unsorted index gives the same result as in the broker.
+    /// Returns the slot of the last entry whose offset is at or below `target`. The binary search
+    /// is exactly the broker's, so that even an unsorted index gives the same result as in the
+    /// broker.
     fn find_slot_for_offset(&self, disk: &Overlay, target: i64) -> Result<Option<u64>, ReadError> {
         self.find_slot_by_key(disk, target, |entry| self.offset_of(entry))
     }
@@ -343,7 +349,8 @@ impl MappedIndex {
         self.slot_with_entry(disk, self.find_slot_for_offset(disk, target)?)
     }
 
-    /// Returns the last entry whose timestamp is at or below `target`, with its slot number (`TimeIndex.lookup`).
+    /// Returns the last entry whose timestamp is at or below `target`, with its slot number
+    /// (`TimeIndex.lookup`).
     pub fn floor_time(
         &self,
         disk: &Overlay,
@@ -381,13 +388,15 @@ fn round_down(size: u64, entry: u64) -> u64 {
     size.checked_div(entry).unwrap_or(0).saturating_mul(entry)
 }
 
-/// Returns `offset` relative to the segment's base offset, or `None` if it does not fit in the 31 bits of an index entry.
+/// Returns `offset` relative to the segment's base offset, or `None` if it does not fit in the 31
+/// bits of an index entry.
 pub(crate) fn relative_offset(base: i64, offset: i64) -> Option<i32> {
     let relative = offset.wrapping_sub(base);
     i32::try_from(relative).ok().filter(|_| relative >= 0)
 }
 
-/// An index that is mapped on first access. An index that is never accessed is never created, resized or trimmed.
+/// An index that is mapped on first access. An index that is never accessed is never created,
+/// resized or trimmed.
 #[derive(Clone, Debug)]
 pub(crate) struct LazyIndex {
     pub path: StorePath,
@@ -458,7 +467,8 @@ impl LazyIndex {
     }
 }
 
-/// The aborted transactions of a segment, in the order in which they ended (`TransactionIndex`). The file exists only if there are any.
+/// The aborted transactions of a segment, in the order in which they ended (`TransactionIndex`).
+/// The file exists only if there are any.
 #[derive(Clone, Debug)]
 pub(crate) struct TxnIndex {
     pub path: StorePath,
@@ -527,7 +537,8 @@ impl TxnIndex {
         self.last_offset = None;
     }
 
-    /// Passes the entries to `wants_more` until it returns false. An entry with an unknown version ends loading.
+    /// Passes the entries to `wants_more` until it returns false. An entry with an unknown version
+    /// ends loading.
     fn for_each_entry(
         &self,
         disk: &Overlay,
@@ -545,7 +556,8 @@ impl TxnIndex {
             let txn = aborted_txn(&mut Cursor::whole(entry), &mut ())
                 .map_err(|_| uncaught_exception(&self.path, 0, "an entry that is cut off"))?;
             let version = txn.version_read(self.first_version_byte_only);
-            // Every release rejects an entry version above 0. Releases from 4.4 also reject a negative version.
+            // Every release rejects an entry version above 0. Releases from 4.4 also reject a
+            // negative version.
             if version > 0 || version < 0 && !self.first_version_byte_only {
                 let at = u64_of(no).saturating_mul(ABORTED_TXN);
                 return Err(BrokerException::Fatal(ExceptionDetails {

@@ -1,4 +1,5 @@
-//! Handles the files that an interrupted deletion, compaction or split leaves in a partition folder: `.deleted`, `.cleaned` and `.swap`.
+//! Handles the files that an interrupted deletion, compaction or split leaves in a partition
+//! folder: `.deleted`, `.cleaned` and `.swap`.
 
 use super::load_log::LogLoader;
 use super::segment::{LogSegment, segment_base_offsets_between};
@@ -11,8 +12,8 @@ use crate::kafka::rules;
 use crate::recovery::{Fact, Location, Rule};
 
 impl LogLoader {
-    /// Reproduces `removeTempFilesAndCollectSwapFiles`: deletes `.deleted` and `.cleaned` files, and the `.swap` files of an incomplete
-    /// split. Returns the remaining `.swap` files.
+    /// Reproduces `removeTempFilesAndCollectSwapFiles`: deletes `.deleted` and `.cleaned` files,
+    /// and the `.swap` files of an incomplete split. Returns the remaining `.swap` files.
     pub(crate) fn remove_temp_files(
         &self,
         broker: &mut StartupContext<'_>,
@@ -95,7 +96,8 @@ impl LogLoader {
         Ok(())
     }
 
-    /// Completes a swap as releases from 3.0 do: deletes the covered segments and renames the `.swap` files without validation.
+    /// Completes a swap as releases from 3.0 do: deletes the covered segments and renames the
+    /// `.swap` files without validation.
     pub(crate) fn rename_swap_files(
         &self,
         broker: &mut StartupContext<'_>,
@@ -152,8 +154,8 @@ impl LogLoader {
         Ok(())
     }
 
-    /// Completes a swap as releases up to 2.8 do: recovers each `.swap` segment like an unflushed one, and replaces the segments that it
-    /// covers.
+    /// Completes a swap as releases up to 2.8 do: recovers each `.swap` segment like an unflushed
+    /// one, and replaces the segments that it covers.
     pub(crate) fn recover_swap_files(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -194,7 +196,8 @@ impl LogLoader {
         Ok(())
     }
 
-    /// Reproduces `replaceSegments`: the old segments get the `.deleted` suffix, and the new ones lose their suffix.
+    /// Reproduces `replaceSegments`: the old segments get the `.deleted` suffix, and the new ones
+    /// lose their suffix.
     pub fn replace_segments(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -214,8 +217,9 @@ impl LogLoader {
         }
     }
 
-    /// Gives a segment's files the `.deleted` suffix and records a recovery step. Does nothing if the simulation has `rule`, the branch of
-    /// the broker's code that deletes the segment, disabled.
+    /// Gives a segment's files the `.deleted` suffix and records a recovery step. Does nothing if
+    /// the simulation has `rule`, the branch of the broker's code that deletes the segment,
+    /// disabled.
     pub(crate) fn mark_segment_deleted(
         &self,
         broker: &mut StartupContext<'_>,

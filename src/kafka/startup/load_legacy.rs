@@ -1,5 +1,5 @@
-//! Loads a partition's log as `Log#loadSegments` does in 0.8 to 0.10. These releases have no leader epochs or producer state, and map the
-//! indexes as soon as a segment is opened.
+//! Loads a partition's log as `Log#loadSegments` does in 0.8 to 0.10. These releases have no leader
+//! epochs or producer state, and map the indexes as soon as a segment is opened.
 
 use super::epochs::LeaderEpochs;
 use super::load_log::{CheckpointedState, LogLoader, PartitionLog};
@@ -88,8 +88,8 @@ impl LogLoader {
         Ok(recovery_point)
     }
 
-    /// Deletes `.deleted` and `.cleaned` files, and the index of each `.swap` segment, which is rebuilt. Returns the `.swap` segments to
-    /// recover.
+    /// Deletes `.deleted` and `.cleaned` files, and the index of each `.swap` segment, which is
+    /// rebuilt. Returns the `.swap` segments to recover.
     fn remove_legacy_leftovers(
         &self,
         broker: &mut StartupContext<'_>,
@@ -201,7 +201,8 @@ impl LogLoader {
             let place = Location::whole(&index, 0);
             broker.record_step(&rules::INDEX_CORRUPT, Some(place), facts, Vec::new());
             self.rebuilt.push(base);
-            // Both indexes are deleted and recreated, so no old entries remain if the rebuild ends early.
+            // Both indexes are deleted and recreated, so no old entries remain if the rebuild ends
+            // early.
             segment.offset_index.delete(&mut broker.disk);
             segment.time_index.delete(&mut broker.disk);
             segment.recover(broker, &mut ProducerState::empty(&self.dir), None)?;
@@ -258,8 +259,9 @@ impl LogLoader {
 }
 
 impl LogSegment {
-    /// Returns the values for the error message if the offset index fails `OffsetIndex.sanityCheck`. Before 2.0 the last entry must be
-    /// above the base offset, so an index with the trailing zeros of a crash counts as corrupt.
+    /// Returns the values for the error message if the offset index fails
+    /// `OffsetIndex.sanityCheck`. Before 2.0 the last entry must be above the base offset, so an
+    /// index with the trailing zeros of a crash counts as corrupt.
     pub fn offset_index_corruption_details(
         &mut self,
         broker: &mut StartupContext<'_>,

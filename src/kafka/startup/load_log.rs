@@ -1,7 +1,8 @@
 //! Loads the log of one partition, as `LogLoader` (3.x, 4.x) and `Log` (0.11 to 2.8) do.
 //!
-//! Loading removes the leftovers of interrupted operations, opens every segment, and recovers the segments that may hold unflushed data. It
-//! then derives the log start offset, the leader epochs and the producer state.
+//! Loading removes the leftovers of interrupted operations, opens every segment, and recovers the
+//! segments that may hold unflushed data. It then derives the log start offset, the leader epochs
+//! and the producer state.
 
 use super::batches::BatchReader;
 use super::epochs::LeaderEpochs;
@@ -56,8 +57,9 @@ pub(crate) struct LogLoader {
     pub epochs: LeaderEpochs,
     /// The segment that caused [`BrokerException::Overflow`], if it is not in `segments` yet.
     overflowed: Option<LogSegment>,
-    /// The list of producer snapshot files after the last segment recovery. It is cached because listing the folder for each of thousands
-    /// of segments would take quadratic time. The cache is dropped whenever other code may delete snapshots.
+    /// The list of producer snapshot files after the last segment recovery. It is cached because
+    /// listing the folder for each of thousands of segments would take quadratic time. The cache is
+    /// dropped whenever other code may delete snapshots.
     snapshots: Option<ProducerSnapshots>,
     /// The base offsets of the unflushed segments that were recovered.
     pub recovered: Vec<i64>,
@@ -89,7 +91,8 @@ impl PartitionLog {
             producers: loader.producers,
             epochs: loader.epochs,
             log_start,
-            // The recovery point is raised to the log start offset, except before 2.2.1, where a log can end before its start offset.
+            // The recovery point is raised to the log start offset, except before 2.2.1, where a
+            // log can end before its start offset.
             recovery_point: if broker.policy.begins_at_log_start {
                 recovery_point.max(log_start)
             } else {
@@ -125,8 +128,9 @@ impl PartitionLog {
         Ok(log)
     }
 
-    /// Reproduces `updateFirstUnstableOffset` up to 2.3. `offset` is the first offset of the oldest open transaction. Loading fails if the
-    /// segment that should contain `offset` has no batch at or after it.
+    /// Reproduces `updateFirstUnstableOffset` up to 2.3. `offset` is the first offset of the oldest
+    /// open transaction. Loading fails if the segment that should contain `offset` has no batch at
+    /// or after it.
     fn ensure_transaction_start_exists(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -147,8 +151,8 @@ impl PartitionLog {
         }))
     }
 
-    /// Returns the offset at which a fetch of `offset` begins (`convertToOffsetMetadata`). As in the broker, the lookup memory-maps the
-    /// offset index of each segment that it visits.
+    /// Returns the offset at which a fetch of `offset` begins (`convertToOffsetMetadata`). As in
+    /// the broker, the lookup memory-maps the offset index of each segment that it visits.
     fn resolve_fetch_start_offset(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -198,7 +202,8 @@ impl LogLoader {
         }
     }
 
-    /// Runs all loading phases, and returns the log start offset, the recovery point and the log end offset.
+    /// Runs all loading phases, and returns the log start offset, the recovery point and the log
+    /// end offset.
     fn load(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -298,8 +303,8 @@ impl LogLoader {
         layout::offset_from_name(name).map_err(|_| bad_file_name_exception(&self.dir.join(name)))
     }
 
-    /// Deletes a file of this partition and records a recovery step. Does nothing if the simulation has `rule`, the branch of the broker's
-    /// code that deletes the file, disabled.
+    /// Deletes a file of this partition and records a recovery step. Does nothing if the simulation
+    /// has `rule`, the branch of the broker's code that deletes the file, disabled.
     pub fn delete_file(
         &self,
         broker: &mut StartupContext<'_>,
@@ -318,7 +323,8 @@ impl LogLoader {
         }
     }
 
-    /// Runs `attempt`. Whenever a segment's offsets overflow its indexes, splits that segment and tries again.
+    /// Runs `attempt`. Whenever a segment's offsets overflow its indexes, splits that segment and
+    /// tries again.
     fn split_and_retry_on_overflow<T>(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -417,7 +423,8 @@ impl LogLoader {
         Ok(())
     }
 
-    /// Reproduces `loadSegmentFiles`: opens every `.log` file in name order, and deletes index files that have no log.
+    /// Reproduces `loadSegmentFiles`: opens every `.log` file in name order, and deletes index
+    /// files that have no log.
     fn load_segment_files(&mut self, broker: &mut StartupContext<'_>) -> StartupResult {
         self.segments.clear();
         self.invalidate_snapshot_list();
@@ -445,8 +452,9 @@ impl LogLoader {
         Ok(())
     }
 
-    /// Reproduces `sanityCheck`: the offset index must exist, and no aborted transaction may end before the segment. From 2.3, offset and
-    /// time index entries are not checked. From 1.1 to 2.2, a missing offset index has already been created by this point.
+    /// Reproduces `sanityCheck`: the offset index must exist, and no aborted transaction may end
+    /// before the segment. From 2.3, offset and time index entries are not checked. From 1.1 to
+    /// 2.2, a missing offset index has already been created by this point.
     fn check_and_rebuild_indexes(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -541,8 +549,8 @@ impl LogLoader {
         self.recover_segment(broker, segment, false).map(|_| ())
     }
 
-    /// Reproduces `recoverSegment`: rebuilds the producer state up to the segment, recovers the segment, and writes a snapshot. Returns the
-    /// number of truncated bytes.
+    /// Reproduces `recoverSegment`: rebuilds the producer state up to the segment, recovers the
+    /// segment, and writes a snapshot. Returns the number of truncated bytes.
     pub(crate) fn recover_segment(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -582,7 +590,8 @@ impl LogLoader {
         self.snapshots = None;
     }
 
-    /// Returns the base offsets of the segments that hold offsets in `from..to` (`LogSegments.values`).
+    /// Returns the base offsets of the segments that hold offsets in `from..to`
+    /// (`LogSegments.values`).
     pub(crate) fn segment_base_offsets_between(
         &self,
         from: i64,
@@ -591,7 +600,8 @@ impl LogLoader {
         checked_segment_base_offsets(&self.dir, &self.segments, from, to)
     }
 
-    /// Reproduces `recoverLog`: recovers the unflushed segments after a crash. Returns the recovery point and the log end offset.
+    /// Reproduces `recoverLog`: recovers the unflushed segments after a crash. Returns the recovery
+    /// point and the log end offset.
     fn recover_log(&mut self, broker: &mut StartupContext<'_>) -> StartupResult<(i64, i64)> {
         let recovery_point = self.checkpointed.recovery_point;
         if !self.checkpointed.had_clean_shutdown {
@@ -622,7 +632,8 @@ impl LogLoader {
         }
     }
 
-    /// Recovers the segments from the recovery point on. After the first truncation, all later segments are deleted.
+    /// Recovers the segments from the recovery point on. After the first truncation, all later
+    /// segments are deleted.
     pub fn recover_unflushed_segments(&mut self, broker: &mut StartupContext<'_>) -> StartupResult {
         let recovery_point = self.checkpointed.recovery_point;
         let unflushed = self.segment_base_offsets_between(recovery_point, i64::MAX)?;
@@ -696,7 +707,8 @@ impl LogLoader {
         Ok(())
     }
 
-    /// Recovers one unflushed segment. The segment stays in `segments` while the producer state up to it is rebuilt.
+    /// Recovers one unflushed segment. The segment stays in `segments` while the producer state up
+    /// to it is rebuilt.
     fn recover_one_unflushed_segment(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -722,7 +734,8 @@ impl LogLoader {
         }
     }
 
-    /// Returns the log end offset. If that is below the log start offset, deletes all segments and returns `None`.
+    /// Returns the log end offset. If that is below the log start offset, deletes all segments and
+    /// returns `None`.
     fn log_end_or_delete_segments(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -758,8 +771,8 @@ impl LogLoader {
     }
 }
 
-/// Deletes a segment's three index files before a rebuild, so that no old entries remain. Does nothing after 1.0, where the broker reuses
-/// the files.
+/// Deletes a segment's three index files before a rebuild, so that no old entries remain. Does
+/// nothing after 1.0, where the broker reuses the files.
 fn delete_indexes_before_rebuild(broker: &mut StartupContext<'_>, segment: &mut LogSegment) {
     if broker.policy.indexes == IndexMmapTiming::AtOnceOrRebuilt {
         segment.offset_index.delete(&mut broker.disk);

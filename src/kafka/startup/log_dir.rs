@@ -1,5 +1,5 @@
-//! Reproduces `LogManager`: loading a log directory, from the clean shutdown file to the last partition, and a clean shutdown directly
-//! afterwards.
+//! Reproduces `LogManager`: loading a log directory, from the clean shutdown file to the last
+//! partition, and a clean shutdown directly afterwards.
 
 use super::load_log::{CheckpointedState, PartitionLog};
 use super::observations::{CheckpointOffsets, LoadFailure, OffsetCheckpoint, PartitionLoadOutcome};
@@ -16,7 +16,8 @@ use crate::store::StorePath;
 use std::collections::{BTreeMap, BTreeSet};
 
 impl StartupContext<'_> {
-    /// Reproduces `loadLogs`. The first uncaught exception fails startup, but the remaining partitions are still loaded.
+    /// Reproduces `loadLogs`. The first uncaught exception fails startup, but the remaining
+    /// partitions are still loaded.
     pub(crate) fn load_logs(&mut self) -> StartupResult {
         let had_clean_shutdown = self.check_clean_shutdown_file();
         let recovery_points =
@@ -93,8 +94,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Predicts from file names and sizes how many log bytes startup reads. Returns `None` if an offset index is missing, because startup
-    /// then recovers additional segments.
+    /// Predicts from file names and sizes how many log bytes startup reads. Returns `None` if an
+    /// offset index is missing, because startup then recovers additional segments.
     pub(crate) fn predict_bytes_read(&mut self) -> StartupResult<Option<u64>> {
         let had_clean_shutdown = self.check_clean_shutdown_file();
         let points = self.read_checkpoint(layout::RECOVERY_POINTS, &rules::RECOVERY_POINTS)?;
@@ -138,7 +139,8 @@ impl StartupContext<'_> {
         so_far.saturating_add(1)
     }
 
-    /// Records the range of recovery steps that loaded the partition in `dir`, and whether the load failed.
+    /// Records the range of recovery steps that loaded the partition in `dir`, and whether the load
+    /// failed.
     pub(super) fn record_partition_load(
         &mut self,
         dir: StorePath,
@@ -180,7 +182,8 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Handles an exception from loading a partition, which either takes the directory offline or fails startup.
+    /// Handles an exception from loading a partition, which either takes the directory offline or
+    /// fails startup.
     pub(super) fn handle_load_failure(
         &mut self,
         dir: &StorePath,
@@ -239,8 +242,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Returns true if `.kafka_cleanshutdown` exists. The file's contents are not read. From 2.8, this also deletes the file, so that a
-    /// crash during loading counts as an unclean shutdown.
+    /// Returns true if `.kafka_cleanshutdown` exists. The file's contents are not read. From 2.8,
+    /// this also deletes the file, so that a crash during loading counts as an unclean shutdown.
     fn check_clean_shutdown_file(&mut self) -> bool {
         let path = StorePath::new(layout::CLEAN_SHUTDOWN_FILE);
         let found = self.disk.find(&path);
@@ -272,8 +275,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Reads an offset checkpoint. An unreadable one counts as empty and, depending on the release, takes the directory offline or fails
-    /// startup.
+    /// Reads an offset checkpoint. An unreadable one counts as empty and, depending on the release,
+    /// takes the directory offline or fails startup.
     fn read_checkpoint(
         &mut self,
         name: &str,
@@ -353,7 +356,8 @@ impl StartupContext<'_> {
         })
     }
 
-    /// Returns the partition folders with their parsed names. From 2.8, an invalid name fails startup before anything is loaded.
+    /// Returns the partition folders with their parsed names. From 2.8, an invalid name fails
+    /// startup before anything is loaded.
     fn partition_dirs(
         &mut self,
     ) -> StartupResult<Vec<(StorePath, Result<PartitionDirName, ExceptionDetails>)>> {
@@ -399,7 +403,8 @@ impl StartupContext<'_> {
                         facts: facts! { path = &dir, name = Fact::path(entry.name) },
                     };
                     if self.policy.metadata_topic.is_none() {
-                        // Before 2.8, the name is parsed by the job that loads this folder, so the other partitions still load.
+                        // Before 2.8, the name is parsed by the job that loads this folder, so the
+                        // other partitions still load.
                         dirs.push((dir, Err(failure)));
                         continue;
                     }
@@ -435,7 +440,8 @@ impl StartupContext<'_> {
         self.record_step(rule, Some(Location::whole(&log.dir, 0)), facts, changes);
     }
 
-    /// Reproduces `shutdown`: flushes and closes every log, then writes the checkpoints and the clean shutdown file.
+    /// Reproduces `shutdown`: flushes and closes every log, then writes the checkpoints and the
+    /// clean shutdown file.
     pub(crate) fn shut_down(&mut self) -> StartupResult {
         let mut logs = std::mem::take(&mut self.logs);
         let closed = self.close_logs(&mut logs);
@@ -505,7 +511,8 @@ impl StartupContext<'_> {
             .map(|log| log.name.clone())
             .collect();
         for log in logs {
-            // The broker closes one log per partition. If the partition also has a `-future` folder, it closes only that log.
+            // The broker closes one log per partition. If the partition also has a `-future`
+            // folder, it closes only that log.
             let has_future = log.name.mark == DirSuffix::None
                 && with_future.iter().any(|other| {
                     other.topic == log.name.topic && other.partition == log.name.partition
@@ -539,7 +546,8 @@ impl StartupContext<'_> {
     }
 }
 
-/// Parses an offset checkpoint. Up to 0.10, a partition that is listed twice counts once when the file's entry count is checked.
+/// Parses an offset checkpoint. Up to 0.10, a partition that is listed twice counts once when the
+/// file's entry count is checked.
 pub(crate) fn parse_offset_checkpoint(
     bytes: &[u8],
     policy: &ReleaseBehavior,

@@ -1,7 +1,9 @@
-//! Opens the KRaft metadata log as `KafkaMetadataLog` (later `KafkaRaftLog`) and `KafkaRaftClient#initialize` do. Every KRaft node does
-//! this before it loads any partition, and any exception is fatal.
+//! Opens the KRaft metadata log as `KafkaMetadataLog` (later `KafkaRaftLog`) and
+//! `KafkaRaftClient#initialize` do. Every KRaft node does this before it loads any partition, and
+//! any exception is fatal.
 //!
-//! What the node does once it contacts the quorum is not simulated: rewriting `quorum-state`, truncating to the leader and fetching.
+//! What the node does once it contacts the quorum is not simulated: rewriting `quorum-state`,
+//! truncating to the leader and fetching.
 
 use super::batches::BatchReader;
 use super::load_log::{CheckpointedState, PartitionLog};
@@ -28,8 +30,8 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The topic id of the metadata log (`Uuid.METADATA_TOPIC_ID`).
 const TOPIC_ID: &str = "AAAAAAAAAAAAAAAAAAAAAQ";
 
-/// The state from which the metadata log is loaded. Kafka ignores the clean shutdown file and the checkpoints for this log, so all its
-/// segments are always recovered.
+/// The state from which the metadata log is loaded. Kafka ignores the clean shutdown file and the
+/// checkpoints for this log, so all its segments are always recovered.
 const ALL_UNFLUSHED: CheckpointedState = CheckpointedState {
     had_clean_shutdown: false,
     recovery_point: 0,
@@ -71,7 +73,8 @@ impl StartupContext<'_> {
             mark: DirSuffix::None,
         };
         let mut log = PartitionLog::load(self, dir, name, ALL_UNFLUSHED)?;
-        // The log is kept even if initialisation fails, because its truncation has already happened.
+        // The log is kept even if initialisation fails, because its truncation has already
+        // happened.
         let ready = self.initialize_raft(&mut log);
         self.metadata_log = Some(log);
         ready
@@ -118,8 +121,9 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Reproduces `recoverSnapshots`: returns the complete snapshots that reach the log start offset and deletes the others. Fails without
-    /// deleting anything if the log needs a snapshot and has none.
+    /// Reproduces `recoverSnapshots`: returns the complete snapshots that reach the log start
+    /// offset and deletes the others. Fails without deleting anything if the log needs a snapshot
+    /// and has none.
     fn recover_raft_snapshots(&mut self, log: &PartitionLog) -> StartupResult<RaftSnapshots> {
         let mut kept = RaftSnapshots::new();
         let mut useless = Vec::new();
@@ -147,8 +151,9 @@ impl StartupContext<'_> {
         Ok(kept)
     }
 
-    /// Reproduces `truncateToLatestSnapshot`: empties the metadata log and restarts it at the snapshot's end offset. A snapshot can be
-    /// ahead of the log if the node crashed just after fetching the snapshot, or if recovery truncated the log.
+    /// Reproduces `truncateToLatestSnapshot`: empties the metadata log and restarts it at the
+    /// snapshot's end offset. A snapshot can be ahead of the log if the node crashed just after
+    /// fetching the snapshot, or if recovery truncated the log.
     fn truncate_to_snapshot(
         &mut self,
         log: &mut PartitionLog,
@@ -191,7 +196,8 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Reproduces `maybeLoadSnapshot`: the node reads the voters from the newest snapshot, and does not fall back to an older one.
+    /// Reproduces `maybeLoadSnapshot`: the node reads the voters from the newest snapshot, and does
+    /// not fall back to an older one.
     fn validate_raft_snapshot(&mut self, path: &StorePath) -> StartupResult {
         let file = self.disk.find(path);
         if !self.is_rule_enabled(&rules::RAFT_SNAPSHOT_CORRUPT) {
@@ -210,8 +216,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Reproduces `maybeLoadLog`: the node reads from the snapshot to the log end offset. If an empty last segment follows a gap, no batch
-    /// reaches that offset and the node loops forever.
+    /// Reproduces `maybeLoadLog`: the node reads from the snapshot to the log end offset. If an
+    /// empty last segment follows a gap, no batch reaches that offset and the node loops forever.
     fn read_metadata_to_end(&mut self, log: &mut PartitionLog, mut next: i64) -> StartupResult {
         let mut visited = BTreeSet::new();
         while self.rule_applies(&rules::RAFT_READ_STUCK, next < log.log_end) {
@@ -275,8 +281,9 @@ fn refusal_exception(rule: &'static Rule, path: &StorePath, mut facts: Facts) ->
     BrokerException::Fatal(ExceptionDetails { rule, place, facts })
 }
 
-/// Returns the position in a KRaft snapshot file at which Kafka's `RecordsSnapshotReader` throws, if any. That reader ignores a partly
-/// written last batch and does not require the snapshot footer.
+/// Returns the position in a KRaft snapshot file at which Kafka's `RecordsSnapshotReader` throws,
+/// if any. That reader ignores a partly written last batch and does not require the snapshot
+/// footer.
 fn first_corrupt_snapshot_position(
     file: &dyn ReadAt,
     path: &StorePath,
@@ -290,7 +297,8 @@ fn first_corrupt_snapshot_position(
         match is_next_snapshot_batch_valid(&mut batches) {
             Ok(Some(true)) => {}
             Ok(None) => {
-                // `RecordsSnapshotReader` validates the length of a torn batch as soon as its first twelve bytes are present.
+                // `RecordsSnapshotReader` validates the length of a torn batch as soon as its first
+                // twelve bytes are present.
                 let torn = batches.peek(file.size().saturating_add(1))?;
                 return Ok(torn
                     .filter(|torn| !is_plausible_header(&torn.header))

@@ -1,4 +1,5 @@
-//! Reproduces the broker's startup procedures, from the clean shutdown file to the last partition, and a clean shutdown afterwards.
+//! Reproduces the broker's startup procedures, from the clean shutdown file to the last partition,
+//! and a clean shutdown afterwards.
 //!
 //! | module | purpose |
 //! |---|---|
@@ -53,8 +54,8 @@ use load_log::PartitionLog;
 use observations::StartupObservations;
 use std::collections::BTreeMap;
 
-/// The details of a simulated broker exception: the branch of the broker's code that threw (`rule`), the file location, and the values for
-/// the error message (`facts`).
+/// The details of a simulated broker exception: the branch of the broker's code that threw
+/// (`rule`), the file location, and the values for the error message (`facts`).
 #[derive(Clone, Debug)]
 pub(crate) struct ExceptionDetails {
     pub(crate) rule: &'static Rule,
@@ -65,7 +66,8 @@ pub(crate) struct ExceptionDetails {
 /// An exception that the simulated broker throws, classified by how the broker handles it.
 #[derive(Debug)]
 pub(crate) enum BrokerException {
-    /// `CorruptRecordException` or `InvalidRecordException`. Segment recovery truncates at it; anywhere else it fails startup.
+    /// `CorruptRecordException` or `InvalidRecordException`. Segment recovery truncates at it;
+    /// anywhere else it fails startup.
     Corrupt(ExceptionDetails),
     /// An `InvalidOffsetException` from an index.
     InvalidOffset,
@@ -126,7 +128,8 @@ pub(crate) fn malformed_file_message_args(path: &StorePath, bad: &TextFileError)
     facts
 }
 
-/// The state of one simulated startup: the broker's memory, its writes, and the steps recorded so far.
+/// The state of one simulated startup: the broker's memory, its writes, and the steps recorded so
+/// far.
 pub(crate) struct StartupContext<'s> {
     pub(crate) store: &'s Store,
     pub(crate) settings: &'s Settings,
@@ -135,7 +138,8 @@ pub(crate) struct StartupContext<'s> {
     pub(crate) disk: Overlay,
     pub(crate) recorder: TraceRecorder,
     server_log: PendingLogLines<SupportedRelease>,
-    /// True while the metadata log is being opened. No `server.log` lines are recorded during that time.
+    /// True while the metadata log is being opened. No `server.log` lines are recorded during that
+    /// time.
     is_silent: bool,
     pub(crate) map: SegmentDiagramLayout,
     pub(crate) progress: &'s mut dyn FnMut(Progress),
@@ -194,12 +198,14 @@ impl<'s> StartupContext<'s> {
         all.map(|log| (&log.dir, log)).collect()
     }
 
-    /// Returns true if the simulated broker takes the recovery branch `rule`: `condition` holds and the branch is enabled.
+    /// Returns true if the simulated broker takes the recovery branch `rule`: `condition` holds and
+    /// the branch is enabled.
     pub(crate) fn rule_applies(&self, rule: &'static Rule, condition: bool) -> bool {
         condition && self.is_rule_enabled(rule)
     }
 
-    /// Returns true if the recovery branch `rule` is enabled: the simulated release has the branch, and the caller has not disabled it.
+    /// Returns true if the recovery branch `rule` is enabled: the simulated release has the branch,
+    /// and the caller has not disabled it.
     pub(crate) fn is_rule_enabled(&self, rule: &'static Rule) -> bool {
         self.rules.has(rule)
     }
@@ -228,7 +234,8 @@ impl<'s> StartupContext<'s> {
         self.disk.rename(file, to);
     }
 
-    /// Replaces a small file as the broker does, by writing `<path>.tmp` and renaming it. Any existing `<path>.tmp` therefore disappears.
+    /// Replaces a small file as the broker does, by writing `<path>.tmp` and renaming it. Any
+    /// existing `<path>.tmp` therefore disappears.
     pub(crate) fn replace_file(&mut self, path: &StorePath, bytes: &[u8]) -> StartupResult {
         let temporary = StorePath::new(&format!("{path}.tmp"));
         if let Some(left) = self.disk.find(&temporary) {
@@ -238,7 +245,8 @@ impl<'s> StartupContext<'s> {
         Ok(())
     }
 
-    /// Reads a text file. In releases that tolerate invalid UTF-8, invalid bytes become replacement characters.
+    /// Reads a text file. In releases that tolerate invalid UTF-8, invalid bytes become replacement
+    /// characters.
     pub(crate) fn read_text(&self, file: FileNo) -> StartupResult<Vec<u8>> {
         let bytes = batches::read_small_file(self.disk.reader(file))
             .map_err(|error| error.in_file(self.disk.path(file).as_str()))?;

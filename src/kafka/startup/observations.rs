@@ -1,4 +1,5 @@
-//! Observations made during startup that the analysis needs and that the broker's final state no longer shows.
+//! Observations made during startup that the analysis needs and that the broker's final state no
+//! longer shows.
 
 use super::StartupContext;
 use crate::recovery::Rule;
@@ -6,7 +7,8 @@ use crate::store::{ReadAt, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-/// What a simulated startup read and did, kept for the later analysis because the broker's final state no longer shows it.
+/// What a simulated startup read and did, kept for the later analysis because the broker's final
+/// state no longer shows it.
 #[derive(Default)]
 pub(crate) struct StartupObservations {
     /// The `.kafka_cleanshutdown` file, if it existed.
@@ -16,11 +18,13 @@ pub(crate) struct StartupObservations {
     /// Every partition that startup tried to load, in order.
     pub partition_loads: Vec<PartitionLoadOutcome>,
     pub walks: BTreeMap<StorePath, (Vec<i64>, Vec<i64>)>,
-    /// The ids of the expired producers. It is a set because one producer can write to many partitions.
+    /// The ids of the expired producers. It is a set because one producer can write to many
+    /// partitions.
     pub expired_producers: BTreeSet<i64>,
 }
 
-/// The outcome of loading one partition: the numbers of its first and last recovery step, and the failure, if any.
+/// The outcome of loading one partition: the numbers of its first and last recovery step, and the
+/// failure, if any.
 pub(crate) struct PartitionLoadOutcome {
     pub dir: StorePath,
     pub first_step: u32,
@@ -37,7 +41,8 @@ pub(crate) struct LoadFailure {
 }
 
 impl StartupObservations {
-    /// Records which segments of a partition were recovered as unflushed, and which for a missing or corrupt index.
+    /// Records which segments of a partition were recovered as unflushed, and which for a missing
+    /// or corrupt index.
     pub fn record_recovered_segments(
         &mut self,
         dir: &StorePath,
@@ -55,7 +60,8 @@ impl StartupObservations {
         })
     }
 
-    /// Returns the number of segments whose indexes were rebuilt because they were missing or corrupt.
+    /// Returns the number of segments whose indexes were rebuilt because they were missing or
+    /// corrupt.
     pub fn indexes_rebuilt(&self, dir: &StorePath) -> usize {
         self.walks.get(dir).map_or(0, |(_, rebuilt)| {
             rebuilt.iter().collect::<BTreeSet<_>>().len()
@@ -76,7 +82,8 @@ impl StartupObservations {
 /// Checkpointed offsets by partition name, such as `topic-0`.
 pub(crate) type CheckpointOffsets = BTreeMap<String, i64>;
 
-/// An offset checkpoint as startup read it. `offsets` is `None` if the file was unreadable or was not read.
+/// An offset checkpoint as startup read it. `offsets` is `None` if the file was unreadable or was
+/// not read.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct OffsetCheckpoint {
     pub was_there: bool,

@@ -1,8 +1,10 @@
-//! Verifies the batches of a segment once, on worker threads, for every recovery and every simulated consumer.
+//! Verifies the batches of a segment once, on worker threads, for every recovery and every
+//! simulated consumer.
 //!
-//! Each worker scans one stripe (a slice of the file) and guesses where its first batch begins. A wrong guess is harmless, because a result
-//! only states that a byte range is a batch with a valid checksum. The sequential scan decides whether it reaches that position, and reads
-//! the batch itself if there is no result.
+//! Each worker scans one stripe (a slice of the file) and guesses where its first batch begins. A
+//! wrong guess is harmless, because a result only states that a byte range is a batch with a valid
+//! checksum. The sequential scan decides whether it reaches that position, and reads the batch
+//! itself if there is no result.
 
 use crate::decode::num::{u64_of, usize_of};
 use crate::kafka::format::batch::{self, BatchHeader};
@@ -26,7 +28,8 @@ pub(crate) struct VerifiedBatches {
 }
 
 impl VerifiedBatches {
-    /// Starts verifying `part` of a file. Returns `None` if the file has neither a cache nor workers.
+    /// Starts verifying `part` of a file. Returns `None` if the file has neither a cache nor
+    /// workers.
     pub fn for_range(file: &dyn ReadAt, part: Range<u64>, scanner: BatchScanner) -> Option<Self> {
         Some(Self {
             stripes: ParallelScan::start_in_range(file, part, scanner)?,
@@ -37,8 +40,8 @@ impl VerifiedBatches {
         })
     }
 
-    /// Returns the header of the batch at `position` if it has been verified. Successive calls must pass ascending positions, but may repeat
-    /// the previous one.
+    /// Returns the header of the batch at `position` if it has been verified. Successive calls must
+    /// pass ascending positions, but may repeat the previous one.
     pub fn verified_header_at(&mut self, position: u64) -> Option<BatchHeader> {
         if self.last != Some(position) && self.verified.stop <= position {
             self.verified = self.stripes.range_around(position)?;
@@ -67,22 +70,25 @@ impl VerifiedBatches {
         note.filter(|_| self.last == Some(position))?.split_first()
     }
 
-    /// Returns the scan's copy of the last verified batch, which saves a second read of the file. Returns `None` unless `bytes` is exactly
-    /// that batch's file range and the scan copied the entire batch.
+    /// Returns the scan's copy of the last verified batch, which saves a second read of the file.
+    /// Returns `None` unless `bytes` is exactly that batch's file range and the scan copied the
+    /// entire batch.
     pub fn cached_batch_bytes(&self, bytes: Range<u64>) -> Option<&[u8]> {
         let (_, copied) = self.note_at(bytes.start)?;
         let is_whole = plausible_batch_size(&BatchHeader::new(copied)) == Some(copied.len());
         (bytes.end == self.verified.start && is_whole).then_some(copied)
     }
 
-    /// Returns true if the last verified batch is at `position`, and a client is known to decode one record for each of its offsets.
+    /// Returns true if the last verified batch is at `position`, and a client is known to decode
+    /// one record for each of its offsets.
     pub fn has_record_for_every_offset(&self, position: u64) -> bool {
         self.note_at(position).is_some_and(|(flag, _)| *flag == 1)
     }
 }
 
-/// Returns how many bytes of a batch the scan copies to its output. A control batch is copied entirely, because recovery has to read its
-/// transaction marker. For other batches the header is enough.
+/// Returns how many bytes of a batch the scan copies to its output. A control batch is copied
+/// entirely, because recovery has to read its transaction marker. For other batches the header is
+/// enough.
 fn bytes_to_copy(header: &BatchHeader, size: usize) -> usize {
     match header.attributes().map(|bits| bits & batch::CONTROL) {
         Ok(0) => batch::HEADER,
@@ -90,11 +96,12 @@ fn bytes_to_copy(header: &BatchHeader, size: usize) -> usize {
     }
 }
 
-/// Scans a slice of a segment for v2 batches with a valid checksum. For each it outputs a flag byte for
-/// [`VerifiedBatches::has_record_for_every_offset`], and the header.
+/// Scans a slice of a segment for v2 batches with a valid checksum. For each it outputs a flag byte
+/// for [`VerifiedBatches::has_record_for_every_offset`], and the header.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct BatchScanner {
-    /// Whether compressed batches are decoded too. That is many times slower than verifying them, and only a consumer needs it.
+    /// Whether compressed batches are decoded too. That is many times slower than verifying them,
+    /// and only a consumer needs it.
     pub decompresses: bool,
 }
 

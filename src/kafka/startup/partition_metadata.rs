@@ -8,7 +8,8 @@ use crate::kafka::rules;
 use crate::recovery::Location;
 use crate::store::StorePath;
 
-/// Returns the topic id, or `None` if the partition has no `partition.metadata` (`PartitionMetadataFile.read`).
+/// Returns the topic id, or `None` if the partition has no `partition.metadata`
+/// (`PartitionMetadataFile.read`).
 pub(crate) fn read_topic_id(
     broker: &mut StartupContext<'_>,
     dir: &StorePath,

@@ -1,5 +1,6 @@
-//! Reproduces `ProducerStateManager`, which tracks a partition's producers, their sequence numbers and their open transactions. The state
-//! is rebuilt from the newest usable snapshot and the batches after it, and is saved in new snapshots.
+//! Reproduces `ProducerStateManager`, which tracks a partition's producers, their sequence numbers
+//! and their open transactions. The state is rebuilt from the newest usable snapshot and the
+//! batches after it, and is saved in new snapshots.
 
 use super::batches::{
     BatchReader, LocatedBatchHeader, exception_for_record_error, read_small_file,
@@ -141,7 +142,8 @@ impl ProducerAppendInfo {
         }
     }
 
-    /// Applies a batch of this producer. Returns the transaction that it completes, if it is a marker.
+    /// Applies a batch of this producer. Returns the transaction that it completes, if it is a
+    /// marker.
     pub fn append(
         &mut self,
         broker: &StartupContext<'_>,
@@ -169,7 +171,8 @@ impl ProducerAppendInfo {
         }
     }
 
-    /// Applies a commit or abort marker, and returns the transaction that it completes (`appendEndTxnMarker`).
+    /// Applies a commit or abort marker, and returns the transaction that it completes
+    /// (`appendEndTxnMarker`).
     fn append_marker(
         &mut self,
         broker: &StartupContext<'_>,
@@ -229,7 +232,8 @@ impl ProducerAppendInfo {
         })
     }
 
-    /// Applies a batch of records, which opens a transaction if it is the first transactional one (`appendDataBatch`).
+    /// Applies a batch of records, which opens a transaction if it is the first transactional one
+    /// (`appendDataBatch`).
     fn append_data(
         &mut self,
         quirks: ProducerQuirks,
@@ -285,7 +289,8 @@ pub(crate) struct ProducerState {
     dir: StorePath,
     /// The producers, in insertion order.
     entries: Vec<(i64, ProducerEntry)>,
-    /// The capacity of the broker's hash table, which determines the order of producers in a snapshot.
+    /// The capacity of the broker's hash table, which determines the order of producers in a
+    /// snapshot.
     slots: usize,
     ongoing: TransactionsByOffset,
     /// Transactions that have ended above the high watermark.
@@ -308,7 +313,8 @@ impl ProducerState {
         })
     }
 
-    /// Creates an empty state with no snapshots, as needed for releases that predate producer state.
+    /// Creates an empty state with no snapshots, as needed for releases that predate producer
+    /// state.
     pub fn empty(dir: &StorePath) -> Self {
         Self {
             dir: dir.clone(),
@@ -340,7 +346,8 @@ impl ProducerState {
             .collect()
     }
 
-    /// Returns the first offset of the oldest transaction that is open or ended above the high watermark (`firstUnstableOffset`).
+    /// Returns the first offset of the oldest transaction that is open or ended above the high
+    /// watermark (`firstUnstableOffset`).
     pub fn first_unstable_offset(&self) -> Option<i64> {
         let first = |txns: &TransactionsByOffset| txns.keys().next().copied();
         match (first(&self.ongoing), first(&self.unreplicated)) {
@@ -402,7 +409,8 @@ impl ProducerState {
         }
     }
 
-    /// Returns the last stable offset after the transaction `completed` has ended. An aborted transaction's index entry stores this value.
+    /// Returns the last stable offset after the transaction `completed` has ended. An aborted
+    /// transaction's index entry stores this value.
     pub fn last_stable_offset(
         &self,
         completed: &CompletedTxn,
@@ -442,7 +450,8 @@ impl ProducerState {
         self.unreplicated.clear();
     }
 
-    /// Reproduces `truncateAndReload`: deletes the snapshots outside the log's offset range, and loads the newest remaining one.
+    /// Reproduces `truncateAndReload`: deletes the snapshots outside the log's offset range, and
+    /// loads the newest remaining one.
     pub fn truncate_and_reload(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -575,7 +584,8 @@ impl ProducerState {
         }
     }
 
-    /// Gives a snapshot the `.deleted` suffix, unless it is already gone (`removeAndMarkSnapshotForDeletion`).
+    /// Gives a snapshot the `.deleted` suffix, unless it is already gone
+    /// (`removeAndMarkSnapshotForDeletion`).
     pub fn mark_for_deletion(&mut self, broker: &mut StartupContext<'_>, offset: i64) {
         if let Some(path) = self.snapshots.remove(&offset)
             && let Some(file) = broker.disk.find(&path)
@@ -592,7 +602,8 @@ impl ProducerState {
         }
     }
 
-    /// Clears the state, deletes all snapshots and restarts at `offset` (`truncateFullyAndStartAt`).
+    /// Clears the state, deletes all snapshots and restarts at `offset`
+    /// (`truncateFullyAndStartAt`).
     pub fn truncate_fully_and_start_at(&mut self, broker: &mut StartupContext<'_>, offset: i64) {
         self.clear();
         let all: Vec<i64> = self.snapshots.keys().copied().collect();
@@ -603,8 +614,9 @@ impl ProducerState {
         self.map_end = offset;
     }
 
-    /// Writes a producer snapshot if the state has advanced since the last snapshot (`takeSnapshot`). An existing file is overwritten. From
-    /// 2.1, a longer existing file keeps its length.
+    /// Writes a producer snapshot if the state has advanced since the last snapshot
+    /// (`takeSnapshot`). An existing file is overwritten. From 2.1, a longer existing file keeps
+    /// its length.
     pub fn take_snapshot(&mut self, broker: &mut StartupContext<'_>) -> StartupResult {
         if self.map_end <= self.snap_end || !broker.is_rule_enabled(&rules::SNAPSHOT_WRITTEN) {
             return Ok(());
@@ -653,7 +665,8 @@ impl ProducerState {
             })
             .collect();
         match table {
-            // Scala 2.12 iterates from the last slot to the first, and within a slot from the newest entry.
+            // Scala 2.12 iterates from the last slot to the first, and within a slot from the
+            // newest entry.
             ProducerHashTableKind::Scala2_12 => {
                 entries.reverse();
                 entries.sort_by_key(|(slot, _)| std::cmp::Reverse(*slot));
@@ -684,8 +697,9 @@ impl ProducerState {
         spread_hash(hash) & last
     }
 
-    /// Reproduces `removeStraySnapshots`: lists the folder again and deletes the stray producer snapshots, whose offset is not a segment's
-    /// base offset. The newest stray snapshot is kept if its offset is above every base offset.
+    /// Reproduces `removeStraySnapshots`: lists the folder again and deletes the stray producer
+    /// snapshots, whose offset is not a segment's base offset. The newest stray snapshot is kept if
+    /// its offset is above every base offset.
     pub fn remove_stray_snapshots(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -721,7 +735,8 @@ fn java_long_hash(id: i64) -> u32 {
     java_int((bits ^ (bits >> 32)).cast_signed()).cast_unsigned()
 }
 
-/// Mixes the upper bits of a hash into the lower ones, as the `HashMap` of Java and of Scala 2.13 does.
+/// Mixes the upper bits of a hash into the lower ones, as the `HashMap` of Java and of Scala 2.13
+/// does.
 const fn spread_hash(hash: u32) -> u32 {
     hash ^ (hash >> 16)
 }

@@ -22,7 +22,8 @@ pub(crate) struct ProducerReplayParams {
     pub before_segment_recovery: bool,
 }
 
-/// Reproduces `rebuildProducerState`: loads the newest snapshot and replays the batches up to `replay.last_offset`.
+/// Reproduces `rebuildProducerState`: loads the newest snapshot and replays the batches up to
+/// `replay.last_offset`.
 pub(crate) fn rebuild_producers(
     broker: &mut StartupContext<'_>,
     dir: &StorePath,
@@ -122,7 +123,8 @@ pub(crate) fn rebuild_producers(
     Ok(())
 }
 
-/// Rebuilds the producer state up to a segment by replaying every batch after the last snapshot, as `recoverSegment` does up to 1.1.
+/// Rebuilds the producer state up to a segment by replaying every batch after the last snapshot, as
+/// `recoverSegment` does up to 1.1.
 fn replay_producers_up_to_segment(
     broker: &mut StartupContext<'_>,
     dir: &StorePath,
@@ -213,7 +215,8 @@ fn replay_producer_batches(
     Ok(())
 }
 
-/// Returns the base offsets of the segments that hold offsets in `from..to`, and throws if `to < from` (`LogSegments.values`).
+/// Returns the base offsets of the segments that hold offsets in `from..to`, and throws if
+/// `to < from` (`LogSegments.values`).
 pub(crate) fn checked_segment_base_offsets(
     dir: &StorePath,
     segments: &Segments,

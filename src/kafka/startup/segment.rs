@@ -1,4 +1,5 @@
-//! Reproduces `LogSegment`: a log file with its indexes, and its recovery, truncation and splitting.
+//! Reproduces `LogSegment`: a log file with its indexes, and its recovery, truncation and
+//! splitting.
 
 pub(crate) mod look_up;
 
@@ -20,8 +21,8 @@ use crate::store::find::end_of_data;
 use crate::store::overlay::FileNo;
 use std::collections::BTreeMap;
 
-/// The segments of a log, by base offset. Boxing saves memory, because a B-tree node reserves space for eleven values and most partitions
-/// have only one segment.
+/// The segments of a log, by base offset. Boxing saves memory, because a B-tree node reserves space
+/// for eleven values and most partitions have only one segment.
 pub(crate) type Segments = BTreeMap<i64, Box<LogSegment>>;
 
 /// An open segment: its log file and its three indexes.
@@ -40,8 +41,8 @@ pub(crate) struct LogSegment {
     /// The largest timestamp and its offset, or `None` until it is first needed.
     max_timestamp: Option<(i64, i64)>,
     bytes_since_last_index_entry: i64,
-    /// The number of index entries that the last rebuild wrote. A second rebuild subtracts this number from the total of rebuilt entries,
-    /// so that the segment is counted once.
+    /// The number of index entries that the last rebuild wrote. A second rebuild subtracts this
+    /// number from the total of rebuilt entries, so that the segment is counted once.
     rebuilt: u64,
     /// The position that the last recovery reached, and the number of records before it.
     counted: Option<(u64, Option<u64>)>,
@@ -63,11 +64,13 @@ struct ValidBatchTotals {
     last: i64,
 }
 
-/// Consecutive valid batches are reported as one recovery step each time they add up to this many bytes.
+/// Consecutive valid batches are reported as one recovery step each time they add up to this many
+/// bytes.
 const STEP_BYTES: u64 = 64 << 20;
 
 impl LogSegment {
-    /// Opens a segment, and creates its log file if it is missing. The indexes are mapped on first access.
+    /// Opens a segment, and creates its log file if it is missing. The indexes are mapped on first
+    /// access.
     pub fn open(
         broker: &mut StartupContext<'_>,
         dir: &StorePath,
@@ -129,8 +132,8 @@ impl LogSegment {
         self.path.clone()
     }
 
-    /// Returns the number of records before `position`, or `None` unless recovery ended exactly there. Returns `Some(None)` if the records
-    /// cannot be counted without decompressing them.
+    /// Returns the number of records before `position`, or `None` unless recovery ended exactly
+    /// there. Returns `Some(None)` if the records cannot be counted without decompressing them.
     pub fn record_count_before(&self, position: u64) -> Option<Option<u64>> {
         let counted = self.counted.filter(|(to, _)| *to == position);
         counted.map(|(_, records)| records)
@@ -156,7 +159,8 @@ impl LogSegment {
         }
     }
 
-    /// Reproduces `LogSegment.recover`: validates every batch, rebuilds the indexes, and truncates after the last valid batch.
+    /// Reproduces `LogSegment.recover`: validates every batch, rebuilds the indexes, and truncates
+    /// after the last valid batch.
     pub fn recover(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -183,7 +187,8 @@ impl LogSegment {
             Err(BrokerException::Corrupt(found)) if broker.is_rule_enabled(found.rule) => {
                 broker.record_failure(found)
             }
-            // The caller has disabled the check that detects this corruption, so the simulation treats all bytes of the segment as valid.
+            // The caller has disabled the check that detects this corruption, so the simulation
+            // treats all bytes of the segment as valid.
             Err(BrokerException::Corrupt(_)) => valid = self.size,
             Err(other) => return Err(other),
         }
@@ -206,8 +211,8 @@ impl LogSegment {
         Ok(SegmentRecoveryResult { truncated })
     }
 
-    /// Validates the batches in order, and rebuilds the indexes, epochs and producer state from them.
-    /// `valid` ends up at the position after the last valid batch, also if there is an error.
+    /// Validates the batches in order, and rebuilds the indexes, epochs and producer state from
+    /// them. `valid` ends up at the position after the last valid batch, also if there is an error.
     fn validate_and_index_batches(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -241,8 +246,8 @@ impl LogSegment {
             if long_of(valid.saturating_sub(last_index_entry)) > interval
                 && broker.is_rule_enabled(&rules::INDEX_REBUILT)
             {
-                // Finding a compressed legacy message's first offset needs decompression, so it is done only in releases whose index stores
-                // first offsets.
+                // Finding a compressed legacy message's first offset needs decompression, so it is
+                // done only in releases whose index stores first offsets.
                 let is_by_first = broker.policy.entries == OffsetIndexMode::First;
                 let indexed = match is_by_first.then(|| batches.base_offset(&batch)) {
                     None => last,
@@ -281,8 +286,8 @@ impl LogSegment {
         ended
     }
 
-    /// Returns the next batch with its last offset, or `None` at the end of the segment. It fails if
-    /// the batch is torn or corrupt, or if its offset overflows the index.
+    /// Returns the next batch with its last offset, or `None` at the end of the segment. It fails
+    /// if the batch is torn or corrupt, or if its offset overflows the index.
     fn next_valid_batch(
         &mut self,
         broker: &StartupContext<'_>,
@@ -430,7 +435,8 @@ impl LogSegment {
         Ok(())
     }
 
-    /// Applies a valid batch to the producer state, and indexes an aborted transaction (`updateProducerState`).
+    /// Applies a valid batch to the producer state, and indexes an aborted transaction
+    /// (`updateProducerState`).
     fn update_producers(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -468,7 +474,8 @@ impl LogSegment {
         Ok(())
     }
 
-    /// Removes everything at or above `offset`, and returns the number of truncated bytes (`truncateTo`).
+    /// Removes everything at or above `offset`, and returns the number of truncated bytes
+    /// (`truncateTo`).
     pub fn truncate_to(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -532,7 +539,8 @@ impl LogSegment {
         Ok(next > self.base_offset && relative_offset(self.base_offset, last).is_none())
     }
 
-    /// Copies batches from `source`, beginning at position `start`, while their offsets fit. Returns the bytes copied (`appendFromFile`).
+    /// Copies batches from `source`, beginning at position `start`, while their offsets fit.
+    /// Returns the bytes copied (`appendFromFile`).
     pub fn append_from(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -572,8 +580,8 @@ impl LogSegment {
         }
     }
 
-    /// Adds the index entries for appended batches. From 3.0, the index interval is checked for each batch; earlier releases check it once
-    /// per append.
+    /// Adds the index entries for appended batches. From 3.0, the index interval is checked for
+    /// each batch; earlier releases check it once per append.
     fn index_appended_batches(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -628,7 +636,8 @@ impl LogSegment {
         self.map_indexes(broker)
     }
 
-    /// Reproduces `close`: writes the final time index entry and trims the mapped indexes. The broker ignores exceptions here.
+    /// Reproduces `close`: writes the final time index entry and trims the mapped indexes. The
+    /// broker ignores exceptions here.
     pub fn close(&mut self, broker: &mut StartupContext<'_>) -> StartupResult {
         if broker.policy.indexes != IndexMmapTiming::Lazy {
             self.map_indexes(broker)?;
@@ -695,7 +704,8 @@ impl ValidBatchTotals {
     }
 }
 
-/// Returns the base offsets of the segments from the one that contains `from` to the last one that begins before `to`.
+/// Returns the base offsets of the segments from the one that contains `from` to the last one that
+/// begins before `to`.
 pub(crate) fn segment_base_offsets_between(segments: &Segments, from: i64, to: i64) -> Vec<i64> {
     let floor = segments.range(..=from).next_back().map(|(base, _)| *base);
     segments

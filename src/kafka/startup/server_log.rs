@@ -1,11 +1,14 @@
-//! The lines that the broker writes to `server.log` during startup, so that a real log line can be matched to a simulated step. Most lines
-//! are logged when a recovery rule applies, and the startup code logs the others explicitly. Each line has the wording of its release (see
+//! The lines that the broker writes to `server.log` during startup, so that a real log line can be
+//! matched to a simulated step. Most lines are logged when a recovery rule applies, and the startup
+//! code logs the others explicitly. Each line has the wording of its release (see
 //! [`crate::recovery::server_log`]).
 //!
-//! These placeholders come from the step's path: `{loader}` is the logger prefix, `{dir}` the partition folder, `{partition}` its name
-//! without a suffix, `{name}` the file name and `{base}` the offset in that name.
+//! These placeholders come from the step's path: `{loader}` is the logger prefix, `{dir}` the
+//! partition folder, `{partition}` its name without a suffix, `{name}` the file name and `{base}`
+//! the offset in that name.
 //!
-//! Stack traces and the lines of background tasks, such as asynchronous file deletion, are not included.
+//! Stack traces and the lines of background tasks, such as asynchronous file deletion, are not
+//! included.
 
 use super::StartupContext;
 use crate::kafka::format::layout::{self, DirSuffix};
@@ -33,8 +36,9 @@ macro_rules! rows {
     };
 }
 
-/// Defines the `server.log` lines that each recovery branch (rule) logs, as `RULE { Level Since [to Until] "text"; … }`. A rule that logs
-/// several lines is listed once per line.
+/// Defines the `server.log` lines that each recovery branch (rule) logs, as
+/// `RULE { Level Since [to Until] "text"; … }`. A rule that logs several lines is listed once per
+/// line.
 macro_rules! by_rule {
     ($($rule:ident { $($rows:tt)+ })*) => {
         static LINES_BY_RULE: &[(&Rule, ServerLogLineTemplates)] = &[$((&rules::$rule, rows! { $($rows)+ })),*];
@@ -241,7 +245,8 @@ pub(crate) static UNFLUSHED: ServerLogLineTemplates = rows! {
     Info R4_0_2 "{loader} Recovering unflushed segment {base}. # recovered for {partition}.";
 };
 
-/// Logged once for all segments that recovery deletes. The template matches only the first segment that the line lists.
+/// Logged once for all segments that recovery deletes. The template matches only the first segment
+/// that the line lists.
 pub(crate) static SEGMENTS_REMOVED: ServerLogLineTemplates = rows! {
     Info R2_4_0 to R2_6_3 "{loader} Scheduling segments for deletion *";
     Info R2_7_2 "{loader} Deleting segments as part of log recovery: LogSegment(baseOffset={base}, size={size}, *";
@@ -324,7 +329,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Queues the `server.log` lines that the broker writes when it takes the recovery branch `rule`.
+    /// Queues the `server.log` lines that the broker writes when it takes the recovery branch
+    /// `rule`.
     pub(super) fn log_rule_lines(&mut self, rule: &'static Rule, facts: &Facts) {
         for (_, line) in LINES_BY_RULE
             .iter()
@@ -335,8 +341,9 @@ impl StartupContext<'_> {
     }
 }
 
-/// Adds values for the log line placeholders that derive from the `path` entry of `facts`, such as `{dir}`. Startup logs several lines per
-/// segment, so only the placeholders in the template `wording` are computed, to save time.
+/// Adds values for the log line placeholders that derive from the `path` entry of `facts`, such as
+/// `{dir}`. Startup logs several lines per segment, so only the placeholders in the template
+/// `wording` are computed, to save time.
 fn with_path_placeholder_values(
     mut facts: Facts,
     wording: &'static str,

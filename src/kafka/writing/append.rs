@@ -1,9 +1,11 @@
 //! Simulates a running broker that appends one batch and then shuts down or crashes.
 //!
-//! An appended batch is in the segment file at once, but only in the page cache. The recovery point records how far the log was flushed,
-//! and only a clean shutdown writes `.kafka_cleanshutdown` (`LogManager#shutdown`).
+//! An appended batch is in the segment file at once, but only in the page cache. The recovery point
+//! records how far the log was flushed, and only a clean shutdown writes `.kafka_cleanshutdown`
+//! (`LogManager#shutdown`).
 //!
-//! The append writes no index entries. One is due every 4,096 bytes, and segment recovery or a clean shutdown adds those that are due.
+//! The append writes no index entries. One is due every 4,096 bytes, and segment recovery or a
+//! clean shutdown adds those that are due.
 
 use super::batch::{BatchHeaderFields, encode_batch};
 use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult};
@@ -39,8 +41,8 @@ pub fn edits_to_empty(store: &Store) -> Vec<Edit> {
     folders.chain(offsets).chain([flag]).collect()
 }
 
-/// Simulates appending `message` after the successful startup `started`, with the broker stopping at the write stage `until`. Returns the
-/// resulting directory.
+/// Simulates appending `message` after the successful startup `started`, with the broker stopping
+/// at the write stage `until`. Returns the resulting directory.
 pub fn simulate_append(
     started: &RecoveryResult,
     options: &RecoveryOptions,
@@ -72,7 +74,8 @@ fn partition_dir(message: &SimulatedMessageSpec) -> StorePath {
     StorePath::new(&format!("{}-{}", message.topic, message.queue))
 }
 
-/// Appends a batch to the partition's last segment. Returns the new store and the new log end offset.
+/// Appends a batch to the partition's last segment. Returns the new store and the new log end
+/// offset.
 fn append_batch(
     ready: &Store,
     message: &SimulatedMessageSpec,
@@ -129,7 +132,8 @@ const MAX_RECORDS: u32 = 1000;
 /// The timestamp to use if the segment has no record yet: 2026-01-01.
 const FIRST_TIME: i64 = 1_767_225_600_000;
 
-/// Returns the edit that sets the partition's recovery point to `end` in the checkpoint file, which marks the log as flushed up to there.
+/// Returns the edit that sets the partition's recovery point to `end` in the checkpoint file, which
+/// marks the log as flushed up to there.
 fn advance_recovery_point(
     store: &Store,
     message: &SimulatedMessageSpec,

@@ -1,4 +1,5 @@
-//! Encodes a v2 record batch. [`crate::kafka::format::batch`] and [`crate::kafka::format::record`] describe the layout.
+//! Encodes a v2 record batch. [`crate::kafka::format::batch`] and [`crate::kafka::format::record`]
+//! describe the layout.
 
 use crate::decode::num::long_len;
 use crate::kafka::format::batch::{HEADER, computed_crc};
@@ -26,8 +27,8 @@ impl BatchHeaderFields {
     };
 }
 
-/// Encodes an uncompressed batch (`DefaultRecordBatch.writeHeader`, `DefaultRecord.writeTo`). Returns `None` if there are no records or a
-/// field overflows.
+/// Encodes an uncompressed batch (`DefaultRecordBatch.writeHeader`, `DefaultRecord.writeTo`).
+/// Returns `None` if there are no records or a field overflows.
 pub fn encode_batch(head: &BatchHeaderFields, records: &[Record]) -> Option<Vec<u8>> {
     let (first, last) = (records.first()?, records.last()?);
     let latest = records.iter().map(|record| record.timestamp).max()?;

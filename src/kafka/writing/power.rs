@@ -1,11 +1,12 @@
-//! Determines what a power failure can lose. Unless `flush.messages` or `flush.ms` is set, Kafka flushes a segment only when it rolls
-//! (`UnifiedLog#roll`, `#flush`). The recovery point records how far it flushed, and its checkpoint is itself flushed. A clean shutdown
-//! flushes everything.
+//! Determines what a power failure can lose. Unless `flush.messages` or `flush.ms` is set, Kafka
+//! flushes a segment only when it rolls (`UnifiedLog#roll`, `#flush`). The recovery point records
+//! how far it flushed, and its checkpoint is itself flushed. A clean shutdown flushes everything.
 //!
-//! Each partition is flushed independently, so the other partitions are assumed to be fully on disk.
+//! Each partition is flushed independently, so the other partitions are assumed to be fully on
+//! disk.
 //!
-//! [`crate::recovery::lab_action::SurvivingPages`] decides which unflushed pages survive. Indexes are assumed to be on disk, because
-//! recovering a segment rebuilds them.
+//! [`crate::recovery::lab_action::SurvivingPages`] decides which unflushed pages survive. Indexes
+//! are assumed to be on disk, because recovering a segment rebuilds them.
 
 use crate::kafka::format::checkpoint::{self, offset_entry};
 use crate::kafka::format::layout;
@@ -14,7 +15,8 @@ use crate::recovery::Location;
 use crate::recovery::lab_action::UnflushedRange;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 
-/// Returns the byte ranges from the batch at `place` to the end of its partition, or nothing if that batch is already flushed.
+/// Returns the byte ranges from the batch at `place` to the end of its partition, or nothing if
+/// that batch is already flushed.
 pub fn unflushed_ranges(store: &Store, place: &Location) -> Result<Vec<UnflushedRange>, ReadError> {
     let is_segment = |path: &StorePath| path.name().ends_with(layout::LOG);
     let was_stopped = store.get(&StorePath::new(layout::CLEAN_SHUTDOWN_FILE));

@@ -1,6 +1,8 @@
-//! Facts: the named arguments of a step, a finding or a table row, which fill the placeholders in its message template.
+//! Facts: the named arguments of a step, a finding or a table row, which fill the placeholders in
+//! its message template.
 //!
-//! The type of a fact says whether it is user data. Redaction is therefore decided where a fact is created, and never by its name.
+//! The type of a fact says whether it is user data. Redaction is therefore decided where a fact is
+//! created, and never by its name.
 //!
 //! | created from | variant | in a redacted report |
 //! |---|---|---|
@@ -9,10 +11,12 @@
 //! | `String`, a path, [`Fact::topic`], [`Fact::queue`] | [`Fact::Name`]: text that a user chose | replaced by an alias, or removed |
 //! | [`Fact::content`] | [`Fact::Content`]: a number from which user data could be guessed | removed |
 //!
-//! Text that is known at compile time is safe. Any other text counts as user data unless it is explicitly marked as safe, so a mistake
-//! redacts too much rather than too little. A non-static `&str` does not convert to a fact; pass a `String`.
+//! Text that is known at compile time is safe. Any other text counts as user data unless it is
+//! explicitly marked as safe, so a mistake redacts too much rather than too little. A non-static
+//! `&str` does not convert to a fact; pass a `String`.
 //!
-//! The placeholder in the template decides how a value is formatted (as bytes, a time or hex); see [`crate::language::sentence`].
+//! The placeholder in the template decides how a value is formatted (as bytes, a time or hex); see
+//! [`crate::language::sentence`].
 
 use super::reserved_names;
 use crate::store::StorePath;
@@ -23,14 +27,16 @@ use std::fmt;
 /// The arguments of a message template, as a small ordered map by name.
 pub type Facts = litemap::LiteMap<Cow<'static, str>, Fact>;
 
-/// One argument of a message template. The variant says whether it is user data, which a redacted report hides.
+/// One argument of a message template. The variant says whether it is user data, which a redacted
+/// report hides.
 #[derive(Clone, Debug)]
 pub enum Fact {
     Int(i64),
     Word(Cow<'static, str>),
     Name(UserDataKind, String),
-    /// A number that could reveal user data: a checksum, or bytes of a message that were read as a number. Redacted reports remove it,
-    /// because short data could be recovered from it by brute force.
+    /// A number that could reveal user data: a checksum, or bytes of a message that were read as a
+    /// number. Redacted reports remove it, because short data could be recovered from it by brute
+    /// force.
     Content(i64),
 }
 
@@ -48,7 +54,8 @@ pub enum UserDataKind {
     Text,
 }
 
-/// The number or text in a [`Fact`] (an argument of a message template), without the tag that says whether it is user data.
+/// The number or text in a [`Fact`] (an argument of a message template), without the tag that says
+/// whether it is user data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FactValue<'f> {
     Number(i64),
@@ -56,13 +63,14 @@ pub enum FactValue<'f> {
 }
 
 impl Fact {
-    /// Creates a template argument that redacted reports keep. `text` must consist only of fixed words and numbers, such as `4.9.3 and
-    /// 5.1.4`.
+    /// Creates a template argument that redacted reports keep. `text` must consist only of fixed
+    /// words and numbers, such as `4.9.3 and 5.1.4`.
     pub fn word(text: impl Into<Cow<'static, str>>) -> Self {
         Self::Word(text.into())
     }
 
-    /// Creates a template argument from `text`. Redacted reports keep it if it is one of the fixed `words`, and hide it otherwise.
+    /// Creates a template argument from `text`. Redacted reports keep it if it is one of the fixed
+    /// `words`, and hide it otherwise.
     pub fn one_of(words: &[&'static str], text: &str) -> Self {
         let known = words.iter().find(|word| **word == text);
         known.map_or_else(|| Self::text(text), |word| Self::from(*word))
@@ -73,7 +81,8 @@ impl Fact {
         Self::Name(UserDataKind::Topic, name.into())
     }
 
-    /// Creates a template argument for a queue label such as `TopicA/0`, which redacted reports hide.
+    /// Creates a template argument for a queue label such as `TopicA/0`, which redacted reports
+    /// hide.
     pub fn queue(label: impl Into<String>) -> Self {
         Self::Name(UserDataKind::Queue, label.into())
     }
@@ -83,17 +92,20 @@ impl Fact {
         Self::Name(UserDataKind::Group, name.into())
     }
 
-    /// Creates a template argument for a path in the store. Redacted reports hide its user-chosen components.
+    /// Creates a template argument for a path in the store. Redacted reports hide its user-chosen
+    /// components.
     pub fn path(path: impl Into<String>) -> Self {
         Self::Name(UserDataKind::Path, path.into())
     }
 
-    /// Creates a template argument for user text such as a key or a tag, which redacted reports hide.
+    /// Creates a template argument for user text such as a key or a tag, which redacted reports
+    /// hide.
     pub fn text(text: impl Into<String>) -> Self {
         Self::Name(UserDataKind::Text, text.into())
     }
 
-    /// Creates a template argument for a number that is derived from user data, such as a checksum. Redacted reports remove it.
+    /// Creates a template argument for a number that is derived from user data, such as a checksum.
+    /// Redacted reports remove it.
     pub fn content(number: impl Into<i64>) -> Self {
         Self::Content(number.into())
     }
@@ -123,7 +135,8 @@ impl Fact {
         }
     }
 
-    /// Returns true if this value contains or reveals user data, so that a redacted report must hide it.
+    /// Returns true if this value contains or reveals user data, so that a redacted report must
+    /// hide it.
     pub fn is_user_data(&self) -> bool {
         match self {
             Self::Int(_) | Self::Word(_) => false,
@@ -142,8 +155,8 @@ impl fmt::Display for Fact {
     }
 }
 
-/// Compares only the number or text, and ignores whether it is tagged as user data. JSON drops that tag, and a value must equal itself
-/// after a round trip through JSON.
+/// Compares only the number or text, and ignores whether it is tagged as user data. JSON drops that
+/// tag, and a value must equal itself after a round trip through JSON.
 impl PartialEq for Fact {
     fn eq(&self, other: &Self) -> bool {
         self.value() == other.value()
@@ -152,7 +165,8 @@ impl PartialEq for Fact {
 
 impl Eq for Fact {}
 
-/// Human-readable formats such as JSON get a plain number or string. Binary formats also keep the tag that marks user data.
+/// Human-readable formats such as JSON get a plain number or string. Binary formats also keep the
+/// tag that marks user data.
 impl Serialize for Fact {
     fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
         if !to.is_human_readable() {
@@ -165,7 +179,8 @@ impl Serialize for Fact {
     }
 }
 
-/// JSON does not record which values are user data, so every value that is read from JSON is treated as user data.
+/// JSON does not record which values are user data, so every value that is read from JSON is
+/// treated as user data.
 impl<'de> Deserialize<'de> for Fact {
     fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
         if !from.is_human_readable() {
@@ -175,8 +190,8 @@ impl<'de> Deserialize<'de> for Fact {
     }
 }
 
-/// Deserializes a [`Fact`] from a plain number or string. A derived untagged enum would be slow, because it formats an error for every
-/// string.
+/// Deserializes a [`Fact`] from a plain number or string. A derived untagged enum would be slow,
+/// because it formats an error for every string.
 struct UntaggedVisitor;
 
 impl de::Visitor<'_> for UntaggedVisitor {
@@ -199,7 +214,8 @@ impl de::Visitor<'_> for UntaggedVisitor {
     }
 }
 
-/// The binary encoding of a [`Fact`] in a saved analysis. Unlike JSON, it keeps the tag that says whether the value is user data.
+/// The binary encoding of a [`Fact`] in a saved analysis. Unlike JSON, it keeps the tag that says
+/// whether the value is user data.
 #[derive(Serialize, Deserialize)]
 enum TaggedFact<'f> {
     Int(i64),

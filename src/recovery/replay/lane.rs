@@ -1,4 +1,5 @@
-//! The lanes (rows) of the store map, the diagram of a store: one for the log, one for each queue and one for each index file.
+//! The lanes (rows) of the store map, the diagram of a store: one for the log, one for each queue
+//! and one for each index file.
 
 use serde::{Deserialize, Serialize};
 
@@ -12,7 +13,8 @@ pub enum LaneKind {
     Index,
 }
 
-/// Returns true if a topic, queue or partition has a name that RocketMQ or Kafka reserves for its own use.
+/// Returns true if a topic, queue or partition has a name that RocketMQ or Kafka reserves for its
+/// own use.
 pub(crate) fn is_internal_topic(name: &str) -> bool {
     const PREFIXES: [&str; 8] = [
         "__",

@@ -1,7 +1,8 @@
-//! The store map: the model of a diagram that shows the log, the queues and the index files along the log's offsets, at any step of a
-//! recovery.
+//! The store map: the model of a diagram that shows the log, the queues and the index files along
+//! the log's offsets, at any step of a recovery.
 //!
-//! Views get the state at a step only from [`StoreMap::at`], which replays the trace. A diagram therefore shows exactly what the steps did.
+//! Views get the state at a step only from [`StoreMap::at`], which replays the trace. A diagram
+//! therefore shows exactly what the steps did.
 
 pub use super::lane::{Lane, LaneKind};
 use super::rule::StepKind;
@@ -24,7 +25,8 @@ pub struct MapFile {
     pub size: u64,
 }
 
-/// The model of the store diagram: the log, queues, index files and their files on disk, before the first step of recovery.
+/// The model of the store diagram: the log, queues, index files and their files on disk, before the
+/// first step of recovery.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct StoreMap {
@@ -32,7 +34,8 @@ pub struct StoreMap {
     pub files: Vec<MapFile>,
     /// Samples of log offset and store time in offset order, for the time axis.
     pub clock: Vec<(i64, i64)>,
-    /// The ranges after the recovered end of the log that still contain data. They are reported as truncated bytes.
+    /// The ranges after the recovered end of the log that still contain data. They are reported as
+    /// truncated bytes.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub dirty: Vec<(i64, i64)>,
 }
@@ -61,7 +64,8 @@ pub struct FileState {
     pub created: bool,
 }
 
-/// A range of log offsets that the entries of a queue or an index file point to, and what recovery did to those entries.
+/// A range of log offsets that the entries of a queue or an index file point to, and what recovery
+/// did to those entries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct EntryLogRange {
     pub from: i64,
@@ -88,7 +92,8 @@ pub struct RebuiltAndTruncatedCounts {
     pub cut: i64,
 }
 
-/// The state of the store's files, queues and scanned log ranges after some recovery step. Cloning is cheap however many files there are.
+/// The state of the store's files, queues and scanned log ranges after some recovery step. Cloning
+/// is cheap however many files there are.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct StoreStateAtStep {
     pub files: Vector<FileState>,
@@ -97,7 +102,8 @@ pub struct StoreStateAtStep {
     pub of_index: RebuiltAndTruncatedCounts,
     pub log: ScannedRanges,
     pub marks: BTreeMap<Mark, Option<i64>>,
-    /// True once the startup has finished. Log ranges that are still unread at that point will never be read.
+    /// True once the startup has finished. Log ranges that are still unread at that point will
+    /// never be read.
     pub is_over: bool,
 }
 
@@ -110,8 +116,9 @@ impl StoreMap {
         now
     }
 
-    /// Returns the state of the store before recovery, including the ends of its queues and indexes and its checkpoint times. The state at
-    /// step 0 lacks these values, because the broker reads them only in later steps.
+    /// Returns the state of the store before recovery, including the ends of its queues and indexes
+    /// and its checkpoint times. The state at step 0 lacks these values, because the broker reads
+    /// them only in later steps.
     pub fn as_found(&self, trace: &Trace) -> StoreStateAtStep {
         let mut found = self.at(trace, 0);
         for change in trace.steps.iter().flat_map(|step| &step.changes) {
@@ -154,7 +161,8 @@ impl LaneState {
 }
 
 impl StoreStateAtStep {
-    /// Adds the files and diagram rows of `map` that this state does not have yet. It must be called before any step is replayed.
+    /// Adds the files and diagram rows of `map` that this state does not have yet. It must be
+    /// called before any step is replayed.
     pub fn complete(&mut self, map: &StoreMap) {
         let files = map.files.iter().skip(self.files.len());
         self.files.extend(files.map(|file| FileState {
@@ -259,7 +267,8 @@ impl LaneState {
         sums: &mut RebuiltAndTruncatedCounts,
     ) {
         let entries = to.entries.saturating_sub(from.entries);
-        // The first rebuild of a queue or index file starts at the first rebuilt message. A later rebuild continues from the current end.
+        // The first rebuild of a queue or index file starts at the first rebuilt message. A later
+        // rebuild continues from the current end.
         let continues_rebuild = how == LaneMove::Rebuilt && self.rebuilt > 0;
         let from = if continues_rebuild { self.end } else { from };
         match how {

@@ -1,7 +1,8 @@
 //! Classifies the components of a path as broker-defined or user-chosen, for redaction.
 //!
-//! It uses an allowlist: names that every store has, and numbers in exactly the format that the broker uses at that position. An offset in
-//! a file name always counts as broker-defined, because a recovery cannot be explained without it.
+//! It uses an allowlist: names that every store has, and numbers in exactly the format that the
+//! broker uses at that position. An offset in a file name always counts as broker-defined, because
+//! a recovery cannot be explained without it.
 
 /// The file and directory names that the brokers define.
 const NAMES: [&str; 41] = [
@@ -104,7 +105,8 @@ pub fn is_broker_defined_path(path: &str) -> bool {
 /// Decides who chose one component of a path, so that redaction keeps only the broker's own
 /// names. `before` and `before_that` are its parent and grandparent.
 fn classify_component(part: &str, before: &str, before_that: &str) -> NameOrigin {
-    // Any directory directly below the consume queue directory is a topic, whatever it looks like. Its subdirectories are queue ids.
+    // Any directory directly below the consume queue directory is a topic, whatever it looks like.
+    // Its subdirectories are queue ids.
     if before.ends_with("consumequeue") || before == "consumequeue_ext" {
         return NameOrigin::Topics;
     }
@@ -132,8 +134,8 @@ fn classify_component(part: &str, before: &str, before_that: &str) -> NameOrigin
     }
 }
 
-/// Returns true for a file name that is an offset: twenty digits with optional known extensions. An offset has at most nineteen digits, so
-/// the first digit must be zero.
+/// Returns true for a file name that is an offset: twenty digits with optional known extensions. An
+/// offset has at most nineteen digits, so the first digit must be zero.
 fn is_offset_name(part: &str) -> bool {
     let mut dotted = part.split('.');
     let number = dotted.next().unwrap_or("");
@@ -144,7 +146,8 @@ fn is_offset_name(part: &str) -> bool {
         && dotted.all(|end| EXTENSIONS.contains(&end))
 }
 
-/// Returns true for a timestamp such as `20231114221320000`, which is how RocketMQ names an index file.
+/// Returns true for a timestamp such as `20231114221320000`, which is how RocketMQ names an index
+/// file.
 fn is_timestamp_name(part: &str) -> bool {
     let within = |from: usize, to: usize, min: u32, max: u32| {
         let digits = part.get(from..to).and_then(|digits| digits.parse().ok());

@@ -1,12 +1,14 @@
 //! Rules: the broker's decisions as data, each with its source method and its range of releases.
 //!
-//! The trace cites rules, and the page explains a step with them. For each rule, a test requires a case whose result changes when the rule
-//! is disabled. The texts for a rule's condition and effect are in [`crate::language`], under the rule's id.
+//! The trace cites rules, and the page explains a step with them. For each rule, a test requires a
+//! case whose result changes when the rule is disabled. The texts for a rule's condition and effect
+//! are in [`crate::language`], under the rule's id.
 
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 
-/// One decision that a broker can make during recovery, with the Java method and the releases that implement it.
+/// One decision that a broker can make during recovery, with the Java method and the releases that
+/// implement it.
 #[derive(Debug)]
 pub struct Rule {
     /// An id such as `start.newer-than-checkpoint`.
@@ -15,12 +17,14 @@ pub struct Rule {
     pub source: &'static str,
     pub phase: Phase,
     pub kind: StepKind,
-    /// The first release line (such as `4.9`) with this rule. `until` is the last one, or `None` if the newest release still has the rule.
+    /// The first release line (such as `4.9`) with this rule. `until` is the last one, or `None` if
+    /// the newest release still has the rule.
     pub since: &'static str,
     pub until: Option<&'static str>,
     /// Present if the broker's developers consider this behaviour a bug.
     pub fault: Option<UpstreamBug>,
-    /// `since` and `until` encoded as numbers for fast comparison, because recovery checks the release range many times per message.
+    /// `since` and `until` encoded as numbers for fast comparison, because recovery checks the
+    /// release range many times per message.
     pub releases: (VersionNumber, VersionNumber),
 }
 
@@ -45,8 +49,8 @@ impl Rule {
     }
 }
 
-/// The source method, releases and known bug of a recovery rule (one decision of the broker). They are copied into the recovery result, so
-/// that the JSON output is self-contained.
+/// The source method, releases and known bug of a recovery rule (one decision of the broker). They
+/// are copied into the recovery result, so that the JSON output is self-contained.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RuleCitation {
     pub source: Cow<'static, str>,
@@ -58,7 +62,8 @@ pub struct RuleCitation {
 }
 
 impl RuleCitation {
-    /// Returns the known broker bug that causes this behaviour. Returns `None` if there is none, or if `release` has the fix.
+    /// Returns the known broker bug that causes this behaviour. Returns `None` if there is none, or
+    /// if `release` has the fix.
     pub fn fault_of(&self, release: &str) -> Option<&UpstreamBug> {
         let fault = self.fault.as_ref();
         fault.filter(|fault| first_version_in_line(release) < first_version_in_line(&fault.mended))
@@ -92,7 +97,8 @@ pub const fn first_version_in_line(line: &str) -> VersionNumber {
     encode_version(line, 0)
 }
 
-/// The base in which major, minor and patch are packed into one number. It is larger than any of them.
+/// The base in which major, minor and patch are packed into one number. It is larger than any of
+/// them.
 const VERSION_RADIX: VersionNumber = 1 << 16;
 
 const fn encode_version(text: &str, missing: VersionNumber) -> VersionNumber {
@@ -126,7 +132,8 @@ const fn parse_version_component(
     (number, text)
 }
 
-/// The phase of the startup in which the broker makes a decision. The web page groups recovery steps by phase.
+/// The phase of the startup in which the broker makes a decision. The web page groups recovery
+/// steps by phase.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Phase {
@@ -169,7 +176,8 @@ pub enum StepKind {
     Limit,
 }
 
-/// Defines a broker's recovery decisions as a table: one static [`crate::recovery::Rule`] per row, and `ALL`, which lists them in order.
+/// Defines a broker's recovery decisions as a table: one static [`crate::recovery::Rule`] per row,
+/// and `ALL`, which lists them in order.
 #[macro_export]
 macro_rules! rules {
     (@fault) => { None };

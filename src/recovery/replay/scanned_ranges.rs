@@ -2,7 +2,8 @@
 
 use rpds::{RedBlackTreeMap, Vector};
 
-/// A range of log offsets that the broker has scanned. It holds either valid messages or end-of-file padding (`filler`).
+/// A range of log offsets that the broker has scanned. It holds either valid messages or
+/// end-of-file padding (`filler`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LogRange {
     pub from: i64,
@@ -26,7 +27,8 @@ impl LogRange {
 pub struct ScannedRanges {
     /// Non-overlapping ranges, keyed by their end offset.
     ranges: RedBlackTreeMap<i64, LogRange>,
-    /// The start and end offset of each uninterrupted scan, in the order in which the scans happened.
+    /// The start and end offset of each uninterrupted scan, in the order in which the scans
+    /// happened.
     scans: Vector<(i64, i64)>,
     /// The number of bytes that passed every check.
     pub verified: i64,
@@ -81,7 +83,8 @@ impl ScannedRanges {
         self.ranges.last().map(|(_, range)| range)
     }
 
-    /// Yields the ranges that were scanned after the earlier state `before`, including those scanned for a second time.
+    /// Yields the ranges that were scanned after the earlier state `before`, including those
+    /// scanned for a second time.
     pub fn since(&self, before: &Self) -> impl Iterator<Item = (i64, i64)> {
         let walks = before.scans.len().saturating_sub(1)..self.scans.len();
         walks.filter_map(|walk| {

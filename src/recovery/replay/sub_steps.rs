@@ -1,7 +1,9 @@
-//! Per-message sub-steps, so that playback can stop anywhere inside a step that covers a million messages.
+//! Per-message sub-steps, so that playback can stop anywhere inside a step that covers a million
+//! messages.
 //!
-//! A recovery records a run of messages as one step. To get its sub-steps, the same recovery runs again and records what changes as it
-//! reads each message. There is no second implementation of the rules.
+//! A recovery records a run of messages as one step. To get its sub-steps, the same recovery runs
+//! again and records what changes as it reads each message. There is no second implementation of
+//! the rules.
 
 use super::fact::Fact;
 use super::map::StoreStateAtStep;
@@ -10,8 +12,8 @@ use super::trace::{Change, LaneEnd, Step};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// Selects the messages for which playback positions (sub-steps) are recorded: those within `from..to` of the log, in one phase of the
-/// startup.
+/// Selects the messages for which playback positions (sub-steps) are recorded: those within
+/// `from..to` of the log, in one phase of the startup.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct SubStepRange {
@@ -20,7 +22,8 @@ pub struct SubStepRange {
     pub to: i64,
 }
 
-/// The log range and the number of messages of a recovery step that covers many consecutive messages.
+/// The log range and the number of messages of a recovery step that covers many consecutive
+/// messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RunOfMessages {
     pub stretch: SubStepRange,
@@ -28,8 +31,8 @@ pub struct RunOfMessages {
 }
 
 impl RunOfMessages {
-    /// Returns the range of messages that a recovery step scans or dispatches, from the step's values `from`, `to` and `messages`. Returns
-    /// `None` if the step covers no such range.
+    /// Returns the range of messages that a recovery step scans or dispatches, from the step's
+    /// values `from`, `to` and `messages`. Returns `None` if the step covers no such range.
     pub fn of(step: &Step) -> Option<Self> {
         let fact = |name| step.facts.get(name).and_then(Fact::as_number);
         let from = fact("from")?;
@@ -47,18 +50,22 @@ impl RunOfMessages {
     }
 }
 
-/// A playback position inside a recovery step. It covers one message, or several if there are too many to record each.
+/// A playback position inside a recovery step. It covers one message, or several if there are too
+/// many to record each.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct SubStep {
     /// The log offset at which the message ends.
     pub log_offset: i64,
-    /// The number of messages from the start of the recorded log range up to and including this position.
+    /// The number of messages from the start of the recorded log range up to and including this
+    /// position.
     pub messages: u64,
-    /// The number of recovery steps that were completed before this position. It can grow within a range of messages, because some of the
-    /// broker's decisions about a message are recorded as separate steps.
+    /// The number of recovery steps that were completed before this position. It can grow within a
+    /// range of messages, because some of the broker's decisions about a message are recorded as
+    /// separate steps.
     pub steps: u32,
-    /// The changes to the store's state since the previous playback position or the last completed recovery step, whichever is later.
+    /// The changes to the store's state since the previous playback position or the last completed
+    /// recovery step, whichever is later.
     pub changes: Vec<Change>,
 }
 
@@ -78,8 +85,8 @@ impl SubSteps {
             .checked_sub(1)
     }
 
-    /// Returns the state of the store at the playback position with index `moment`. `after_step` supplies the state after a completed
-    /// recovery step.
+    /// Returns the state of the store at the playback position with index `moment`. `after_step`
+    /// supplies the state after a completed recovery step.
     pub fn map(
         &self,
         after_step: impl FnOnce(u32) -> StoreStateAtStep,
@@ -88,8 +95,9 @@ impl SubSteps {
         let steps = self.moments.get(moment).map_or(0, |moment| moment.steps);
         let mut now = after_step(steps);
         for moment in self.moments.iter().take(moment.saturating_add(1)) {
-            // For positions before the last completed step, apply only the verified log ranges. `after_step` already includes their other
-            // changes, but verified ranges enter the trace only with the final step of the scan.
+            // For positions before the last completed step, apply only the verified log ranges.
+            // `after_step` already includes their other changes, but verified ranges enter the
+            // trace only with the final step of the scan.
             let is_in_step = moment.steps < steps;
             let is_read = |change: &&Change| matches!(change, Change::Verified { .. });
             for change in moment
@@ -104,7 +112,8 @@ impl SubSteps {
     }
 }
 
-/// Collects playback positions (sub-steps) during a recovery. It is called for every message, and keeps an evenly spaced sample.
+/// Collects playback positions (sub-steps) during a recovery. It is called for every message, and
+/// keeps an evenly spaced sample.
 pub struct SubStepRecorder {
     range: SubStepRange,
     spacing: i64,
@@ -134,8 +143,8 @@ impl SubStepRecorder {
         }
     }
 
-    /// Counts the message at `from..to`, which was read after `steps` recovery steps. Returns true if the message is part of the sample,
-    /// and the caller must then call [`Self::record`].
+    /// Counts the message at `from..to`, which was read after `steps` recovery steps. Returns true
+    /// if the message is part of the sample, and the caller must then call [`Self::record`].
     pub fn read(&mut self, phase: Phase, from: i64, to: i64, steps: usize) -> bool {
         let SubStepRange {
             phase: wanted,
@@ -157,15 +166,16 @@ impl SubStepRecorder {
         is_wanted
     }
 
-    /// Records that the queue or index file `lane` now ends at `now`. Returns its end at the previous playback position, or `None` if the
-    /// end has not moved. `before` is its end after the last completed recovery step.
+    /// Records that the queue or index file `lane` now ends at `now`. Returns its end at the
+    /// previous playback position, or `None` if the end has not moved. `before` is its end after
+    /// the last completed recovery step.
     pub fn moved(&mut self, lane: usize, before: LaneEnd, now: LaneEnd) -> Option<LaneEnd> {
         let previous = self.lanes.insert(lane, now).unwrap_or(before);
         (previous != now).then_some(previous)
     }
 
-    /// Records a playback position at log offset `to`, with the changes that lead to it. `verified` is true if the messages were validated
-    /// as they were read.
+    /// Records a playback position at log offset `to`, with the changes that lead to it. `verified`
+    /// is true if the messages were validated as they were read.
     pub fn record(&mut self, to: i64, verified: bool, mut changes: Vec<Change>) {
         if verified {
             changes.push(Change::Verified {

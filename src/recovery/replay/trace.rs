@@ -1,8 +1,11 @@
-//! The steps of a recovery. A step records a rule that fired, with its location, its facts and its changes to the store map.
+//! The steps of a recovery. A step records a rule that fired, with its location, its facts and its
+//! changes to the store map.
 //!
-//! A gigabyte of valid messages takes only a few steps. Each scan step covers up to 64 MiB, and summarizes the rules that fired for its
-//! messages ([`Step::tally`]) and their effect on each queue ([`Step::changes`]). The state at any step is obtained by replaying the
-//! changes up to it ([`super::map`]). A position inside a scan step is found by reading forward from the start of the step.
+//! A gigabyte of valid messages takes only a few steps. Each scan step covers up to 64 MiB, and
+//! summarizes the rules that fired for its messages ([`Step::tally`]) and their effect on each
+//! queue ([`Step::changes`]). The state at any step is obtained by replaying the changes up to it
+//! ([`super::map`]). A position inside a scan step is found by reading forward from the start of
+//! the step.
 
 pub use super::fact::{Fact, Facts};
 use super::rule::{Phase, Rule, RuleCitation, StepKind};
@@ -12,7 +15,8 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// The id of a recovery rule (one decision of the broker). It is a static string during recovery, and owned after deserialization.
+/// The id of a recovery rule (one decision of the broker). It is a static string during recovery,
+/// and owned after deserialization.
 pub type RuleId = Cow<'static, str>;
 
 /// Identifies the state of the store at one point of the startup.
@@ -29,8 +33,8 @@ pub enum StoreSnapshotPoint {
     Missing,
 }
 
-/// A byte range in a file, as the file is at one point of the startup (`image`). A length of 0 marks a point, such as the end of a torn
-/// write.
+/// A byte range in a file, as the file is at one point of the startup (`image`). A length of 0
+/// marks a point, such as the end of a torn write.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Location {
@@ -75,7 +79,8 @@ impl Location {
     }
 }
 
-/// The name of an offset or timestamp that recovery changes, as the broker spells it, such as `processOffset`.
+/// The name of an offset or timestamp that recovery changes, as the broker spells it, such as
+/// `processOffset`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Mark(pub Cow<'static, str>);
@@ -92,8 +97,9 @@ impl Mark {
     }
 }
 
-/// Where a queue or an index file ends: its number of entries, and the log offset of its last message. That offset is the message's end for
-/// a queue, the message's start for an index file, and -1 if there are no entries.
+/// Where a queue or an index file ends: its number of entries, and the log offset of its last
+/// message. That offset is the message's end for a queue, the message's start for an index file,
+/// and -1 if there are no entries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct LaneEnd {
@@ -122,8 +128,8 @@ pub enum LaneMove {
     Destroyed,
 }
 
-/// A change that a recovery step makes to the store's state. `file` and `lane` (the log, a queue or an index file) are indexes into the
-/// lists of [`super::map::StoreMap`].
+/// A change that a recovery step makes to the store's state. `file` and `lane` (the log, a queue or
+/// an index file) are indexes into the lists of [`super::map::StoreMap`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(
     tag = "change",
@@ -225,16 +231,19 @@ pub struct Step {
     /// The position of the step in the trace, starting at 1.
     pub number: u32,
     pub phase: Phase,
-    /// The id of the rule that describes the broker's decision in this step. [`crate::recovery::Outcome::rules`] has its details.
+    /// The id of the rule that describes the broker's decision in this step.
+    /// [`crate::recovery::Outcome::rules`] has its details.
     pub rule: RuleId,
     pub kind: StepKind,
     pub place: Option<Location>,
     #[serde(default, skip_serializing_if = "Facts::is_empty")]
     pub facts: Facts,
-    /// How many repeats of the same decision this step stands for. It is more than 1 only if there were too many to record a step for each.
+    /// How many repeats of the same decision this step stands for. It is more than 1 only if there
+    /// were too many to record a step for each.
     #[serde(default = "default_count", skip_serializing_if = "is_one")]
     pub count: u64,
-    /// For a step that covers many messages: the broker's decisions about those messages, each as a rule id and a count.
+    /// For a step that covers many messages: the broker's decisions about those messages, each as a
+    /// rule id and a count.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub tally: Vec<(RuleId, u64)>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -272,8 +281,8 @@ impl Trace {
             .unwrap_or_default()
     }
 
-    /// Splits `steps` into chunks of about `size` items. A step counts as one item plus one for each of its changes, because one step may
-    /// change thousands of queues.
+    /// Splits `steps` into chunks of about `size` items. A step counts as one item plus one for
+    /// each of its changes, because one step may change thousands of queues.
     pub fn split_into_chunks(steps: &[Step], size: usize) -> impl Iterator<Item = &[Step]> {
         let mut remaining = size;
         steps.split_inclusive(move |step| {
@@ -287,21 +296,23 @@ impl Trace {
     }
 }
 
-/// The maximum number of steps that are recorded for one kind of broker decision (rule). Further repeats are counted in the last such step,
-/// and their log lines are discarded. The limit is large enough for one step per queue file.
+/// The maximum number of steps that are recorded for one kind of broker decision (rule). Further
+/// repeats are counted in the last such step, and their log lines are discarded. The limit is large
+/// enough for one step per queue file.
 const STEPS_PER_RULE: u32 = 20_000;
 
 /// Collects steps while a recovery runs.
 #[derive(Default)]
 pub struct TraceRecorder {
     trace: Trace,
-    /// The recovery rules that have applied so far, by id. Each has its number of uses and the index of its last step.
+    /// The recovery rules that have applied so far, by id. Each has its number of uses and the
+    /// index of its last step.
     rules: BTreeMap<&'static str, (&'static Rule, u32, usize)>,
 }
 
 impl TraceRecorder {
-    /// Records a decision of the broker as a step. Once `rule` has reached its limit of steps, a repeat that changes nothing is only
-    /// counted.
+    /// Records a decision of the broker as a step. Once `rule` has reached its limit of steps, a
+    /// repeat that changes nothing is only counted.
     pub fn step(
         &mut self,
         rule: &'static Rule,
@@ -312,8 +323,8 @@ impl TraceRecorder {
         self.step_with_log(rule, place, facts, changes, Vec::new(), Vec::new());
     }
 
-    /// Like [`Self::step`], but also records the broker's log lines. For a step that covers many messages, `tally` says how often each rule
-    /// applied to them.
+    /// Like [`Self::step`], but also records the broker's log lines. For a step that covers many
+    /// messages, `tally` says how often each rule applied to them.
     pub fn step_with_log(
         &mut self,
         rule: &'static Rule,
@@ -350,7 +361,8 @@ impl TraceRecorder {
         });
     }
 
-    /// Appends server log lines to the most recent step. Use it for lines that the broker logs after that step.
+    /// Appends server log lines to the most recent step. Use it for lines that the broker logs
+    /// after that step.
     pub fn append_log_to_last_step(&mut self, log: Vec<LogLine>) {
         if let Some(last) = self.trace.steps.last_mut() {
             last.log.extend(log);

@@ -1,4 +1,5 @@
-//! The single recommended action for a store. Every command, the web page and the report get it from [`AdvisedAction::of`].
+//! The single recommended action for a store. Every command, the web page and the report get it
+//! from [`AdvisedAction::of`].
 
 use super::basis::{StatedPremise, Subject};
 use serde::{Deserialize, Serialize};
@@ -7,8 +8,8 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum AdvisedAction {
-    /// Start the broker without repairs. This is advised if nothing will be lost, if no repair can save the lost messages, or if other
-    /// replicas will send them again.
+    /// Start the broker without repairs. This is advised if nothing will be lost, if no repair can
+    /// save the lost messages, or if other replicas will send them again.
     Start,
     /// Apply the best repair plan before starting.
     Repair,

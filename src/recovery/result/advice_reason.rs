@@ -13,7 +13,8 @@ pub(crate) enum AdviceReason<'p> {
     NoResult,
     /// A part of the store is missing or is not simulated.
     Limited,
-    /// The repair plans or their side effects were not computed, as in an analysis that an older storescope version saved.
+    /// The repair plans or their side effects were not computed, as in an analysis that an older
+    /// storescope version saved.
     NotAssessed,
     /// The broker does not become ready, even with any of the repair plans.
     DoesNotStart,

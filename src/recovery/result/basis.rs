@@ -44,7 +44,8 @@ pub struct Premise {
     /// An id such as `role.only-copy`. Its text keys are `basis.<id>` and `basis.<id>.short`.
     pub id: String,
     pub facts: Facts,
-    /// True if the premise is not settled, and another possible value would change the advised action.
+    /// True if the premise is not settled, and another possible value would change the advised
+    /// action.
     pub is_decisive: bool,
 }
 
@@ -70,7 +71,8 @@ impl Premise {
     }
 }
 
-/// Everything that the advice assumes. The type has no default, so that leaving out a premise does not compile.
+/// Everything that the advice assumes. The type has no default, so that leaving out a premise does
+/// not compile.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Basis {
@@ -80,7 +82,8 @@ pub struct Basis {
     pub role: Premise,
     pub space: Premise,
     pub owners: Premise,
-    /// The time of the last stored message in Unix milliseconds, if later messages may have been acknowledged without reaching the disk.
+    /// The time of the last stored message in Unix milliseconds, if later messages may have been
+    /// acknowledged without reaching the disk.
     pub unflushed_after: Option<i64>,
 }
 

@@ -19,7 +19,8 @@ pub struct CheckReport {
     /// The number of messages that a startup will lose, if they were counted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub losses: Option<LossCount>,
-    /// The recommended action. It is `None` until the repair plans for the store have been evaluated.
+    /// The recommended action. It is `None` until the repair plans for the store have been
+    /// evaluated.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub advice: Option<Advice>,
     /// The findings, the most severe first.
@@ -64,8 +65,8 @@ impl CheckReport {
         }
     }
 
-    /// Returns the result for a store whose files could not all be listed. It has no findings, because a file that is merely unlisted would
-    /// be falsely reported as missing.
+    /// Returns the result for a store whose files could not all be listed. It has no findings,
+    /// because a file that is merely unlisted would be falsely reported as missing.
     pub fn incomplete(broker: &BrokerUsed, unread: ReadError) -> Self {
         Self::new(broker, CheckTotals::default(), Vec::new(), Some(unread))
     }

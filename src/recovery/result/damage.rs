@@ -1,4 +1,5 @@
-//! What happened to the bytes of a damaged record, in an operator's terms rather than as the check that the record fails.
+//! What happened to the bytes of a damaged record, in an operator's terms rather than as the check
+//! that the record fails.
 
 use crate::decode::crc::{flipped_bit, locate_single_corrupt_byte};
 use crate::recovery::replay::trace::Location;
@@ -22,8 +23,8 @@ pub enum DamageKind {
 }
 
 impl DamageKind {
-    /// Explains a checksum mismatch over `len` bytes by one bit or byte, in the data or in the stored checksum. `difference` is the XOR of
-    /// the stored and the computed checksum.
+    /// Explains a checksum mismatch over `len` bytes by one bit or byte, in the data or in the
+    /// stored checksum. `difference` is the XOR of the stored and the computed checksum.
     pub(crate) fn from_checksum_difference(
         polynomial: u32,
         difference: u32,

@@ -1,6 +1,7 @@
 //! Compares two outcomes: how their results differ, and at which steps the recoveries diverge.
 //!
-//! Steps are aligned in order by their rule and location. Two aligned steps may still have different values.
+//! Steps are aligned in order by their rule and location. Two aligned steps may still have
+//! different values.
 
 pub use super::outcome::{AffectedMessageCount, ComparedVerdictField};
 use super::outcome::{Amount, EntryCounts, FileFate, Ledger, Outcome};
@@ -63,8 +64,8 @@ pub fn difference(left: &Outcome, right: &Outcome) -> OutcomeDifference {
 }
 
 impl OutcomeDifference {
-    /// Returns the step number in the left recovery that corresponds to `right_step` in the right one. Steps that only the left recovery
-    /// takes are placed before the next common step.
+    /// Returns the step number in the left recovery that corresponds to `right_step` in the right
+    /// one. Steps that only the left recovery takes are placed before the next common step.
     pub fn left_at(&self, right_step: u32) -> u32 {
         let mut at = 0;
         let mut done = 0;
@@ -91,18 +92,20 @@ impl OutcomeDifference {
     }
 }
 
-/// The placeholder value for a named offset or timestamp that a broker release does not maintain. In a comparison of two recoveries, this
-/// value never counts as a difference.
+/// The placeholder value for a named offset or timestamp that a broker release does not maintain.
+/// In a comparison of two recoveries, this value never counts as a difference.
 pub const UNUSED_MARK: i64 = -1;
 
-/// Returns the differences between the overall results of two startups. The list is empty if the results are the same.
+/// Returns the differences between the overall results of two startups. The list is empty if the
+/// results are the same.
 pub fn verdict_differences(left: &Outcome, right: &Outcome) -> Vec<ComparedVerdictField> {
     let mut compared = compare_verdict_fields(left, right);
     compared.retain(ComparedVerdictField::is_different);
     compared
 }
 
-/// Pairs up the overall results of two startups (end, offsets, byte totals, entry counts and silent harm), including the equal parts.
+/// Pairs up the overall results of two startups (end, offsets, byte totals, entry counts and silent
+/// harm), including the equal parts.
 pub fn compare_verdict_fields(left: &Outcome, right: &Outcome) -> Vec<ComparedVerdictField> {
     let end = ComparedVerdictField::End {
         left: left.end.kind,
@@ -175,7 +178,8 @@ impl ComparedVerdictField {
     }
 }
 
-/// Returns each kind of silent harm that a startup does, by finding id, with the total number of affected messages.
+/// Returns each kind of silent harm that a startup does, by finding id, with the total number of
+/// affected messages.
 fn affected_messages_by_hazard(outcome: &Outcome) -> BTreeMap<&String, AffectedMessageCount> {
     let mut costs: BTreeMap<&String, AffectedMessageCount> = BTreeMap::new();
     for finding in outcome
@@ -190,7 +194,8 @@ fn affected_messages_by_hazard(outcome: &Outcome) -> BTreeMap<&String, AffectedM
     costs
 }
 
-/// Returns each category of log bytes (kept, truncated, unread and so on) with its name in the JSON output.
+/// Returns each category of log bytes (kept, truncated, unread and so on) with its name in the JSON
+/// output.
 fn log_amounts_by_category(ledger: &Ledger) -> [(&'static str, Amount); 7] {
     [
         ("kept", ledger.kept),
@@ -303,8 +308,9 @@ fn has_same_values(a: &Step, b: &Step) -> bool {
             .all(|(a, b)| without_map_indexes(a) == without_map_indexes(b))
 }
 
-/// Returns the change with its file and queue indexes set to 0, so that changes from two outcomes can be compared. Each outcome numbers
-/// these differently, and the step's location and values identify them anyway.
+/// Returns the change with its file and queue indexes set to 0, so that changes from two outcomes
+/// can be compared. Each outcome numbers these differently, and the step's location and values
+/// identify them anyway.
 fn without_map_indexes(change: &Change) -> Change {
     let mut change = change.clone();
     match &mut change {

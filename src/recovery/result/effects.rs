@@ -12,7 +12,8 @@ pub struct StartupSideEffects {
     pub delivered_early: u64,
     /// Records of aborted transactions that `read_committed` consumers receive.
     pub aborted_delivered: u64,
-    /// Records that `read_committed` consumers no longer receive although their transaction was, or may have been, committed.
+    /// Records that `read_committed` consumers no longer receive although their transaction was, or
+    /// may have been, committed.
     pub committed_hidden: u64,
     /// Transactions that the broker will never complete, or that block the completion of others.
     pub transactions_stuck: u64,
@@ -20,7 +21,8 @@ pub struct StartupSideEffects {
     pub transactions_changed: u64,
     /// User messages that get another queue offset, so that groups skip or repeat messages.
     pub offsets_shifted: u64,
-    /// Messages in the broker's internal queues that get another offset. Other records and files refer to them by offset.
+    /// Messages in the broker's internal queues that get another offset. Other records and files
+    /// refer to them by offset.
     pub internal_offsets_shifted: u64,
     /// Filler messages that consumers can receive. A repair wrote them over destroyed messages.
     pub fillers: u64,
@@ -30,12 +32,14 @@ pub struct StartupSideEffects {
     pub replicas_diverge: u64,
     /// Records of the cluster's metadata that no other node can supply.
     pub metadata_lost: u64,
-    /// Destroyed ranges of compacted logs. Each held at least one user message, and the files cannot show how many.
+    /// Destroyed ranges of compacted logs. Each held at least one user message, and the files
+    /// cannot show how many.
     pub uncounted_losses: u64,
 }
 
 impl StartupSideEffects {
-    /// Returns the least number of user messages that applications lose in addition to those that are listed as lost.
+    /// Returns the least number of user messages that applications lose in addition to those that
+    /// are listed as lost.
     pub(crate) fn unlisted_losses(&self) -> u64 {
         self.committed_hidden.saturating_add(self.uncounted_losses)
     }
@@ -52,11 +56,13 @@ impl StartupSideEffects {
 pub(crate) enum ReplicationRole {
     /// The log has no other replica.
     OnlyCopy,
-    /// Another replica is in sync. After startup, this node fetches the truncated data from that replica again.
+    /// Another replica is in sync. After startup, this node fetches the truncated data from that
+    /// replica again.
     Follower,
     /// Other replicas exist, but they copy from this node and send nothing back.
     Source,
-    /// Other replicas exist, and the files do not show whether this node was their leader. It may have the only copy of some messages.
+    /// Other replicas exist, and the files do not show whether this node was their leader. It may
+    /// have the only copy of some messages.
     Elected,
     /// Neither the files nor the settings show whether the log has other replicas.
     Unknown,

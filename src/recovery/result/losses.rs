@@ -1,4 +1,5 @@
-//! Lost messages: those that consumers will not receive as they were stored. Every reported loss count is a sum over [`Loss`] rows.
+//! Lost messages: those that consumers will not receive as they were stored. Every reported loss
+//! count is a sum over [`Loss`] rows.
 //!
 //! Each broker finds them by comparing the input files with the result of its recovery.
 
@@ -7,7 +8,8 @@ use crate::recovery::replay::trace::Location;
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
 
-/// A message, or a run of consecutive messages, that consumers will no longer receive as stored. Unknown fields are `None`.
+/// A message, or a run of consecutive messages, that consumers will no longer receive as stored.
+/// Unknown fields are `None`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Loss {
@@ -19,14 +21,16 @@ pub struct Loss {
     pub evidence: LossEvidence,
     /// The message is intact in the input files, so it can be saved.
     pub readable: bool,
-    /// True if the lost record is the broker's own bookkeeping. This duplicates `kind`, and is kept for programs that read it from the
-    /// JSON.
+    /// True if the lost record is the broker's own bookkeeping. This duplicates `kind`, and is kept
+    /// for programs that read it from the JSON.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub internal: bool,
-    /// What the lost record means to applications. It is `None` only in analyses that an older storescope version saved.
+    /// What the lost record means to applications. It is `None` only in analyses that an older
+    /// storescope version saved.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kind: Option<LossKind>,
-    /// Whether every group with a committed offset on this queue has already consumed the message. `None` if no group is known.
+    /// Whether every group with a committed offset on this queue has already consumed the message.
+    /// `None` if no group is known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub consumed: Option<bool>,
     /// This node loses the message, and fetches it again from another replica after startup.
@@ -47,10 +51,12 @@ pub struct Loss {
     pub tag: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub uniq_key: Option<String>,
-    /// The location in the input files of the message, or of the consume queue entry that refers to it.
+    /// The location in the input files of the message, or of the consume queue entry that refers to
+    /// it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub place: Option<Location>,
-    /// The number of following messages in the queue that are lost in the same way. A missing file may have held millions.
+    /// The number of following messages in the queue that are lost in the same way. A missing file
+    /// may have held millions.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub more: u64,
 }
@@ -103,8 +109,9 @@ impl Loss {
         self.is_user_message() && self.fate.is_loss()
     }
 
-    /// Sets `consumed` from `committed`, the lowest committed offset on the queue, and passes the loss to `visit`. If that offset is among
-    /// the lost messages, the loss is split into a consumed and an unconsumed part.
+    /// Sets `consumed` from `committed`, the lowest committed offset on the queue, and passes the
+    /// loss to `visit`. If that offset is among the lost messages, the loss is split into a
+    /// consumed and an unconsumed part.
     pub(crate) fn split_at_committed(self, committed: Option<i64>, visit: &mut dyn FnMut(Self)) {
         let Some(committed) = committed else {
             return visit(self);
@@ -128,8 +135,9 @@ impl Loss {
         }
     }
 
-    /// Offers this loss to `firsts`, which holds one example per [`LossFate`]. It replaces the earlier example only if it is more useful.
-    /// An example with a known position is preferred, and after that a user message.
+    /// Offers this loss to `firsts`, which holds one example per [`LossFate`]. It replaces the
+    /// earlier example only if it is more useful. An example with a known position is preferred,
+    /// and after that a user message.
     pub(crate) fn keep_if_best_example(&self, firsts: &mut Vec<Self>) {
         let rank = |loss: &Self| {
             let is_located = loss.place.is_some() || loss.physical_offset.is_some();
@@ -153,7 +161,8 @@ impl Loss {
         self.more.saturating_add(1)
     }
 
-    /// Narrows this row of consecutive lost messages to those with the zero-based indexes `which`. Returns `None` if none remains.
+    /// Narrows this row of consecutive lost messages to those with the zero-based indexes `which`.
+    /// Returns `None` if none remains.
     pub fn part(self, which: Range<u64>) -> Option<Self> {
         let last = which.end.checked_sub(1)?.min(self.more);
         Some(Self {
@@ -222,10 +231,11 @@ impl Slot {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum LossKind {
-    /// An application sent it and expects delivery. Pending delayed messages and undecided transactions are included.
+    /// An application sent it and expects delivery. Pending delayed messages and undecided
+    /// transactions are included.
     User,
-    /// The record is the broker's own bookkeeping, or an internal copy of a user message. The original of such a copy either survives or is
-    /// counted as a separate loss.
+    /// The record is the broker's own bookkeeping, or an internal copy of a user message. The
+    /// original of such a copy either survives or is counted as a separate loss.
     Internal,
     /// Its transaction was aborted, so no application expects it.
     Aborted,
@@ -347,7 +357,8 @@ pub struct LossCount {
     /// The part of `refetched` that is not a user message.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub refetched_other: u64,
-    /// The number of truncated bytes that hold no intact message. They count as a loss even if no lost message can be identified in them.
+    /// The number of truncated bytes that hold no intact message. They count as a loss even if no
+    /// lost message can be identified in them.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub torn_bytes: u64,
 }
@@ -413,8 +424,9 @@ impl LossCount {
         self.readable.saturating_sub(self.readable_other)
     }
 
-    /// Returns the number of lost user messages that some group has not consumed. It is `None` unless a lost message is known to be
-    /// consumed, because the store may otherwise simply lack committed offsets.
+    /// Returns the number of lost user messages that some group has not consumed. It is `None`
+    /// unless a lost message is known to be consumed, because the store may otherwise simply lack
+    /// committed offsets.
     pub fn unconsumed(self) -> Option<u64> {
         (self.consumed > 0).then(|| self.lost_user_messages().saturating_sub(self.consumed))
     }

@@ -1,4 +1,5 @@
-//! The results of analysing a store: the outcome of a startup, its losses, the repair plans and the advice.
+//! The results of analysing a store: the outcome of a startup, its losses, the repair plans and the
+//! advice.
 //!
 //! A module may import only those above it in this table.
 //!

@@ -18,10 +18,12 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// The version of the JSON format. It changes only if a change would break programs that read the JSON.
+/// The version of the JSON format. It changes only if a change would break programs that read the
+/// JSON.
 pub const SCHEMA: &str = "storescope/1";
 
-/// Everything that is known about one simulated startup. Its serialized form is the output of `recover --json`.
+/// Everything that is known about one simulated startup. Its serialized form is the output of
+/// `recover --json`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Outcome {
@@ -31,11 +33,13 @@ pub struct Outcome {
     pub broker: BrokerUsed,
     pub options: OptionsUsed,
     pub end: StartupEnd,
-    /// The broker's key offsets and timestamps before and after recovery, under the broker's own names.
+    /// The broker's key offsets and timestamps before and after recovery, under the broker's own
+    /// names.
     pub marks: BTreeMap<Mark, BeforeAfter>,
     pub ledger: Ledger,
     pub counts: EntryCounts,
-    /// What happens to each file. Clones share the list, because a startup may create a million files.
+    /// What happens to each file. Clones share the list, because a startup may create a million
+    /// files.
     pub files: Arc<Vec<FileFate>>,
     /// What happens to each partition, the worst first. It is empty for a broker with a single log.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -44,30 +48,36 @@ pub struct Outcome {
     pub map: StoreMap,
     /// The steps. Clones share them, because they are by far the largest part.
     pub trace: Arc<Trace>,
-    /// The source method and releases of each recovery rule (decision of the broker) that occurs in the steps.
+    /// The source method and releases of each recovery rule (decision of the broker) that occurs in
+    /// the steps.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub rules: BTreeMap<RuleId, RuleCitation>,
-    /// The sets of files whose presence makes this startup skip validating the log, the smallest set first. Deleting any one set would
-    /// force the validation. The list is empty if the log is validated anyway.
+    /// The sets of files whose presence makes this startup skip validating the log, the smallest
+    /// set first. Deleting any one set would force the validation. The list is empty if the log is
+    /// validated anyway.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub spared: Vec<Vec<StorePath>>,
-    /// If the version was inferred from the files: the other possible versions, and how their results differ.
+    /// If the version was inferred from the files: the other possible versions, and how their
+    /// results differ.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub candidates: Vec<AlternativeReleases>,
-    /// The broker's in-memory state after each stage, if `--state` was given. The keys match those in the state dumps of the real brokers.
+    /// The broker's in-memory state after each stage, if `--state` was given. The keys match those
+    /// in the state dumps of the real brokers.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub state: Option<StateTree>,
-    /// The recommended action. It is `None` until the repair plans for the store have been evaluated.
+    /// The recommended action. It is `None` until the repair plans for the store have been
+    /// evaluated.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub advice: Option<Advice>,
-    /// The loss counts, or `None` if they were not counted or the broker does not start. This field must stay last, because the web page
-    /// receives it after the other fields.
+    /// The loss counts, or `None` if they were not counted or the broker does not start. This field
+    /// must stay last, because the web page receives it after the other fields.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub losses: Option<LossCount>,
 }
 
 impl Outcome {
-    /// Creates the outcome of a successful startup that changes nothing. A broker then fills in the other fields.
+    /// Creates the outcome of a successful startup that changes nothing. A broker then fills in the
+    /// other fields.
     pub fn of(broker: BrokerUsed) -> Self {
         Self {
             schema: SCHEMA.to_owned(),
@@ -116,7 +126,8 @@ impl Outcome {
         Arc::make_mut(&mut self.files)
     }
 
-    /// Returns true if the store has so many files that further simulations, such as under other versions, are too slow to run by default.
+    /// Returns true if the store has so many files that further simulations, such as under other
+    /// versions, are too slow to run by default.
     pub fn has_many_files(&self) -> bool {
         self.files.len() > MANY_FILES
     }
@@ -140,8 +151,8 @@ impl Outcome {
     }
 }
 
-/// A group of other broker releases that could have written the files, with the result of starting under them. All releases in the group
-/// recover identically.
+/// A group of other broker releases that could have written the files, with the result of starting
+/// under them. All releases in the group recover identically.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct AlternativeReleases {
@@ -149,14 +160,16 @@ pub struct AlternativeReleases {
     pub releases: Vec<String>,
     /// How the startup ends under these releases.
     pub end: StartupEnd,
-    /// How the result under these releases (the right side) differs from the main result (the left side). It is empty if they are the same.
+    /// How the result under these releases (the right side) differs from the main result (the left
+    /// side). It is empty if they are the same.
     pub differs: Vec<ComparedVerdictField>,
 }
 
 /// The broker's in-memory state, as a tree that a view can show without knowing the broker.
 pub type StateTree = serde_json::Value;
 
-/// The static description of a broker. It is copied into the outcome, so that views need not know the broker.
+/// The static description of a broker. It is copied into the outcome, so that views need not know
+/// the broker.
 #[derive(Debug)]
 pub struct BrokerInfo {
     /// The display name, such as `RocketMQ`.
@@ -184,7 +197,8 @@ pub struct BrokerUsed {
     pub family: String,
     /// The version, such as `4.9.3`.
     pub release: String,
-    /// How the version was chosen: `asked` by the user, `narrowed` from the files, or `assumed` if they give no hint.
+    /// How the version was chosen: `asked` by the user, `narrowed` from the files, or `assumed` if
+    /// they give no hint.
     pub found: String,
     /// The release whose recovery behaviour was simulated, if it is not `release` itself.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -195,7 +209,8 @@ pub struct BrokerUsed {
     /// All tested releases of this broker, oldest first.
     pub releases: Vec<String>,
     pub log: LogEntryKind,
-    /// Whether startup rebuilds the queues and the index from the log, so that their entries are counted.
+    /// Whether startup rebuilds the queues and the index from the log, so that their entries are
+    /// counted.
     pub rebuilds_entries: bool,
     /// The marker file that shows whether the broker shut down cleanly.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -240,7 +255,8 @@ impl BrokerUsed {
         VersionSource::from_name(&self.found)
     }
 
-    /// If this release was never tested, returns the tested release whose recovery behaviour was simulated instead.
+    /// If this release was never tested, returns the tested release whose recovery behaviour was
+    /// simulated instead.
     pub fn stand_in(&self) -> Option<&String> {
         self.rules_of.as_ref().filter(|_| !self.is_proved)
     }
@@ -250,7 +266,8 @@ impl BrokerUsed {
         format!("{}-{release}", self.family.to_lowercase())
     }
 
-    /// Converts an option value such as `rocketmq-4.9.3` to a display name such as `RocketMQ 4.9.3`.
+    /// Converts an option value such as `rocketmq-4.9.3` to a display name such as
+    /// `RocketMQ 4.9.3`.
     pub fn display_name(&self, asked: &str) -> String {
         match asked.strip_prefix(&self.release_option("")) {
             Some(number) => format!("{} {number}", self.family),
@@ -292,7 +309,8 @@ pub enum SettingSource {
     Default,
 }
 
-/// Whether the broker starts, refuses to start or hangs. `Unreadable` means that there is no verdict.
+/// Whether the broker starts, refuses to start or hangs. `Unreadable` means that there is no
+/// verdict.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum EndKind {
@@ -307,7 +325,8 @@ pub enum EndKind {
 #[serde(rename_all = "camelCase")]
 pub struct StartupEnd {
     pub kind: EndKind,
-    /// The id of the broker's decision that made the startup fail or hang, or `None` for a successful startup.
+    /// The id of the broker's decision that made the startup fail or hang, or `None` for a
+    /// successful startup.
     pub rule: Option<RuleId>,
     #[serde(default, skip_serializing_if = "Facts::is_empty")]
     pub facts: Facts,
@@ -317,8 +336,9 @@ pub struct StartupEnd {
     /// `load()` returned true, and the broker hangs later in its startup.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub after_load: bool,
-    /// True if the broker refuses to start because of something other than its message log, such as an invalid setting. `rule` is then the
-    /// id of that finding, and the rest of the outcome describes the startup after the problem has been fixed.
+    /// True if the broker refuses to start because of something other than its message log, such as
+    /// an invalid setting. `rule` is then the id of that finding, and the rest of the outcome
+    /// describes the startup after the problem has been fixed.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub beside: bool,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -339,7 +359,8 @@ impl StartupEnd {
         }
     }
 
-    /// Returns the end of a startup whose result cannot be predicted. The text with the key `end.<id>` gives the reason.
+    /// Returns the end of a startup whose result cannot be predicted. The text with the key
+    /// `end.<id>` gives the reason.
     pub fn without_verdict(id: &'static str) -> Self {
         Self {
             kind: EndKind::Unreadable,
@@ -348,8 +369,8 @@ impl StartupEnd {
         }
     }
 
-    /// Returns a refusal to start that is caused by something other than the message log, such as an invalid setting; see
-    /// [`StartupEnd::beside`].
+    /// Returns a refusal to start that is caused by something other than the message log, such as
+    /// an invalid setting; see [`StartupEnd::beside`].
     pub fn refused_by(finding: &Finding) -> Self {
         Self {
             kind: EndKind::Refused,
@@ -365,22 +386,26 @@ impl StartupEnd {
         self.kind == EndKind::Started || self.beside
     }
 
-    /// Returns true if the broker exits on the unchanged store. A broker that hangs after loading does not count.
+    /// Returns true if the broker exits on the unchanged store. A broker that hangs after loading
+    /// does not count.
     pub fn fails(&self) -> bool {
         self.beside || !self.is_loaded()
     }
 
-    /// Returns true if the broker finishes loading its files, so that recovery's changes to them are complete.
+    /// Returns true if the broker finishes loading its files, so that recovery's changes to them
+    /// are complete.
     pub fn is_loaded(&self) -> bool {
         self.gets_ready() || self.after_load
     }
 }
 
-/// The log size above which only the files that startup affects are searched for losses, unless the user asks for all.
+/// The log size above which only the files that startup affects are searched for losses, unless the
+/// user asks for all.
 pub const LARGE_LOG_BYTES: u64 = 2 << 30;
 const MANY_FILES: usize = 4096;
 
-/// The bytes of the log files, classified by what recovery does with them. The first six fields add up to `total`.
+/// The bytes of the log files, classified by what recovery does with them. The first six fields add
+/// up to `total`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Ledger {
@@ -397,7 +422,8 @@ pub struct Ledger {
 }
 
 impl Ledger {
-    /// Returns the number of log bytes that recovery reads. It reads nothing after the truncation point.
+    /// Returns the number of log bytes that recovery reads. It reads nothing after the truncation
+    /// point.
     pub fn read_bytes(&self) -> u64 {
         self.kept.bytes
     }
@@ -416,7 +442,8 @@ impl Ledger {
         bytes.fold(0, u64::saturating_add) == self.total.bytes
     }
 
-    /// Sets the total number of messages to the sum of the parts, or to `None` if any part is unknown.
+    /// Sets the total number of messages to the sum of the parts, or to `None` if any part is
+    /// unknown.
     pub(crate) fn update_total_message_count(&mut self) {
         let parts = [
             self.kept,
@@ -437,7 +464,8 @@ pub struct EntryCounts {
     pub queue_entries_rebuilt: u64,
     pub queue_entries_cut: u64,
     pub index_entries_rebuilt: u64,
-    /// Entries of deleted index files whose messages remain but are not indexed again. A query by key misses those messages.
+    /// Entries of deleted index files whose messages remain but are not indexed again. A query by
+    /// key misses those messages.
     pub index_entries_lost: u64,
 }
 
@@ -472,7 +500,8 @@ pub enum Fate {
 #[serde(rename_all = "camelCase")]
 pub struct FileFate {
     pub path: StorePath,
-    /// The kind of file, such as `commitLog`, `consumeQueue`, `index`, `checkpoint`, `abort`, `config`, `lock` or `other`.
+    /// The kind of file, such as `commitLog`, `consumeQueue`, `index`, `checkpoint`, `abort`,
+    /// `config`, `lock` or `other`.
     pub role: String,
     /// The size before recovery, or `None` if the file does not exist.
     pub before: Option<u64>,
@@ -522,7 +551,8 @@ pub enum ComparedVerdictField {
         left: Option<i64>,
         right: Option<i64>,
     },
-    /// One category of log bytes, such as those kept or truncated. `part` is its name in the JSON output.
+    /// One category of log bytes, such as those kept or truncated. `part` is its name in the JSON
+    /// output.
     Ledger {
         part: String,
         left: Amount,
@@ -533,7 +563,8 @@ pub enum ComparedVerdictField {
         left: u64,
         right: u64,
     },
-    /// A hazard (harm that startup does silently), identified by the id of its finding. A side without the hazard is `None`.
+    /// A hazard (harm that startup does silently), identified by the id of its finding. A side
+    /// without the hazard is `None`.
     Hazard {
         hazard: String,
         left: Option<AffectedMessageCount>,
@@ -549,8 +580,8 @@ pub struct AffectedMessageCount {
 }
 
 impl LossCount {
-    /// Returns the loss count from which counting starts for a startup. Only `torn_bytes` is set: the truncated bytes that hold no intact
-    /// message.
+    /// Returns the loss count from which counting starts for a startup. Only `torn_bytes` is set:
+    /// the truncated bytes that hold no intact message.
     pub(crate) fn from_torn_bytes(outcome: &Outcome) -> Self {
         Self {
             torn_bytes: outcome.ledger.cut_unreadable.bytes,

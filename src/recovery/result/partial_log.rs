@@ -1,4 +1,5 @@
-//! Findings for a log whose older files are absent, either because of retention or because only the last files were copied.
+//! Findings for a log whose older files are absent, either because of retention or because only the
+//! last files were copied.
 //!
 //! Each broker's analysis decides whether its startup would read the absent files.
 
@@ -18,8 +19,9 @@ pub enum MissingLogFilesCause {
 }
 
 impl MissingLogFilesCause {
-    /// Returns the finding that the predicted result depends on older files that are absent from `folder`. It is a warning if the store is
-    /// certainly a partial copy, and only informational otherwise.
+    /// Returns the finding that the predicted result depends on older files that are absent from
+    /// `folder`. It is a warning if the store is certainly a partial copy, and only informational
+    /// otherwise.
     pub fn limit(self, folder: &StorePath) -> Finding {
         let (id, severity) = match self {
             Self::NotCleanedUp => (COPY, Severity::Warning),
@@ -30,7 +32,8 @@ impl MissingLogFilesCause {
     }
 }
 
-/// Returns the outcome's finding that older log files are absent (see [`MissingLogFilesCause::limit`]), if it has one.
+/// Returns the outcome's finding that older log files are absent (see
+/// [`MissingLogFilesCause::limit`]), if it has one.
 pub fn partial_log_finding(outcome: &Outcome) -> Option<&Finding> {
     outcome
         .limits()

@@ -75,12 +75,15 @@ pub struct PartitionFate {
     pub indexes_rebuilt: u64,
     pub segments: BeforeAfter,
     pub log_start: BeforeAfter,
-    /// The high watermark. Before recovery it is the value in the checkpoint file, and afterwards that value clamped to the recovered log.
+    /// The high watermark. Before recovery it is the value in the checkpoint file, and afterwards
+    /// that value clamped to the recovered log.
     pub high_watermark: BeforeAfter,
     pub recovery_point: BeforeAfter,
-    /// The log end offset. Before recovery, it is the offset after the last valid batch in the input files.
+    /// The log end offset. Before recovery, it is the offset after the last valid batch in the
+    /// input files.
     pub log_end: BeforeAfter,
-    /// The numbers of the first and last recovery steps for this partition, or `None` if the startup does not reach it.
+    /// The numbers of the first and last recovery steps for this partition, or `None` if the
+    /// startup does not reach it.
     pub steps: Option<(u32, u32)>,
 }
 

@@ -1,4 +1,5 @@
-//! Plans: ways to start a broker on a repaired copy of its store, with their expected results. [`crate::what_if::plans`] finds them.
+//! Plans: ways to start a broker on a repaired copy of its store, with their expected results.
+//! [`crate::what_if::plans`] finds them.
 
 use super::advice::AdvisedAction;
 use super::basis::Basis;
@@ -40,15 +41,16 @@ pub struct Plan {
     /// The repairs in order. The list is empty for starting the store unchanged.
     pub remedies: Vec<Repair>,
     pub expect: ExpectedPlanResult,
-    /// What is still wrong after the broker has loaded the store: the id of a repair that is still needed, or [`NEVER_READY`]. The text
-    /// `lacks.<id>` describes the consequence.
+    /// What is still wrong after the broker has loaded the store: the id of a repair that is still
+    /// needed, or [`NEVER_READY`]. The text `lacks.<id>` describes the consequence.
     pub lacks: Option<String>,
-    /// The other possible broker versions under which the plan loses more messages. Each comes with its number of lost messages, or `None`
-    /// if that version does not start.
+    /// The other possible broker versions under which the plan loses more messages. Each comes with
+    /// its number of lost messages, or `None` if that version does not start.
     pub elsewhere: Vec<(String, Option<u64>)>,
     /// The first warnings and errors that the broker will log.
     pub log: Vec<LogLine>,
-    /// Conditions and side effects that a count cannot express, such as what must be true of the other replicas.
+    /// Conditions and side effects that a count cannot express, such as what must be true of the
+    /// other replicas.
     #[serde(default)]
     pub notes: Vec<Finding>,
     #[serde(default)]
@@ -56,16 +58,20 @@ pub struct Plan {
     /// Settings that keep retention from deleting files soon after startup.
     #[serde(default)]
     pub retention: Vec<(String, String)>,
-    /// Every path setting that must be changed to point into the repaired copy, with its path relative to the copy's root.
+    /// Every path setting that must be changed to point into the repaired copy, with its path
+    /// relative to the copy's root.
     #[serde(default)]
     pub paths: Vec<(String, StorePath)>,
-    /// One example of each way in which messages are lost, to show where the cause is. Only the plan without repairs has these rows.
+    /// One example of each way in which messages are lost, to show where the cause is. Only the
+    /// plan without repairs has these rows.
     #[serde(default)]
     pub first_losses: Vec<Loss>,
-    /// The findings about truncations that earlier startups made. Only the plan without repairs has them.
+    /// The findings about truncations that earlier startups made. Only the plan without repairs has
+    /// them.
     #[serde(default)]
     pub history: Vec<Finding>,
-    /// The kind of damage at the first rejected records and lost messages. Only the plan without repairs has it.
+    /// The kind of damage at the first rejected records and lost messages. Only the plan without
+    /// repairs has it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub damage: Vec<NamedDamage>,
     /// The premises of the assessment. Only the plan without repairs has them; see [`Basis::of`].
@@ -73,18 +79,19 @@ pub struct Plan {
     pub basis: Option<Basis>,
 }
 
-/// A manual action that the operator should take, for a problem that no edit to a copy of the store can solve.
+/// A manual action that the operator should take, for a problem that no edit to a copy of the store
+/// can solve.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ManualPrerequisite {
-    /// The advice for the store, given this prerequisite. It is [`AdvisedAction::Start`] if the broker may be started before the operator
-    /// has dealt with the prerequisite.
+    /// The advice for the store, given this prerequisite. It is [`AdvisedAction::Start`] if the
+    /// broker may be started before the operator has dealt with the prerequisite.
     pub action: AdvisedAction,
     pub finding: Finding,
 }
 
 impl ManualPrerequisite {
-    /// Returns the most urgent prerequisite. `table` maps finding ids to actions in order of priority, and the first id that occurs in
-    /// `findings` as a warning or an error wins.
+    /// Returns the most urgent prerequisite. `table` maps finding ids to actions in order of
+    /// priority, and the first id that occurs in `findings` as a warning or an error wins.
     pub(crate) fn most_urgent<'f>(
         table: &[(&str, AdvisedAction)],
         findings: impl Iterator<Item = &'f Finding> + Clone,
@@ -108,10 +115,12 @@ pub const NEVER_READY: &str = "ready";
 /// The ID of the repair that copies damaged ranges from another node.
 pub(crate) const FROM_REPLICA: &str = ids::REPAIR_FROM_REPLICA;
 
-/// The id of the note that a plan writes fillers, although the node may have a replica with the original messages.
+/// The id of the note that a plan writes fillers, although the node may have a replica with the
+/// original messages.
 pub(crate) const ONLY_WITHOUT_REPLICAS: &str = ids::PLAN_ONLY_WITHOUT_REPLICAS;
 
-/// The id of the note that startup truncates the cluster's metadata, and fetches it again from other nodes.
+/// The id of the note that startup truncates the cluster's metadata, and fetches it again from
+/// other nodes.
 pub(crate) const NEEDS_CONTROLLERS: &str = ids::PLAN_NEEDS_CONTROLLERS;
 
 /// The id of the note that the node is the only in-sync replica of a log that loses records.
@@ -161,23 +170,28 @@ pub struct ExpectedPlanResult {
     pub index_lost: u64,
     /// The number of log bytes that startup reads.
     pub bytes_read: u64,
-    /// The number of redelivered messages. It is `None` if the broker does not start, or if the result depends on a backup.
+    /// The number of redelivered messages. It is `None` if the broker does not start, or if the
+    /// result depends on a backup.
     pub delivered_twice: Option<u64>,
-    /// The number of further messages that are lost if the broker crashes directly after this startup and recovers again.
+    /// The number of further messages that are lost if the broker crashes directly after this
+    /// startup and recovers again.
     pub lost_by_crash: u64,
     /// The number of lost messages that are too damaged for any plan to save.
     pub destroyed: u64,
-    /// The side effects on applications. They are `None` if the plan needs a backup, or if an older storescope version saved the plan.
+    /// The side effects on applications. They are `None` if the plan needs a backup, or if an older
+    /// storescope version saved the plan.
     #[serde(default)]
     pub effects: Option<StartupSideEffects>,
-    /// Bytes of older log files that were not searched for damage, because startup leaves them as they are.
+    /// Bytes of older log files that were not searched for damage, because startup leaves them as
+    /// they are.
     #[serde(default)]
     pub unexamined_bytes: u64,
 }
 
 impl ExpectedPlanResult {
-    /// Returns the number of user messages that applications will not receive, excluding those that another replica sends again. It is
-    /// a lower bound if there are [`StartupSideEffects::uncounted_losses`].
+    /// Returns the number of user messages that applications will not receive, excluding those that
+    /// another replica sends again. It is a lower bound if there are
+    /// [`StartupSideEffects::uncounted_losses`].
     pub fn user_lost(&self) -> Option<u64> {
         let hidden = self.effects.map_or(0, |effects| effects.unlisted_losses());
         Some(
@@ -187,7 +201,8 @@ impl ExpectedPlanResult {
         )
     }
 
-    /// Returns the number of lost messages, including internal and aborted ones, that no other replica sends again.
+    /// Returns the number of lost messages, including internal and aborted ones, that no other
+    /// replica sends again.
     pub(crate) fn permanently_lost(&self) -> Option<u64> {
         self.losses
             .map(|losses| losses.lost().saturating_sub(losses.refetched))
@@ -198,7 +213,8 @@ impl ExpectedPlanResult {
         self.losses.map(LossCount::lost)
     }
 
-    /// Returns the number of locations at which a consumer's decoder fails, and so discards the rest of what it pulled.
+    /// Returns the number of locations at which a consumer's decoder fails, and so discards the
+    /// rest of what it pulled.
     pub fn decoder_failures(&self) -> u64 {
         self.losses.map_or(0, |losses| losses.blocking)
     }

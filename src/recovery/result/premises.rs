@@ -9,8 +9,8 @@ use crate::recovery::ids;
 use crate::recovery::replay::fact::Fact;
 use crate::recovery::versions::release::VersionSource;
 
-/// The ids of the limiting findings that mean that files are missing from the input or cannot be read. The other limiting findings concern
-/// features that are not simulated.
+/// The ids of the limiting findings that mean that files are missing from the input or cannot be
+/// read. The other limiting findings concern features that are not simulated.
 const INCOMPLETE_INPUT: [&str; 10] = [
     ids::K_DIRECTORIES_MISSING,
     ids::K_DIRECTORY_UNKNOWN,
@@ -60,8 +60,8 @@ pub(crate) fn version(broker: &BrokerUsed) -> Premise {
 impl Basis {
     /// Returns the basis of the advice for a startup and its plans.
     ///
-    /// The assessment records the basis in the plan without repairs. If the assessment failed, or an earlier version of storescope saved
-    /// the plans, only the version is known.
+    /// The assessment records the basis in the plan without repairs. If the assessment failed, or
+    /// an earlier version of storescope saved the plans, only the version is known.
     pub fn of(outcome: &Outcome, plans: Option<&[Plan]>) -> Self {
         let mut plans = plans.unwrap_or_default().iter();
         let recorded = plans.find_map(|plan| plan.basis.clone());

@@ -1,5 +1,6 @@
-//! Compares a real server log with the simulated startup. Each line of the last startup is matched to its step and checked against the
-//! simulation. Lines from any time that report an earlier truncation or deletion are collected too.
+//! Compares a real server log with the simulated startup. Each line of the last startup is matched
+//! to its step and checked against the simulation. Lines from any time that report an earlier
+//! truncation or deletion are collected too.
 
 use super::layout::{self, ParsedLine};
 use super::template::{self, LineMatchTolerance};
@@ -9,7 +10,8 @@ use crate::recovery::replay::trace::LogLine;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// A pattern for log lines that report that data was truncated, deleted or moved. The text `own-log.<id>` explains such a line.
+/// A pattern for log lines that report that data was truncated, deleted or moved. The text
+/// `own-log.<id>` explains such a line.
 pub struct PastEventLogPattern {
     pub id: &'static str,
     pub wording: &'static str,
@@ -35,8 +37,9 @@ pub struct MatchedLine {
     pub says: LineMatch,
 }
 
-/// The comparison of a real server log with the simulated startup. It counts the lines that match, that differ and that report earlier
-/// events. It also lists a limited number of the lines, differences first.
+/// The comparison of a real server log with the simulated startup. It counts the lines that match,
+/// that differ and that report earlier events. It also lists a limited number of the lines,
+/// differences first.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ServerLogCheck {
     pub same: u64,
@@ -68,11 +71,13 @@ struct ExpectedLine<'o> {
     step: u32,
     line: &'o LogLine,
     is_matched: bool,
-    /// How many more repeats of `line` may still be matched. The simulation counts repeated lines without keeping their text.
+    /// How many more repeats of `line` may still be matched. The simulation counts repeated lines
+    /// without keeping their text.
     more: u64,
 }
 
-/// Compares `log` with the lines that `outcome` predicts. Lines that match neither a prediction nor one of `patterns` are ignored.
+/// Compares `log` with the lines that `outcome` predicts. Lines that match neither a prediction nor
+/// one of `patterns` are ignored.
 pub fn compare_server_log(
     outcome: &Outcome,
     patterns: &[PastEventLogPattern],
@@ -107,7 +112,8 @@ pub fn compare_server_log(
     };
     let begin = lines.iter().rposition(begins);
     let mut result = ServerLogCheck::default();
-    // Report an unexpected line only if a matched line follows it. Otherwise it may have been logged after the startup had finished.
+    // Report an unexpected line only if a matched line follows it. Otherwise it may have been
+    // logged after the startup had finished.
     let mut unexpected = Vec::new();
     for (no, (line, parsed)) in lines.iter().enumerate() {
         let says = parsed.message.as_str();
@@ -159,16 +165,16 @@ fn match_expected_line(same_template: &mut [ExpectedLine<'_>], says: &str) -> Op
     {
         expected.is_matched = true;
         let step = expected.step;
-        // Accept different numbers in a line that is logged repeatedly, because the simulation keeps the text of only the first few
-        // repeats.
+        // Accept different numbers in a line that is logged repeatedly, because the simulation
+        // keeps the text of only the first few repeats.
         if same.is_some() || expected.line.more > 0 {
             return Some(LineMatch::Same { step });
         }
         let expected = expected.line.text.clone();
         return Some(LineMatch::Other { step, expected });
     }
-    // The simulation keeps the text of only the first few repeats of a line, and counts the rest. Accept up to that many further lines,
-    // even if they name other files.
+    // The simulation keeps the text of only the first few repeats of a line, and counts the rest.
+    // Accept up to that many further lines, even if they name other files.
     let is_of_series = |expected: &&mut ExpectedLine<'_>| {
         expected.is_matched
             && expected.more > 0
@@ -191,7 +197,8 @@ fn match_expected_line(same_template: &mut [ExpectedLine<'_>], says: &str) -> Op
 fn match_past_event_line(patterns: &[PastEventLogPattern], line: &ParsedLine) -> Option<LineMatch> {
     patterns.iter().find_map(|pattern| {
         let mut facts = template::extract_values(pattern.wording, &line.message)?;
-        // Ignore a line that reports a count of zero, because the broker's periodic tasks also log when they did nothing.
+        // Ignore a line that reports a count of zero, because the broker's periodic tasks also log
+        // when they did nothing.
         if facts.get("count").and_then(Fact::as_number) == Some(0) {
             return None;
         }

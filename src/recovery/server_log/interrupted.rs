@@ -1,5 +1,6 @@
-//! Finds the recoveries at the end of a server log that were stopped from outside before they finished. A liveness probe or a service
-//! manager's timeout does that again and again, because each recovery starts from the beginning.
+//! Finds the recoveries at the end of a server log that were stopped from outside before they
+//! finished. A liveness probe or a service manager's timeout does that again and again, because
+//! each recovery starts from the beginning.
 
 use super::layout::parse_log_line;
 
@@ -18,7 +19,8 @@ pub struct RecoveryLogMarkers {
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct InterruptedRecoveries {
     pub count: u64,
-    /// The seconds that a recovery needs at least: the longest attempt, extrapolated if the log shows which share it had done.
+    /// The seconds that a recovery needs at least: the longest attempt, extrapolated if the log
+    /// shows which share it had done.
     pub seconds: u64,
 }
 
@@ -28,7 +30,8 @@ struct Attempt {
     is_signalled: bool,
 }
 
-/// Returns the interrupted recoveries. A single unfinished one counts only if the broker logged a signal, because it may still be running.
+/// Returns the interrupted recoveries. A single unfinished one counts only if the broker logged a
+/// signal, because it may still be running.
 pub(crate) fn find_interrupted_recoveries(
     log: &str,
     markers: &RecoveryLogMarkers,

@@ -1,4 +1,5 @@
-//! Separates the message of a log line from what the logging layout and the log collector put around it.
+//! Separates the message of a log line from what the logging layout and the log collector put
+//! around it.
 //!
 //! | source | line |
 //! |---|---|
@@ -53,7 +54,8 @@ fn parse_json_line(line: &str) -> Option<ParsedLine> {
     }
     let object: Value = serde_json::from_str(json).ok()?;
     let member = |names: &[&str]| names.iter().find_map(|name| object.get(name)?.as_str());
-    // The member holds a complete log line if a log collector wrote the JSON, and only the message if the logger did. `parse` handles both.
+    // The member holds a complete log line if a log collector wrote the JSON, and only the message
+    // if the logger did. `parse` handles both.
     let mut parsed = parse_log_line(member(&["message", "msg", "log", "MESSAGE"])?);
     if parsed.time.is_empty() {
         let time = member(&["@timestamp", "timestamp", "time"]);
@@ -75,8 +77,8 @@ pub(super) fn split_at_level(line: &str) -> Option<(&str, &str)> {
     None
 }
 
-/// Removes a leading `thread - ` or `[thread] class - `. If more than two words precede the dash, the dash is part of the message and
-/// stays.
+/// Removes a leading `thread - ` or `[thread] class - `. If more than two words precede the dash,
+/// the dash is part of the message and stays.
 fn strip_thread_prefix(rest: &str) -> &str {
     let is_header = |header: &str| {
         let after_thread = header.rsplit_once(']').map_or(header, |(_, after)| after);
@@ -106,7 +108,8 @@ fn strip_class_suffix(message: &str) -> &str {
     }
 }
 
-/// Returns the last date and time in a line's header. If there are several, the earlier ones were added by a log collector.
+/// Returns the last date and time in a line's header. If there are several, the earlier ones were
+/// added by a log collector.
 fn extract_time(header: &str) -> &str {
     let is_date = |bytes: &[u8]| {
         let fits =

@@ -1,8 +1,10 @@
-//! The lines that a broker writes to its server log during startup, so that a line in a real log can be matched to a simulated step.
+//! The lines that a broker writes to its server log during startup, so that a line in a real log
+//! can be matched to a simulated step.
 //!
-//! The recovery code says which event to log and with which values. A table for each broker gives the wording in each release. Lines are
-//! attached to the next step. A line that repeats, such as one per message or per file, is kept a few times and then only counted, so
-//! that the outcome does not grow with the store.
+//! The recovery code says which event to log and with which values. A table for each broker gives
+//! the wording in each release. Lines are attached to the next step. A line that repeats, such as
+//! one per message or per file, is kept a few times and then only counted, so that the outcome does
+//! not grow with the store.
 //!
 //! | module | responsibility |
 //! |---|---|
@@ -15,8 +17,8 @@
 //! | `search` | Finds a template anywhere in an entry. |
 //! | `template` | Matches a message against a template. |
 //!
-//! In a template, `{name}` is a value, `$STORE` is the store's directory, `#` is a number that depends on the machine or the time, and `*`
-//! is any sequence of words.
+//! In a template, `{name}` is a value, `$STORE` is the store's directory, `#` is a number that
+//! depends on the machine or the time, and `*` is any sequence of words.
 
 pub(crate) mod catalog;
 mod compare;
@@ -41,7 +43,8 @@ use super::replay::trace::{LogLevel, LogLine, RedactableName};
 /// The number of lines with the same template that are kept in one step.
 const MAX_REPEATS: usize = 3;
 
-/// An event that the broker logs, with one template for each range of releases. A release without a template does not log the event.
+/// An event that the broker logs, with one template for each range of releases. A release without a
+/// template does not log the event.
 pub struct LogEvent<R: 'static> {
     pub rows: &'static [LogTemplate<R>],
 }
@@ -91,7 +94,8 @@ impl<R> Default for PendingLogLines<R> {
 }
 
 impl<R> PendingLogLines<R> {
-    /// Adds a line. `values` is called only if the line is kept, because a scan may log a line for every message.
+    /// Adds a line. `values` is called only if the line is kept, because a scan may log a line for
+    /// every message.
     #[inline]
     pub fn add(&mut self, row: &'static LogTemplate<R>, values: impl FnOnce() -> Facts) {
         if !self.count_if_repeated(row) {
@@ -99,7 +103,8 @@ impl<R> PendingLogLines<R> {
         }
     }
 
-    /// If enough lines with this template are already kept, counts the line as a repeat and returns true. Otherwise returns false.
+    /// If enough lines with this template are already kept, counts the line as a repeat and returns
+    /// true. Otherwise returns false.
     fn count_if_repeated(&mut self, row: &'static LogTemplate<R>) -> bool {
         let of_wording =
             |(known, _): &&mut (&'static LogTemplate<R>, LogLine)| std::ptr::eq(*known, row);
@@ -130,7 +135,8 @@ impl<R> PendingLogLines<R> {
     }
 }
 
-/// Fills a template with values. Returns the text, and the positions of the values that are user data.
+/// Fills a template with values. Returns the text, and the positions of the values that are user
+/// data.
 pub fn fill_template(text: &str, values: &Facts) -> (String, Vec<RedactableName>) {
     let mut names = Vec::new();
     let mut filled = String::with_capacity(text.len().saturating_mul(2));
@@ -159,8 +165,8 @@ pub fn fill_template(text: &str, values: &Facts) -> (String, Vec<RedactableName>
     (filled, names)
 }
 
-/// Yields the placeholder values of each line in `log` that matches one of the templates in `wordings`, with the line's time under the key
-/// `time`.
+/// Yields the placeholder values of each line in `log` that matches one of the templates in
+/// `wordings`, with the line's time under the key `time`.
 ///
 /// Only the lines that contain `marker` are parsed, because a log can have millions.
 pub(crate) fn values_from_matching_lines(

@@ -13,7 +13,8 @@ pub enum LineMatchTolerance {
     Subject,
 }
 
-/// Returns true if `fits` accepts each pair of corresponding words. One `*` in `expected` matches any number of words.
+/// Returns true if `fits` accepts each pair of corresponding words. One `*` in `expected` matches
+/// any number of words.
 fn match_words<'w>(
     expected: &'w str,
     actual: &'w str,
@@ -45,7 +46,8 @@ pub fn line_matches(expected: &str, actual: &str, tolerance: LineMatchTolerance)
     })
 }
 
-/// Matches one word. `is_value` is true if a number at this position is standalone and not part of a name.
+/// Matches one word. `is_value` is true if a number at this position is standalone and not part of
+/// a name.
 fn word_matches(
     expected: &str,
     actual: &str,
@@ -87,7 +89,8 @@ fn skip_digits(text: &str) -> &str {
     text.trim_start_matches(|c: char| c.is_ascii_digit())
 }
 
-/// Returns the values of a template's `{name}` placeholders in a log message, or `None` if the message does not match the template.
+/// Returns the values of a template's `{name}` placeholders in a log message, or `None` if the
+/// message does not match the template.
 pub fn extract_values(template: &str, actual: &str) -> Option<Facts> {
     let mut values = Facts::new();
     let is_worded = match_words(template, actual, |template, actual| {
@@ -115,7 +118,8 @@ pub fn extract_values(template: &str, actual: &str) -> Option<Facts> {
     is_worded.then_some(values)
 }
 
-/// Returns a key that all lines with the same template share, so that a line need not be compared with every template.
+/// Returns a key that all lines with the same template share, so that a line need not be compared
+/// with every template.
 pub fn template_key(text: &str) -> String {
     let mut words = text.split_whitespace().take(2);
     let letters = |word: &str| {

@@ -1,8 +1,10 @@
-//! Parses the tables in `docs/releases`, in which `cargo xtask matrix` records how each published release was tested.
+//! Parses the tables in `docs/releases`, in which `cargo xtask matrix` records how each published
+//! release was tested.
 
 use serde::{Deserialize, Serialize};
 
-/// One published broker release, with the release whose recovery behaviour is simulated for it and the result of testing that simulation.
+/// One published broker release, with the release whose recovery behaviour is simulated for it and
+/// the result of testing that simulation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TestedRelease {
     pub release: String,

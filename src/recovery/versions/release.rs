@@ -1,4 +1,5 @@
-//! Chooses the broker version to simulate, from the options or from the files, and maps it to a set of rules.
+//! Chooses the broker version to simulate, from the options or from the files, and maps it to a set
+//! of rules.
 //!
 //! Each broker defines its own rule sets, and the features of the files that reveal a version.
 
@@ -7,7 +8,8 @@ use crate::recovery::replay::rule::{Rule, VersionNumber, first_version_in_line, 
 use crate::recovery::{Finding, Location, Severity};
 use crate::store::{ReadError, Store};
 
-/// A broker release whose recovery behaviour is simulated separately (a rule set), and was tested against the real broker.
+/// A broker release whose recovery behaviour is simulated separately (a rule set), and was tested
+/// against the real broker.
 pub trait ReleaseRuleSet: Copy + PartialEq + 'static {
     /// The prefix of a version in the options, such as `rocketmq-`.
     const PREFIX: &'static str;
@@ -49,11 +51,13 @@ pub struct RuleSetVersions {
     pub name: &'static str,
     /// The first version with this recovery behaviour, according to the broker's source code.
     pub begins: &'static str,
-    /// The other versions that were tested as real brokers and behaved identically, on the same test cases and on newly generated ones.
+    /// The other versions that were tested as real brokers and behaved identically, on the same
+    /// test cases and on newly generated ones.
     pub also: &'static [&'static str],
 }
 
-/// The recovery rules (broker decisions) that apply in a simulation: all those of one release. A test may disable one of them.
+/// The recovery rules (broker decisions) that apply in a simulation: all those of one release. A
+/// test may disable one of them.
 #[derive(Clone, Copy, Debug)]
 pub struct ActiveRules<'c> {
     release: VersionNumber,
@@ -69,7 +73,8 @@ impl<'c> ActiveRules<'c> {
         }
     }
 
-    /// Disables the recovery rule with this id, so that a test can check that the rule affects the result.
+    /// Disables the recovery rule with this id, so that a test can check that the rule affects the
+    /// result.
     pub fn without(self, row: Option<&'c str>) -> Self {
         Self {
             without: row,
@@ -92,12 +97,14 @@ impl<'c> ActiveRules<'c> {
     }
 }
 
-/// The broker version to simulate, and the tested release (`known`) whose recovery behaviour is used for it.
+/// The broker version to simulate, and the tested release (`known`) whose recovery behaviour is
+/// used for it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Release<K> {
     /// The version, such as `4.9.3`.
     pub asked: String,
-    /// How the version was chosen: `asked` by the user, `narrowed` (inferred) from the files, or `assumed` if the files give no hint.
+    /// How the version was chosen: `asked` by the user, `narrowed` (inferred) from the files, or
+    /// `assumed` if the files give no hint.
     pub found: &'static str,
     pub known: K,
 }
@@ -139,7 +146,8 @@ pub struct BadRelease {
 }
 
 impl<K: ReleaseRuleSet> Release<K> {
-    /// Returns the newest release, which is the default if neither the user nor the files indicate one.
+    /// Returns the newest release, which is the default if neither the user nor the files indicate
+    /// one.
     pub fn assumed() -> Self {
         Self {
             asked: K::NEWEST.name().to_owned(),
@@ -148,7 +156,8 @@ impl<K: ReleaseRuleSet> Release<K> {
         }
     }
 
-    /// Returns the requested version, or else the one that `detect` infers from the files, with the findings that support it.
+    /// Returns the requested version, or else the one that `detect` infers from the files, with the
+    /// findings that support it.
     pub fn choose(
         requested: Option<&str>,
         store: &Store,
@@ -156,7 +165,8 @@ impl<K: ReleaseRuleSet> Release<K> {
     ) -> Result<(Self, Vec<Finding>), BadRelease> {
         match requested {
             Some(requested) => Ok((Self::parse(requested)?, Vec::new())),
-            // Assume the newest release if the files cannot be read. The recovery itself reports the read error later.
+            // Assume the newest release if the files cannot be read. The recovery itself reports
+            // the read error later.
             None => Ok(detect(store).map_or_else(
                 |_| (Self::assumed(), Vec::new()),
                 |narrowed| (narrowed.release, narrowed.findings),
@@ -164,7 +174,8 @@ impl<K: ReleaseRuleSet> Release<K> {
         }
     }
 
-    /// Like [`Self::choose`], but falls back to the newest release. It is for use after a recovery has already reported an invalid version.
+    /// Like [`Self::choose`], but falls back to the newest release. It is for use after a recovery
+    /// has already reported an invalid version.
     pub fn choose_or_newest(
         requested: Option<&str>,
         store: &Store,
@@ -174,8 +185,8 @@ impl<K: ReleaseRuleSet> Release<K> {
             .map_or_else(|_| Self::assumed(), |(release, _)| release)
     }
 
-    /// Parses `rocketmq-4.9.3` or `4.9.3`. An untested version is simulated like the tested release whose version range contains it; see
-    /// [`Self::is_proved`].
+    /// Parses `rocketmq-4.9.3` or `4.9.3`. An untested version is simulated like the tested release
+    /// whose version range contains it; see [`Self::is_proved`].
     pub fn parse(text: &str) -> Result<Self, BadRelease> {
         let number = text.strip_prefix(K::PREFIX).unwrap_or(text);
         let bad = || BadRelease {
@@ -193,13 +204,14 @@ impl<K: ReleaseRuleSet> Release<K> {
         })
     }
 
-    /// Returns true if the broker's version is `release` or later. It compares the broker's actual version, and not the tested release that
-    /// is simulated in its place.
+    /// Returns true if the broker's version is `release` or later. It compares the broker's actual
+    /// version, and not the tested release that is simulated in its place.
     pub fn is_since(&self, release: &str) -> bool {
         parse_version(&self.asked, K::MOST_PARTS) >= parse_version(release, K::MOST_PARTS)
     }
 
-    /// Returns the release that is simulated in place of this version, or `None` if it is the same version.
+    /// Returns the release that is simulated in place of this version, or `None` if it is the same
+    /// version.
     pub fn rules_of(&self) -> Option<String> {
         let name = self.known.name();
         (name != self.asked).then(|| name.to_owned())
@@ -217,7 +229,8 @@ fn parse_version(text: &str, max_parts: usize) -> Option<Vec<u32>> {
     parts.filter(|parts| (2..=max_parts).contains(&parts.len()))
 }
 
-/// A feature of a store's files that gives a lower or upper bound on the version of the broker that wrote them.
+/// A feature of a store's files that gives a lower or upper bound on the version of the broker that
+/// wrote them.
 #[derive(Clone, Debug)]
 pub struct VersionHint {
     pub bound: VersionBound,
@@ -240,8 +253,8 @@ pub struct DetectedVersion<K> {
     pub release: Release<K>,
     /// The possible releases, oldest first.
     pub candidates: Vec<K>,
-    /// The earliest release line, such as `4.9`, that could have written the files. It may be older than every release in `candidates`, and
-    /// may then recover differently from them.
+    /// The earliest release line, such as `4.9`, that could have written the files. It may be older
+    /// than every release in `candidates`, and may then recover differently from them.
     since: Option<&'static str>,
     /// One finding for each feature of the files that excluded a release.
     pub findings: Vec<Finding>,
@@ -250,7 +263,8 @@ pub struct DetectedVersion<K> {
 impl<K: ReleaseRuleSet> DetectedVersion<K> {
     /// Determines the releases that are consistent with the version hints found in the files.
     pub fn from_hints(mut signs: Vec<VersionHint>) -> Self {
-        // Lower bounds come first, because a feature that is present is better evidence than one that is absent.
+        // Lower bounds come first, because a feature that is present is better evidence than one
+        // that is absent.
         signs.sort_by_key(|sign| matches!(sign.bound, VersionBound::Until(_)));
         let mut candidates = K::PROVED.to_vec();
         let mut since = None;
@@ -261,8 +275,8 @@ impl<K: ReleaseRuleSet> DetectedVersion<K> {
                 VersionBound::Until(line) => is_between(known.number(), "0", Some(line)),
             };
             let left: Vec<K> = candidates.iter().copied().filter(fits).collect();
-            // Skip a hint that excludes no release, or that contradicts a more reliable hint. Files written before an upgrade can
-            // contradict newer ones.
+            // Skip a hint that excludes no release, or that contradicts a more reliable hint. Files
+            // written before an upgrade can contradict newer ones.
             if left.is_empty() || left.len() == candidates.len() {
                 continue;
             }
@@ -290,8 +304,8 @@ impl<K: ReleaseRuleSet> DetectedVersion<K> {
         }
     }
 
-    /// Groups the releases that could have written the files by identical recovery behaviour, once without and once with all later
-    /// releases.
+    /// Groups the releases that could have written the files by identical recovery behaviour, once
+    /// without and once with all later releases.
     pub fn release_groups(&self) -> ReleaseGroups {
         let is_earlier = |known: &&K| Some(*known) != self.candidates.first();
         let earlier = K::PROVED.iter().take_while(is_earlier).count();
@@ -315,7 +329,8 @@ impl<K: ReleaseRuleSet> DetectedVersion<K> {
 pub struct ReleaseGroups {
     /// The releases that could have written the files.
     pub allowed: Vec<Vec<&'static str>>,
-    /// The releases that could have written the files and all later ones, because the operator may upgrade before starting.
+    /// The releases that could have written the files and all later ones, because the operator may
+    /// upgrade before starting.
     pub onward: Vec<Vec<&'static str>>,
 }
 

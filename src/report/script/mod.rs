@@ -1,9 +1,10 @@
-//! Renders a repair plan as a shell script. The script copies the store, verifies that the copy has the files that were analysed, and
-//! applies the edits to the copy. It does not start the broker.
+//! Renders a repair plan as a shell script. The script copies the store, verifies that the copy has
+//! the files that were analysed, and applies the edits to the copy. It does not start the broker.
 //!
-//! The script uses only POSIX `sh` and tools, plus `sha256sum`, `stat` and `truncate`, so that it runs under dash, bash and busybox. Every
-//! name is quoted and its control characters are escaped: the shell gets the exact bytes, and a terminal shows harmless text. Copying
-//! follows symbolic links, so that no edit can reach the original through a link.
+//! The script uses only POSIX `sh` and tools, plus `sha256sum`, `stat` and `truncate`, so that it
+//! runs under dash, bash and busybox. Every name is quoted and its control characters are escaped:
+//! the shell gets the exact bytes, and a terminal shows harmless text. Copying follows symbolic
+//! links, so that no edit can reach the original through a link.
 
 use crate::broker::repaired_copy::{CopyLayout, PathEntry, PathSetting, PlannedDirectory};
 use crate::decode::num::u64_of;
@@ -31,7 +32,8 @@ use std::io::Write;
 #[serde(rename_all = "camelCase")]
 pub struct Script {
     pub text: String,
-    /// True if the script contains user data, such as topic names, which anyone who receives it can read.
+    /// True if the script contains user data, such as topic names, which anyone who receives it can
+    /// read.
     pub has_names: bool,
 }
 
@@ -48,7 +50,8 @@ impl Script {
 /// The file name of a script. It is fixed, so that it reveals nothing about the store.
 pub const FILE: &str = "storescope-plan.sh";
 
-/// Writes a .zip with the script and `steps.json`, which lists every edit and its bytes for other programs.
+/// Writes a .zip with the script and `steps.json`, which lists every edit and its bytes for other
+/// programs.
 pub fn write_script_zip(script: &Script, plan: &Plan, to: impl Write) -> Result<(), rawzip::Error> {
     let steps: Vec<&Edit> = plan.steps().collect();
     let steps = serde_json::to_vec_pretty(&steps).unwrap_or_default();
@@ -56,8 +59,8 @@ pub fn write_script_zip(script: &Script, plan: &Plan, to: impl Write) -> Result<
     write_zip(&files, to)
 }
 
-/// Generates the script for a plan that changes one directory. `store` is the store's path, if it is known. `inputs` are the files that
-/// were analysed.
+/// Generates the script for a plan that changes one directory. `store` is the store's path, if it
+/// is known. `inputs` are the files that were analysed.
 pub fn script(
     plan: &Plan,
     as_it_is: &ExpectedPlanResult,
@@ -71,7 +74,8 @@ pub fn script(
     render(plan, as_it_is, store, &layout, &[files.collect()], language)
 }
 
-/// Generates the script for a plan, and reads the files that it will copy. `location` is as in [`crate::salvage::copy_layout`].
+/// Generates the script for a plan, and reads the files that it will copy. `location` is as in
+/// [`crate::salvage::copy_layout`].
 pub fn script_for_layout(
     plan: &Plan,
     as_it_is: &ExpectedPlanResult,
@@ -139,8 +143,8 @@ fn render(
     call(&mut text, "ready", true);
     append_startup_instructions(&mut text, plan, layout, language);
     let is_named = |path: &StorePath| !reserved_names::is_broker_defined_path(path.as_str());
-    // Treat any plan that writes bytes as containing user data. The filler record that a repair writes over damage includes a topic
-    // name.
+    // Treat any plan that writes bytes as containing user data. The filler record that a repair
+    // writes over damage includes a topic name.
     let writes = |step: &Edit| matches!(step, Edit::Write { .. });
     let keeps_paths = |setting: &PathSetting| matches!(setting, PathSetting::Value { entries, .. } if entries.len() > 1);
     let mut folders = layout.copied().flat_map(|(_, one)| one.files.dirs());
@@ -156,8 +160,8 @@ fn render(
     Script { text, has_names }
 }
 
-/// Adds the script's functions, and decides what STORE means. For several directories it is the folder above them. If only one of them
-/// changes, it may also be that directory.
+/// Adds the script's functions, and decides what STORE means. For several directories it is the
+/// folder above them. If only one of them changes, it may also be that directory.
 fn append_prelude(text: &mut String, location: Option<&str>, layout: &CopyLayout<'_>) {
     let folders: Vec<&str> = layout
         .copied()
@@ -223,15 +227,16 @@ fn is_lost_and_found(path: &StorePath) -> bool {
     path.as_str().split('/').any(|name| name == "lost+found")
 }
 
-/// Returns true for broker configuration and tutorial (`.toml`) files. The script's file count check (`no_more_than`) skips them, because
-/// storescope does not treat them as part of the store.
+/// Returns true for broker configuration and tutorial (`.toml`) files. The script's file count
+/// check (`no_more_than`) skips them, because storescope does not treat them as part of the store.
 fn is_configuration(name: &str) -> bool {
     [".conf", ".properties", ".toml"]
         .iter()
         .any(|ending| name.ends_with(ending))
 }
 
-/// Adds commands that print how to start the broker on the copy. Each setting has its own line, to be pasted into the configuration.
+/// Adds commands that print how to start the broker on the copy. Each setting has its own line, to
+/// be pasted into the configuration.
 fn append_startup_instructions(
     text: &mut String,
     plan: &Plan,
@@ -328,12 +333,14 @@ fn append_edit_commands(text: &mut String, step: &Edit) {
             Ok(())
         }
         Edit::Rename { path: from, to } => writeln!(text, "mv {} {}", path(from), path(to)),
-        // The user must change settings and restore files manually. The script only prints instructions for them.
+        // The user must change settings and restore files manually. The script only prints
+        // instructions for them.
         Edit::Set { .. } | Edit::Restore { .. } => Ok(()),
     };
 }
 
-/// Adds commands that write `bytes` at `offset`. The bytes are split into chunks to keep the script's lines short.
+/// Adds commands that write `bytes` at `offset`. The bytes are split into chunks to keep the
+/// script's lines short.
 fn append_byte_write_commands(text: &mut String, path: &StorePath, offset: u64, bytes: &[u8]) {
     const BYTES_PER_LINE: usize = 512;
     let mut at = offset;
@@ -350,7 +357,8 @@ fn terminal_text(sentence: &Sentence) -> String {
     escape_control(&with_plain_spaces(&sentence.to_string())).into_owned()
 }
 
-/// Quotes a text as one shell word. Every shell reads back the exact text, and the word contains no control characters.
+/// Quotes a text as one shell word. Every shell reads back the exact text, and the word contains no
+/// control characters.
 fn shell_quote(text: &str) -> String {
     let mut word = String::from("'");
     for c in text.chars() {

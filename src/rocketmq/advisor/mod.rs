@@ -1,4 +1,5 @@
-//! Assesses the impact of a RocketMQ startup: which messages applications lose, receive twice or cannot read afterwards.
+//! Assesses the impact of a RocketMQ startup: which messages applications lose, receive twice or
+//! cannot read afterwards.
 
 mod premises;
 mod served;
@@ -32,16 +33,16 @@ use crate::rocketmq::ids;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Pairs the id of each finding about missing log data with the action to take before startup. A follower needs no action, because it
-/// fetches the data again from another replica.
+/// Pairs the id of each finding about missing log data with the action to take before startup. A
+/// follower needs no action, because it fetches the data again from another replica.
 const MISSING_DATA_PREREQUISITES: &[(&str, AdvisedAction)] = &[
     (ids::HAZARD_QUEUES_DESTROYED, AdvisedAction::Restore),
     (ids::LOG_HOLE, AdvisedAction::Restore),
     (ids::DLEDGER_SHORT, AdvisedAction::Restore),
 ];
 
-/// Pairs the id of each finding about the node's own files with the action that the operator must take, because a repair plan cannot fix
-/// the problem. The most urgent comes first.
+/// Pairs the id of each finding about the node's own files with the action that the operator must
+/// take, because a repair plan cannot fix the problem. The most urgent comes first.
 const NODE_FILE_PREREQUISITES: &[(&str, AdvisedAction)] = &[
     (MIXED_OWNERS, AdvisedAction::Configure),
     (UNSAVED_STATE, AdvisedAction::Configure),
@@ -53,8 +54,9 @@ const NODE_FILE_PREREQUISITES: &[(&str, AdvisedAction)] = &[
     (ids::POSITIONS_DISK_WAS_FULL, AdvisedAction::Configure),
 ];
 
-/// Pairs the id of each finding about consumers with the action that the operator must take, because a repair plan cannot fix the problem.
-/// The list does not apply to a slave: most findings concern files in `config/`, which a slave copies from its master.
+/// Pairs the id of each finding about consumers with the action that the operator must take,
+/// because a repair plan cannot fix the problem. The list does not apply to a slave: most findings
+/// concern files in `config/`, which a slave copies from its master.
 const CONSUMER_PREREQUISITES: &[(&str, AdvisedAction)] = &[
     (timer::DANGLING_SLOTS, AdvisedAction::Restore),
     (offset_resets::QUEUES_MISSING, AdvisedAction::Restore),
@@ -144,8 +146,8 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
         let replication = replication::replication_role(edited, options, &settings);
         let is_slave = replication::is_fixed_slave(edited, options, &settings);
         let outcome = &started.outcome;
-        // Only a master delivers delayed, timer and transactional messages. A follower that fetches lost messages again also refills its
-        // queues, so its consumers are not reset.
+        // Only a master delivers delayed, timer and transactional messages. A follower that fetches
+        // lost messages again also refills its queues, so its consumers are not reset.
         let delivers =
             !is_slave && (replication != ReplicationRole::Follower || count.refetched == 0);
         let truncates =
@@ -154,8 +156,8 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
             .remedies
             .iter()
             .any(|remedy| remedy.id == repairs::BRIDGE);
-        // A slave never truncates its log to match the master's, so the two diverge if the master loses data. The files of an asynchronous
-        // master do not show whether it has a slave.
+        // A slave never truncates its log to match the master's, so the two diverge if the master
+        // loses data. The files of an asynchronous master do not show whether it has a slave.
         let may_have_slaves = matches!(
             replication,
             ReplicationRole::Source | ReplicationRole::Elected | ReplicationRole::Unknown
@@ -236,7 +238,8 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
                 .map(|hours| ("fileReservedTime".to_owned(), hours.to_string()))
                 .into_iter()
                 .collect(),
-            // A DLedger node fetches only what follows its log end, and has no repair for earlier damage.
+            // A DLedger node fetches only what follows its log end, and has no repair for earlier
+            // damage.
             prefers_restore: replication == ReplicationRole::Source
                 || replication == ReplicationRole::Follower && !is_slave,
             unlisted_damage: Vec::new(),
@@ -261,16 +264,17 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
         repairs::keep_idle_queues(store, &settings_of(store, options), repair)
     }
 
-    /// Returns the longer of the recovery scan and the dispatch after it, which both end where the log does. Without queues, dispatch
-    /// reads the entire log.
+    /// Returns the longer of the recovery scan and the dispatch after it, which both end where the
+    /// log does. Without queues, dispatch reads the entire log.
     fn bytes_read(&self, started: &RecoveryResult) -> u64 {
         let memory = started.memory.downcast_ref::<BrokerStateAfterStartup>();
         let dispatched = memory.map_or(0, |memory| memory.dispatched_bytes);
         started.outcome.ledger.read_bytes().max(dispatched)
     }
 
-    /// Returns the path settings for a broker that runs on this store. Each path is explicit, because `broker.conf` can place it outside
-    /// the root folder. Up to 4.9.3 the commit log path does not follow `storePathRootDir` even by default.
+    /// Returns the path settings for a broker that runs on this store. Each path is explicit,
+    /// because `broker.conf` can place it outside the root folder. Up to 4.9.3 the commit log path
+    /// does not follow `storePathRootDir` even by default.
     fn path_settings(&self, store: &Store, options: &RecoveryOptions) -> Vec<(String, StorePath)> {
         let ([epochs, _], [identity, _]) = (layout::EPOCHS, layout::IDENTITY);
         let mut paths = vec![
@@ -293,7 +297,8 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
     }
 }
 
-/// Passes each lost message to `visit`, marked with whether consumers have already read it and whether another replica will send it again.
+/// Passes each lost message to `visit`, marked with whether consumers have already read it and
+/// whether another replica will send it again.
 pub(super) fn visit_annotated_losses(
     original: &Store,
     started: &RecoveryResult,
@@ -314,7 +319,8 @@ pub(super) fn visit_annotated_losses(
     let follower = RunningBroker::new(started, &release).filter(|_| is_follower);
     let is_slave = replication::is_fixed_slave(original, options, &settings);
     let annotate = &mut |mut loss: Loss| {
-        // A timer message that a slave's timer wheel never delivers is not lost, because the master's wheel delivers it.
+        // A timer message that a slave's timer wheel never delivers is not lost, because the
+        // master's wheel delivers it.
         if is_slave && loss.fate == LossFate::Undelivered {
             return;
         }

@@ -1,4 +1,5 @@
-//! The premises of advice that only RocketMQ's files and settings can settle, and the disk usage above which the broker refuses messages.
+//! The premises of advice that only RocketMQ's files and settings can settle, and the disk usage
+//! above which the broker refuses messages.
 
 use crate::broker::advisor::BrokerPremises;
 use crate::broker::{RecoveryOptions, RecoveryResult};
@@ -17,7 +18,8 @@ use crate::store::Store;
 /// The id of the finding that the broker will refuse new messages, because its disk is too full.
 pub(super) const WRITE_LIMIT: &str = ids::DISK_WRITE_LIMIT;
 
-/// The default of `diskSpaceWarningLevelRatio` in percent, which is also its highest value. Source: `CleanCommitLogService#isSpaceToDelete`.
+/// The default of `diskSpaceWarningLevelRatio` in percent, which is also its highest value. Source:
+/// `CleanCommitLogService#isSpaceToDelete`.
 const WRITE_LIMIT_PERCENT: u64 = 90;
 
 pub(super) fn premises(

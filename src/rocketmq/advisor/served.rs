@@ -43,7 +43,8 @@ impl<'r> ServedState<'r> {
     }
 }
 
-/// Returns true if both startups end with the same log and queues, and their timers miss the same messages.
+/// Returns true if both startups end with the same log and queues, and their timers miss the same
+/// messages.
 pub(super) fn serve_the_same(
     one: &RecoveryResult,
     other: &RecoveryResult,

@@ -1,7 +1,7 @@
 //! Finds the old commit log files in which startup loses nothing, without reading them.
 //!
-//! A file is unaffected if the message sizes in the queue entries that point into it add up to all of its data. This is cheap to check,
-//! because a queue entry takes only 20 bytes.
+//! A file is unaffected if the message sizes in the queue entries that point into it add up to all
+//! of its data. This is cheap to check, because a queue entry takes only 20 bytes.
 
 use crate::broker::RecoveryResult;
 use crate::decode::Cursor;
@@ -14,8 +14,8 @@ use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-/// Returns the old commit log files in which startup loses nothing. The list ends before the first file that startup modifies or that has
-/// a message without a queue entry.
+/// Returns the old commit log files in which startup loses nothing. The list ends before the first
+/// file that startup modifies or that has a message without a queue entry.
 pub(super) fn unaffected_log_files(
     original: &Store,
     started: &RecoveryResult,
@@ -61,7 +61,8 @@ pub(super) fn unaffected_log_files(
     Ok(unaffected)
 }
 
-/// Adds the message size in each entry of a queue file to the total in `queued_bytes` for the commit log file that the entry points into.
+/// Adds the message size in each entry of a queue file to the total in `queued_bytes` for the
+/// commit log file that the entry points into.
 fn sum_message_sizes_per_file(
     queue: &dyn ReadAt,
     written: u64,

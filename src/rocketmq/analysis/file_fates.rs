@@ -25,7 +25,8 @@ impl StartupContext<'_> {
         })
     }
 
-    /// Returns what recovery does to every file, including new files. `dirty` lists the commit log ranges that hold truncated data.
+    /// Returns what recovery does to every file, including new files. `dirty` lists the commit log
+    /// ranges that hold truncated data.
     pub(crate) fn file_fates(
         &self,
         layout: &Layout,
@@ -36,7 +37,8 @@ impl StartupContext<'_> {
             (EndKind::Refused, Some(path)) => path.as_text(),
             _ => None,
         };
-        // Trailing zeros were never written, so a file counts as truncated only if it has data after its new end.
+        // Trailing zeros were never written, so a file counts as truncated only if it has data
+        // after its new end.
         let is_cut = |file: &MappedFile| {
             let (from, end) = (file.from, file.from.saturating_add(i64::from(file.wrote)));
             let size = long_of(self.disk.size(file.file));

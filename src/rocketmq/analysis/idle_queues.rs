@@ -1,7 +1,8 @@
 //! Finds the consume queues whose messages retention has all deleted.
 //!
-//! Only the last file of such a queue records where it ends. If that file is deleted, the log cannot rebuild it: the queue restarts at
-//! offset 0, and a consumer group skips new messages until the queue reaches the group's committed offset.
+//! Only the last file of such a queue records where it ends. If that file is deleted, the log
+//! cannot rebuild it: the queue restarts at offset 0, and a consumer group skips new messages until
+//! the queue reaches the group's committed offset.
 
 use super::losses::{self, records};
 use crate::decode::Cursor;
@@ -11,8 +12,8 @@ use crate::rocketmq::format::layout::QueueKey;
 use crate::store::{ReadAt, ReadError, Store};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Returns the queues whose last entry points before the first log file, each with the queue offset at which it ends. Only the queues
-/// that `is_wanted` accepts are read.
+/// Returns the queues whose last entry points before the first log file, each with the queue offset
+/// at which it ends. Only the queues that `is_wanted` accepts are read.
 pub(crate) fn find_idle_queues(
     store: &Store,
     is_wanted: impl Fn(&QueueKey) -> bool,
@@ -44,7 +45,8 @@ pub(crate) fn find_idle_queues(
     Ok(idle)
 }
 
-/// Returns the number of entries in a queue file and the last of them. A binary search avoids reading the file's unused space.
+/// Returns the number of entries in a queue file and the last of them. A binary search avoids
+/// reading the file's unused space.
 fn last_entry(file: &dyn ReadAt) -> Result<Option<(u64, Unit)>, ReadError> {
     let (mut from, mut to) = (0u64, file.size() / UNIT_U64);
     let mut last = None;

@@ -1,5 +1,5 @@
-//! Counts the index entries that recovery loses. An entry is lost if its file is destroyed, its message is still in the log, and no
-//! remaining index file has it.
+//! Counts the index entries that recovery loses. An entry is lost if its file is destroyed, its
+//! message is still in the log, and no remaining index file has it.
 
 use crate::decode::num::long_of;
 use crate::rocketmq::format::index_file::{ENTRY, entry_at};
@@ -12,8 +12,8 @@ use std::collections::HashMap;
 use std::ops::RangeInclusive;
 use std::rc::Rc;
 
-/// The batch size for looking up entries of deleted index files in the remaining files. It limits memory use, because one file can have
-/// twenty million entries.
+/// The batch size for looking up entries of deleted index files in the remaining files. It limits
+/// memory use, because one file can have twenty million entries.
 const BATCH_SIZE: usize = 1 << 20;
 
 /// The number of lost index entries, and the time range of their messages.
@@ -59,8 +59,8 @@ pub(crate) fn count_lost_entries(
     Ok(lost)
 }
 
-/// Returns the number of entries in an index file: the count that its header claims, limited to the entries that were ever written. A
-/// corrupt header can claim twenty million.
+/// Returns the number of entries in an index file: the count that its header claims, limited to the
+/// entries that were ever written. A corrupt header can claim twenty million.
 fn written_entry_count(file: &dyn ReadAt, slots: i32, claimed: i64) -> Result<i64, ReadError> {
     let first = entry_at(slots, 1).min(file.size());
     let end = end_of_data_before(
@@ -113,8 +113,8 @@ impl RemainingIndexFile {
     }
 }
 
-/// A batch of entries from deleted index files, to be looked up in the remaining files. The map's key is (key hash, log offset), and its
-/// value is (number of occurrences, store time).
+/// A batch of entries from deleted index files, to be looked up in the remaining files. The map's
+/// key is (key hash, log offset), and its value is (number of occurrences, store time).
 #[derive(Default)]
 struct DeletedIndexEntryBatch {
     entries: HashMap<(i32, i64), (u64, i64)>,

@@ -1,5 +1,6 @@
-//! Totals the bytes of the commit log by what recovery does to them. The kept part comes from the recovery scan. The truncated part is
-//! read again here, because a truncated message may still be intact.
+//! Totals the bytes of the commit log by what recovery does to them. The kept part comes from the
+//! recovery scan. The truncated part is read again here, because a truncated message may still be
+//! intact.
 
 use crate::decode::Cursor;
 use crate::decode::num::{distance, long_of, pos_of};
@@ -24,8 +25,8 @@ pub(crate) struct ClassifiedLog {
     pub skipped: Vec<SkippedMessages>,
 }
 
-/// Intact messages after a blank record (the end-of-file marker). The recovery scan skips them, because at a blank it moves on to the next
-/// file.
+/// Intact messages after a blank record (the end-of-file marker). The recovery scan skips them,
+/// because at a blank it moves on to the next file.
 pub(crate) struct SkippedMessages {
     pub messages: u64,
     /// The log offset at which the messages begin. They end at `to`.
@@ -142,9 +143,9 @@ fn count_intact_before(file: &dyn ReadAt, start: i64, end: u64) -> Result<u64, R
     Ok(messages)
 }
 
-/// Returns the position at which to continue scanning after the blank record (end-of-file marker) at `at`. A real blank reaches the end of
-/// its file, and the result is then `at`. Messages may follow a false blank, so the result is then the position of the next possible
-/// message.
+/// Returns the position at which to continue scanning after the blank record (end-of-file marker)
+/// at `at`. A real blank reaches the end of its file, and the result is then `at`. Messages may
+/// follow a false blank, so the result is then the position of the next possible message.
 fn scan_position_after_blank(file: &dyn ReadAt, start: i64, at: u64) -> Result<u64, ReadError> {
     let mut window = ReadWindow::scan(file);
     let bytes = window.bytes_at(at, 8)?;
@@ -203,7 +204,8 @@ impl TruncatedTailTotals {
     }
 }
 
-/// Classifies the bytes of a file from the position `from`. A message is intact if it passes the check and stores its real offset.
+/// Classifies the bytes of a file from the position `from`. A message is intact if it passes the
+/// check and stores its real offset.
 fn classify_tail(
     file: &dyn ReadAt,
     path: &StorePath,
@@ -269,7 +271,8 @@ fn classify_tail(
         }
     }
     if at > written_end {
-        // The last message extends past the last non-zero byte. This happens if it has no properties, because it then ends in zeros.
+        // The last message extends past the last non-zero byte. This happens if it has no
+        // properties, because it then ends in zeros.
         sums.unwritten = size.saturating_sub(at);
     }
     debug_assert_eq!(
@@ -318,7 +321,8 @@ fn classify_with_dledger_header(
     })
 }
 
-/// Classifies the record at the position `at`. It is intact only if it stores `log_offset` as its own.
+/// Classifies the record at the position `at`. It is intact only if it stores `log_offset` as its
+/// own.
 fn classify_record(
     window: &mut ReadWindow<'_>,
     at: u64,

@@ -1,8 +1,9 @@
-//! Reports on a broker in controller mode: whether its epoch file lets it start and compare its log with other replicas, and which
-//! identity it presents to the controller.
+//! Reports on a broker in controller mode: whether its epoch file lets it start and compare its log
+//! with other replicas, and which identity it presents to the controller.
 //!
-//! Two related topics are handled elsewhere. The recovery steps show which part of the log is not dispatched until the broker has a role,
-//! and [`crate::contents::node_pair`] works out how a replica is truncated to match a given master.
+//! Two related topics are handled elsewhere. The recovery steps show which part of the log is not
+//! dispatched until the broker has a role, and [`crate::contents::node_pair`] works out how a
+//! replica is truncated to match a given master.
 
 use crate::facts;
 use crate::recovery::finding::Hazard;
@@ -54,8 +55,8 @@ fn epoch_finding(broker: &StartupContext<'_>) -> Result<Option<Finding>, ReadErr
         let finding = (end > 0).then(|| warning(ids::MEMBER_EPOCHS_NONE, facts! {}));
         return Ok(finding);
     };
-    // The last epoch may begin at or after the end of the log. No warning is needed if messages are waiting for dispatch, because the
-    // broker then removes that epoch itself.
+    // The last epoch may begin at or after the end of the log. No warning is needed if messages are
+    // waiting for dispatch, because the broker then removes that epoch itself.
     let waited = broker.observations.waited_from;
     let waits = waited.is_some_and(|(from, end)| from < end);
     if start >= end && !waits {
@@ -69,7 +70,8 @@ fn epoch_finding(broker: &StartupContext<'_>) -> Result<Option<Finding>, ReadErr
     }))
 }
 
-/// Builds the finding for an epoch file that stops the broker from starting, although the store itself may be healthy.
+/// Builds the finding for an epoch file that stops the broker from starting, although the store
+/// itself may be healthy.
 fn invalid_epoch_file_finding(place: Location) -> Finding {
     let facts = facts! { path = &place.file };
     let mut finding = Finding::new(

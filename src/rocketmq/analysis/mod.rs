@@ -49,7 +49,8 @@ use std::rc::Rc;
 
 /// Simulates the broker's startup on a store, and returns the complete result.
 ///
-/// `with_state` adds a dump of the broker's state. `without_rule` disables one branch of the recovery logic, to show what depends on it.
+/// `with_state` adds a dump of the broker's state. `without_rule` disables one branch of the
+/// recovery logic, to show what depends on it.
 pub fn simulate_startup(
     store: &Store,
     options: &RecoveryOptions,
@@ -171,7 +172,8 @@ pub fn preview(
     Ok(StartupPreview::of(&trace, reads, is_refused))
 }
 
-/// Previews a startup from the file listing. It reports only whether the shutdown was clean, because the rest depends on file sizes.
+/// Previews a startup from the file listing. It reports only whether the shutdown was clean,
+/// because the rest depends on file sizes.
 pub fn preview_from_listing(
     listed: &Store,
     options: &RecoveryOptions,
@@ -187,7 +189,8 @@ pub fn preview_from_listing(
     Ok(StartupPreview::of(&trace, None, false))
 }
 
-/// Repeats a startup to record how it handles each message in `range`, so that the page can replay it. About `limit` events are kept.
+/// Repeats a startup to record how it handles each message in `range`, so that the page can replay
+/// it. About `limit` events are kept.
 pub fn record_playback_sub_steps(
     store: &Store,
     options: &RecoveryOptions,
@@ -201,7 +204,8 @@ pub fn record_playback_sub_steps(
     chosen.options.release = release.known;
     let mut broker = StartupContext::new(store, &chosen.options, &layout, progress);
     broker.moments = Some(SubStepRecorder::new(range, limit));
-    // The result is ignored: the caller already knows how the startup ends, and needs only the recorded events.
+    // The result is ignored: the caller already knows how the startup ends, and needs only the
+    // recorded events.
     let _ = broker
         .load()
         .and_then(|()| broker.prepare_load_snapshot())
@@ -225,7 +229,8 @@ fn ignored_setting_and_file_findings(
     settings.chain(files).collect()
 }
 
-/// Returns the finding for a setting that the simulation ignores. It limits the result if the setting affects the real recovery.
+/// Returns the finding for a setting that the simulation ignores. It limits the result if the
+/// setting affects the real recovery.
 fn ignored_setting_finding(key: &str) -> Finding {
     let facts = facts! { key = Fact::one_of(&options::UNSIMULATED_SETTINGS, key) };
     if options::UNSIMULATED_SETTINGS.contains(&key) {
@@ -256,7 +261,8 @@ fn unknown_or_empty_file_finding(
     ))
 }
 
-/// Returns true for the lock file, the write-ahead logs and the text logs of a RocksDB database in `config/`.
+/// Returns true for the lock file, the write-ahead logs and the text logs of a RocksDB database in
+/// `config/`.
 fn may_be_empty_in_rocksdb(path: &StorePath) -> bool {
     let inside = path.below(&layout::config_dir());
     let name = path.name();
@@ -265,7 +271,8 @@ fn may_be_empty_in_rocksdb(path: &StorePath) -> bool {
 }
 
 impl StartupContext<'_> {
-    /// Runs `load()` and `start()`. Returns whether there is a recovered store, and the error that ended startup.
+    /// Runs `load()` and `start()`. Returns whether there is a recovered store, and the error that
+    /// ended startup.
     fn load_and_start(&mut self, stages: &mut Vec<Stage>) -> (bool, Option<StartupError>) {
         let loaded = self
             .ensure_log_is_supported()
@@ -299,7 +306,8 @@ impl StartupContext<'_> {
             return;
         }
         findings.retain(|finding| finding.id != ids::BESIDE_DLEDGER);
-        // Warn about 5.2: it is simulated like 5.3.0, but the real 5.2 recovers a DLedger log differently after a crash.
+        // Warn about 5.2: it is simulated like 5.3.0, but the real 5.2 recovers a DLedger log
+        // differently after a crash.
         let is_5_2 = release.is_since("5.2.0") && !release.is_since("5.3.0");
         if is_5_2 && self.observations.last_exit_ok == Some(false) {
             findings.push(
@@ -316,7 +324,8 @@ impl StartupContext<'_> {
         map
     }
 
-    /// Returns the number of log bytes that the dispatcher reads between `load()` and the end of startup.
+    /// Returns the number of log bytes that the dispatcher reads between `load()` and the end of
+    /// startup.
     fn bytes_dispatched_after_load(&self) -> u64 {
         let range = self
             .observations
@@ -327,7 +336,8 @@ impl StartupContext<'_> {
         })
     }
 
-    /// Writes the in-memory index to its files and records the state, so that the snapshot after `load()` is complete.
+    /// Writes the in-memory index to its files and records the state, so that the snapshot after
+    /// `load()` is complete.
     fn prepare_load_snapshot(&mut self) -> StartupResult {
         self.observations.timer_queue = self.timer_queue_range();
         self.write_index()?;
@@ -344,7 +354,8 @@ impl StartupContext<'_> {
         })
     }
 
-    /// Runs `start()` after a successful `load()`, and adds a snapshot of the files before and after it to `stages`.
+    /// Runs `start()` after a successful `load()`, and adds a snapshot of the files before and
+    /// after it to `stages`.
     fn start_after_load(&mut self, stages: &mut Vec<Stage>) -> StartupResult {
         stages.push(Stage {
             name: StageName::Load,

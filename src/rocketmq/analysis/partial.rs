@@ -1,7 +1,9 @@
-//! Handles an input that has only the newest files of the log or of a queue, and reports which older files recovery would read. All
-//! files have the same size, so the missing names can be computed.
+//! Handles an input that has only the newest files of the log or of a queue, and reports which
+//! older files recovery would read. All files have the same size, so the missing names can be
+//! computed.
 //!
-//! Folders that are missing entirely are handled in [`crate::rocketmq::open::parts`]. Gaps between files are reported by recovery.
+//! Folders that are missing entirely are handled in [`crate::rocketmq::open::parts`]. Gaps between
+//! files are reported by recovery.
 
 use crate::decode::num::long_len;
 use crate::facts;
@@ -37,7 +39,8 @@ struct ProvidedLogFiles<'b, 's> {
 }
 
 impl<'b, 's> ProvidedLogFiles<'b, 's> {
-    /// Returns `None` if startup ended before it reached the log, because older files would then make no difference.
+    /// Returns `None` if startup ended before it reached the log, because older files would then
+    /// make no difference.
     fn new(broker: &'b StartupContext<'s>) -> Option<Self> {
         if broker.scan.files.is_empty() && !broker.scan.no_log {
             return None;
@@ -73,8 +76,9 @@ impl<'b, 's> ProvidedLogFiles<'b, 's> {
         }
         let cause = self.cause_of_missing_files();
         let mut limit = cause.limit(&self.dir);
-        // A `lock` file suggests that the user provided the entire store. If retention explains the missing files, there is nothing to ask
-        // for. Otherwise the broker probably stopped during retention, before it deleted the matching queue files.
+        // A `lock` file suggests that the user provided the entire store. If retention explains the
+        // missing files, there is nothing to ask for. Otherwise the broker probably stopped during
+        // retention, before it deleted the matching queue files.
         if self.broker.store.get(&layout::lock_file()).is_some() {
             if cause == MissingLogFilesCause::Unexplained {
                 return findings;
@@ -85,16 +89,18 @@ impl<'b, 's> ProvidedLogFiles<'b, 's> {
         findings
     }
 
-    /// Returns a finding id, and the number of missing older files that the recovery scan would read if they were present. If the scan has
-    /// to search for its first file, the number is an upper bound.
+    /// Returns a finding id, and the number of missing older files that the recovery scan would
+    /// read if they were present. If the scan has to search for its first file, the number is an
+    /// upper bound.
     fn missing_files_in_scan(&self) -> (&'static str, i64) {
         let StartupContext { scan, settings, .. } = self.broker;
         let normal_start = settings.release.policy().normal_start;
         let to_queues = self.count_missing_files_from(self.broker.observations.queues_max);
         let exactly = |files| (ids::PARTIAL_SCANNED, files);
         let at_most = |files| (ids::PARTIAL_SEARCHED, files);
-        // After a clean shutdown the broker starts its scan at the oldest file without testing that file. If older files existed, the
-        // broker would test it. Work out whether it would pass, because the older files would then not be read.
+        // After a clean shutdown the broker starts its scan at the oldest file without testing that
+        // file. If older files existed, the broker would test it. Work out whether it would pass,
+        // because the older files would then not be read.
         let first_would_match = scan.mode == Some(RecoveryMode::Normal)
             && to_queues == 0
             && scan.files.first().is_some_and(|file| file.messages > 0)
@@ -102,7 +108,8 @@ impl<'b, 's> ProvidedLogFiles<'b, 's> {
             && !settings.writes_twice();
         match (scan.mode, normal_start) {
             _ if scan.start > 0 || scan.start_matched => exactly(0),
-            // Even if DLedger's scan would begin in the provided files, older entries can still prevent startup.
+            // Even if DLedger's scan would begin in the provided files, older entries can still
+            // prevent startup.
             _ if self.broker.dledger.is_some() => at_most(i64::MAX),
             (Some(RecoveryMode::Normal), CleanShutdownScanStart::ThirdLastFile) => {
                 exactly(3i64.saturating_sub(self.files))
@@ -118,7 +125,8 @@ impl<'b, 's> ProvidedLogFiles<'b, 's> {
         }
     }
 
-    /// Returns the number of missing older files that dispatch would read after the log is loaded, if they were present.
+    /// Returns the number of missing older files that dispatch would read after the log is loaded,
+    /// if they were present.
     fn missing_files_in_dispatch(&self) -> i64 {
         let StartupContext {
             observations: facts,
@@ -137,7 +145,8 @@ impl<'b, 's> ProvidedLogFiles<'b, 's> {
         from.map_or(0, |from| self.count_missing_files_from(from))
     }
 
-    /// Counts the files from the one that contains `offset` up to, but not including, the first provided file.
+    /// Counts the files from the one that contains `offset` up to, but not including, the first
+    /// provided file.
     fn count_missing_files_from(&self, offset: i64) -> i64 {
         let number = |offset: i64| offset.max(0).checked_div(self.file_size).unwrap_or(0);
         number(self.start).saturating_sub(number(offset)).max(0)
@@ -167,9 +176,10 @@ impl<'b, 's> ProvidedLogFiles<'b, 's> {
         Finding::new(id, Severity::Info, Some(Location::missing(&path)), facts)
     }
 
-    /// Decides whether retention can explain the missing log files. Retention also deletes the queue and index files that point only into
-    /// deleted log files, except the last file of each. Retention is therefore ruled out if the second file of a queue or of the index
-    /// points before the start of the log.
+    /// Decides whether retention can explain the missing log files. Retention also deletes the
+    /// queue and index files that point only into deleted log files, except the last file of each.
+    /// Retention is therefore ruled out if the second file of a queue or of the index points before
+    /// the start of the log.
     fn cause_of_missing_files(&self) -> MissingLogFilesCause {
         let map = &self.broker.map.before;
         let index = map.lanes.iter().filter(|lane| lane.kind == LaneKind::Index);
@@ -186,8 +196,9 @@ impl<'b, 's> ProvidedLogFiles<'b, 's> {
         }
     }
 
-    /// Reports each queue whose older files seem to be missing, because its first entry points later than the start of the log. The finding
-    /// names the file just before the first provided one.
+    /// Reports each queue whose older files seem to be missing, because its first entry points
+    /// later than the start of the log. The finding names the file just before the first provided
+    /// one.
     fn older_queue_file_findings(&self) -> impl Iterator<Item = Finding> {
         let map = &self.broker.map.before;
         let size = i64::from(self.broker.settings.mapped_file_size_consume_queue);

@@ -1,4 +1,5 @@
-//! Simulates retention on the running broker. The first check runs one minute after startup, and later ones every ten seconds.
+//! Simulates retention on the running broker. The first check runs one minute after startup, and
+//! later ones every ten seconds.
 //!
 //! | disk usage | the broker deletes |
 //! |---|---|
@@ -6,12 +7,15 @@
 //! | above `diskMaxUsedSpaceRatio` | commit log files that were not modified for `fileReservedTime` |
 //! | lower | those expired files, but only in the hours of `deleteWhen` |
 //!
-//! Releases before 5.0 delete unexpired files only if disk usage also exceeds `diskMaxUsedSpaceRatio`, or in the hours of `deleteWhen`.
+//! Releases before 5.0 delete unexpired files only if disk usage also exceeds
+//! `diskMaxUsedSpaceRatio`, or in the hours of `deleteWhen`.
 //!
-//! The last file is never deleted. Queue and index files that point only to deleted messages are deleted too.
+//! The last file is never deleted. Queue and index files that point only to deleted messages are
+//! deleted too.
 //!
-//! Source: `DefaultMessageStore$CleanCommitLogService`, `$CleanConsumeQueueService`, `MappedFileQueue#deleteExpiredFileByTime`,
-//! `#deleteExpiredFileByOffset`, `IndexService#deleteExpiredFile`.
+//! Source: `DefaultMessageStore$CleanCommitLogService`, `$CleanConsumeQueueService`,
+//! `MappedFileQueue#deleteExpiredFileByTime`, `#deleteExpiredFileByOffset`,
+//! `IndexService#deleteExpiredFile`.
 
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::decode::num::pos_of;
@@ -42,12 +46,14 @@ pub(crate) struct LogFileAges<'r> {
     running: RunningBroker<'r>,
     /// The retention time in milliseconds.
     pub reserved: i64,
-    /// Caches the last write time of each file, because many consumer groups read from the same files.
+    /// Caches the last write time of each file, because many consumer groups read from the same
+    /// files.
     written: BTreeMap<usize, Option<i64>>,
 }
 
 impl<'r> LogFileAges<'r> {
-    /// Creates the lookup for a running broker. Modification times come from the input store `original`.
+    /// Creates the lookup for a running broker. Modification times come from the input store
+    /// `original`.
     pub fn new(original: &'r Store, running: RunningBroker<'r>, settings: &Settings) -> Self {
         Self {
             original,
@@ -57,8 +63,8 @@ impl<'r> LogFileAges<'r> {
         }
     }
 
-    /// Returns when a file was last written, or `None` for the last file. Like the broker, this uses the modification time. If that is
-    /// unknown, it uses message timestamps.
+    /// Returns when a file was last written, or `None` for the last file. Like the broker, this
+    /// uses the modification time. If that is unknown, it uses message timestamps.
     pub fn last_write_time(&mut self, file: usize) -> Result<Option<i64>, ReadError> {
         if let Some(cached) = self.written.get(&file) {
             return Ok(*cached);
@@ -80,7 +86,8 @@ impl<'r> LogFileAges<'r> {
             .modified()
     }
 
-    /// Estimates the last write time from the first message of the next file, which is the one that did not fit into this file.
+    /// Estimates the last write time from the first message of the next file, which is the one that
+    /// did not fit into this file.
     fn write_time_from_messages(&self, file: usize) -> Result<Option<i64>, ReadError> {
         let next = self.running.memory.log.files.get(file.saturating_add(1));
         let time = next
@@ -93,7 +100,8 @@ impl<'r> LogFileAges<'r> {
         written.is_some_and(|written| written.saturating_add(self.reserved) <= at)
     }
 
-    /// Returns how many files have expired at the time `at`. The first unexpired file protects all later ones.
+    /// Returns how many files have expired at the time `at`. The first unexpired file protects all
+    /// later ones.
     pub fn count_expired(&mut self, at: i64) -> Result<usize, ReadError> {
         let mut expired = 0;
         while self
@@ -105,8 +113,9 @@ impl<'r> LogFileAges<'r> {
         Ok(expired)
     }
 
-    /// Counts the expired files by message timestamps instead of modification times. Copying a store can reset the modification times, so
-    /// this is the better estimate for the broker's own host.
+    /// Counts the expired files by message timestamps instead of modification times. Copying a
+    /// store can reset the modification times, so this is the better estimate for the broker's own
+    /// host.
     fn count_expired_by_messages(&self, at: i64) -> usize {
         // An unreadable file does not count as expired.
         let is_old =
@@ -128,7 +137,8 @@ pub(crate) fn forecast_retention_after_startup(
         release: release.known,
         ..settings_of(original, options)
     };
-    // A broker that never becomes ready deletes nothing. DLedger has its own retention, which is not simulated.
+    // A broker that never becomes ready deletes nothing. DLedger has its own retention, which is
+    // not simulated.
     match RunningBroker::new(started, release)
         .filter(|running| running.serves && !settings.dledger_commit_log)
         .filter(|_| is_hour_list(&settings.delete_when))
@@ -138,7 +148,8 @@ pub(crate) fn forecast_retention_after_startup(
     }
 }
 
-/// Lists the files that retention deletes, with findings. `original` is the input store, and `running` the broker after its startup.
+/// Lists the files that retention deletes, with findings. `original` is the input store, and
+/// `running` the broker after its startup.
 fn simulate_retention(
     original: &Store,
     started: &RecoveryResult,
@@ -186,8 +197,9 @@ fn simulate_retention(
     }
     let first_kept = running.memory.log.files.get(expired);
     let written = simulation.ages.last_write_time(expired)?;
-    // Warn about a modification time in the future, which blocks retention. If the last log file is just as new, the requested startup time
-    // is simply in the past, so compare with that file's time instead.
+    // Warn about a modification time in the future, which blocks retention. If the last log file is
+    // just as new, the requested startup time is simply in the past, so compare with that file's
+    // time instead.
     let last = simulation
         .ages
         .modification_time(running.memory.log.files.len().saturating_sub(1));
@@ -209,8 +221,8 @@ fn simulate_retention(
     Ok(simulation.forecast)
 }
 
-/// The state of one retention simulation. In its methods `at_once` counts the log files that are deleted right after startup, and
-/// `all` also includes those that wait for `deleteWhen`.
+/// The state of one retention simulation. In its methods `at_once` counts the log files that are
+/// deleted right after startup, and `all` also includes those that wait for `deleteWhen`.
 struct RetentionSimulation<'r> {
     running: RunningBroker<'r>,
     settings: &'r Settings,
@@ -228,7 +240,8 @@ impl RetentionSimulation<'_> {
         })
     }
 
-    /// Returns how many log files are deleted until disk usage falls to `threshold` percent. `expired` is the number of expired files.
+    /// Returns how many log files are deleted until disk usage falls to `threshold` percent.
+    /// `expired` is the number of expired files.
     fn files_deleted_for_space(
         &self,
         mut disk: DiskUsage,
@@ -275,7 +288,8 @@ impl RetentionSimulation<'_> {
         first.map_or(0, |file| file.from)
     }
 
-    /// Decides whether a queue or index file is deleted, given the log offset that its last entry points to.
+    /// Decides whether a queue or index file is deleted, given the log offset that its last entry
+    /// points to.
     fn obsolete_file_deletion(
         &self,
         last_log_offset: i64,

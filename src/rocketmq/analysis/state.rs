@@ -1,5 +1,5 @@
-//! Dumps the simulated broker's state as JSON, with the member names that the dumps of real brokers use. The differential tests compare
-//! the two member by member. No other file knows these names.
+//! Dumps the simulated broker's state as JSON, with the member names that the dumps of real brokers
+//! use. The differential tests compare the two member by member. No other file knows these names.
 
 use crate::decode::Cursor;
 use crate::decode::crc::rocketmq_crc32;
@@ -18,8 +18,8 @@ use crate::rocketmq::startup::recover::RecoveryMode;
 use crate::store::{ReadError, ReadWindow, StorePath};
 use serde_json::{Map, Value, json};
 
-/// Sorts log lines as the dumps of real brokers do. Lines are grouped by thread. Lines about a folder's entries are sorted by name, because
-/// the listing order is undefined.
+/// Sorts log lines as the dumps of real brokers do. Lines are grouped by thread. Lines about a
+/// folder's entries are sorted by name, because the listing order is undefined.
 fn sort_log_lines(lines: Vec<String>) -> Vec<String> {
     let (mut lines, reput): (Vec<_>, Vec<_>) = lines
         .into_iter()
@@ -41,8 +41,9 @@ fn sort_log_lines(lines: Vec<String>) -> Vec<String> {
     lines
 }
 
-/// Renumbers the `<new-N>` placeholders for new file names in order of first mention in the log lines, as the dumps of real brokers do. The
-/// order of creation can differ, because the log never mentions a file that is exactly full when a message arrives.
+/// Renumbers the `<new-N>` placeholders for new file names in order of first mention in the log
+/// lines, as the dumps of real brokers do. The order of creation can differ, because the log never
+/// mentions a file that is exactly full when a message arrives.
 fn renumber_new_file_placeholders(lines: &mut [String]) {
     let mut named: Vec<String> = Vec::new();
     for line in lines {
@@ -61,7 +62,8 @@ fn renumber_new_file_placeholders(lines: &mut [String]) {
     }
 }
 
-/// Limits the entries dumped for a queue in RocksDB, because a corrupt message can move the end of the queue anywhere.
+/// Limits the entries dumped for a queue in RocksDB, because a corrupt message can move the end of
+/// the queue anywhere.
 const MAX_DUMPED_ENTRIES: usize = 2000;
 
 impl StartupContext<'_> {
@@ -206,7 +208,8 @@ impl StartupContext<'_> {
             .last_exit_ok
             .map(|ok| if ok { "normal" } else { "abnormal" });
         let start = scan.visited.first();
-        // The broker logs the buffer position at which its scan ended only in abnormal recovery, and 4.4 never logs it.
+        // The broker logs the buffer position at which its scan ended only in abnormal recovery,
+        // and 4.4 never logs it.
         let end = lines::END_ABNORMALLY.row(self.settings.release);
         let logs_end_position = scan.mode == Some(RecoveryMode::Abnormal)
             && end.is_some_and(|row| row.text.contains("{position}"));

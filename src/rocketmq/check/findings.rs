@@ -19,7 +19,8 @@ pub(super) fn merge_findings(notes: FindingCollector, outcome: &Outcome) -> Vec<
             finding.decisive = true;
         }
     }
-    // Append the findings of the recovery after the loop above, because they are already linked to their recovery steps.
+    // Append the findings of the recovery after the loop above, because they are already linked to
+    // their recovery steps.
     let from_recovery = outcome.findings.iter();
     let from_recovery = from_recovery.filter(|finding| !finding.is_later());
     let from_recovery = from_recovery.filter(|finding| {
@@ -39,7 +40,8 @@ pub(super) fn merge_findings(notes: FindingCollector, outcome: &Outcome) -> Vec<
     findings
 }
 
-/// Reports a queue extension or RocksDB file that stopped the startup. The check does not read these files itself.
+/// Reports a queue extension or RocksDB file that stopped the startup. The check does not read
+/// these files itself.
 fn startup_blocking_file_finding(outcome: &Outcome) -> Option<Finding> {
     let step = outcome.trace.steps.last()?;
     let blocking_rules = [
@@ -59,8 +61,9 @@ fn startup_blocking_file_finding(outcome: &Outcome) -> Option<Finding> {
     ))
 }
 
-/// Returns the first recovery step that the problem in `finding` affects. That step either decides on the bytes that the finding points to,
-/// or truncates or rebuilds the finding's queue or index file.
+/// Returns the first recovery step that the problem in `finding` affects. That step either decides
+/// on the bytes that the finding points to, or truncates or rebuilds the finding's queue or index
+/// file.
 fn first_step_affected_by(finding: &Finding, outcome: &Outcome) -> Option<StepReference> {
     let place = finding.place.as_ref()?;
     let lane = outcome
@@ -93,7 +96,8 @@ fn step_depends_on_location(step: &Step, place: &Location) -> bool {
     decides && at.offset < end(place) && place.offset < end(at)
 }
 
-/// Returns true if the finding is about where a queue or an index file ends, or about a missing queue.
+/// Returns true if the finding is about where a queue or an index file ends, or about a missing
+/// queue.
 fn is_about_entire_queue_or_index(finding: &Finding) -> bool {
     matches!(
         finding.id.as_str(),

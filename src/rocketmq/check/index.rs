@@ -1,8 +1,10 @@
-//! Checks the index against the log. Entries are in the order of their messages, so the index and the log are read side by side. Each
-//! message is matched with the entries that have its offset and keys. Any entry that is left over belongs to no message.
+//! Checks the index against the log. Entries are in the order of their messages, so the index and
+//! the log are read side by side. Each message is matched with the entries that have its offset and
+//! keys. Any entry that is left over belongs to no message.
 //!
-//! Each file's hash chains are rebuilt from its entries. An entry must point to the previous entry of its slot, and a slot to its newest
-//! entry. A chain that points forward makes the broker loop forever.
+//! Each file's hash chains are rebuilt from its entries. An entry must point to the previous entry
+//! of its slot, and a slot to its newest entry. A chain that points forward makes the broker loop
+//! forever.
 
 use super::units;
 use super::{CheckContext, LogMessage};
@@ -20,15 +22,18 @@ use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
 /// Checks the index entries, in step with the scan of the log.
 pub(super) struct IndexChecker<'s> {
     files: Vec<IndexFile<'s>>,
-    /// The position in `files` of the file that is being read. `next` is the number of its next entry.
+    /// The position in `files` of the file that is being read. `next` is the number of its next
+    /// entry.
     current: usize,
     next: i64,
     window: Option<ReadWindow<'s>>,
     chains: NewestEntryPerSlot,
     last_offset: i64,
-    /// The offset of the first log file. `expired` counts the current file's entries that point before it.
+    /// The offset of the first log file. `expired` counts the current file's entries that point
+    /// before it.
     log_start: i64,
-    /// The offset at which the last log file ends. After the log scan, this becomes the end of the last message.
+    /// The offset at which the last log file ends. After the log scan, this becomes the end of the
+    /// last message.
     log_end: i64,
     expired: u64,
     /// The number of messages after the last entry, which are not indexed yet.
@@ -36,7 +41,8 @@ pub(super) struct IndexChecker<'s> {
     first_unindexed: i64,
     /// True if every message with a key should be in one of `files`.
     expects_full_index: bool,
-    /// The number of messages with keys before the first index file, and the offset of the first of them.
+    /// The number of messages with keys before the first index file, and the offset of the first of
+    /// them.
     uncovered: Option<(u64, i64)>,
 }
 
@@ -58,8 +64,8 @@ impl IndexFile<'_> {
         Location::before(&self.path, self.entry_at(number), ENTRY)
     }
 
-    /// Returns one more than the number of the last entry that is not all zeros. The check uses this value if the entry count in the header
-    /// is impossible.
+    /// Returns one more than the number of the last entry that is not all zeros. The check uses
+    /// this value if the entry count in the header is impossible.
     fn end_of_written_entries(&self) -> Result<i64, ReadError> {
         let front = self.entry_at(1);
         let mut end = self.entry_at(self.end).min(self.data.size());
@@ -143,7 +149,8 @@ impl<'s> IndexChecker<'s> {
             }
             files.push(file);
         }
-        // Only a broker that keeps an index creates its directory, and a store without `lock` may be a copy of only the newest files.
+        // Only a broker that keeps an index creates its directory, and a store without `lock` may
+        // be a copy of only the newest files.
         let dir = layout::index_dir();
         let expects_full_index = context.settings.message_index_enable
             && context.store.is_dir(&dir)
@@ -211,8 +218,9 @@ impl<'s> IndexChecker<'s> {
         }
     }
 
-    /// Returns true if `entry` has a higher log offset than the next entry, while the previous and next entries are in order. The check
-    /// skips such an entry, so that one corrupt offset does not make all later entries look wrong.
+    /// Returns true if `entry` has a higher log offset than the next entry, while the previous and
+    /// next entries are in order. The check skips such an entry, so that one corrupt offset does
+    /// not make all later entries look wrong.
     fn is_entry_out_of_order(&mut self, entry: IndexEntry) -> Result<bool, ReadError> {
         let Some(file) = self.files.get(self.current) else {
             return Ok(false);
@@ -309,7 +317,8 @@ impl<'s> IndexChecker<'s> {
                 .bytes_at(at, usize_of(SLOT))
                 .map_err(|error| error.in_file(file.path.as_str()))?;
             let found = Cursor::whole(bytes).i32().unwrap_or(0);
-            // If the header counts more entries than were read, a slot may point to one of the unread entries. Do not report such a slot.
+            // If the header counts more entries than were read, a slot may point to one of the
+            // unread entries. Do not report such a slot.
             let is_beyond =
                 i64::from(found) >= file.end && file.end < i64::from(file.header.index_count);
             if found != *expected && !is_beyond {
@@ -385,7 +394,8 @@ impl<'s> IndexChecker<'s> {
         Ok(())
     }
 
-    /// Reports an index entry that matches no message. The entry points at or before `current`, the message that the log scan has reached.
+    /// Reports an index entry that matches no message. The entry points at or before `current`, the
+    /// message that the log scan has reached.
     fn report_unmatched_entry(
         &mut self,
         entry: IndexEntry,
@@ -393,8 +403,8 @@ impl<'s> IndexChecker<'s> {
         notes: &mut FindingCollector,
     ) {
         if entry.phy_offset >= 0 && entry.phy_offset < self.log_start {
-            // An entry that points before the log is normal, because retention deletes an index file only when all of its messages are
-            // gone.
+            // An entry that points before the log is normal, because retention deletes an index
+            // file only when all of its messages are gone.
             self.expired = self.expired.saturating_add(1);
             return;
         }
@@ -436,7 +446,8 @@ impl<'s> IndexChecker<'s> {
         }
     }
 
-    /// Reports the entries that point past the last message, and the messages that are not indexed yet.
+    /// Reports the entries that point past the last message, and the messages that are not indexed
+    /// yet.
     pub fn finish(
         &mut self,
         context: &mut CheckContext<'_>,

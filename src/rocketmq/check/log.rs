@@ -1,9 +1,11 @@
-//! Checks the commit log from front to back, and classifies every range that is not an intact message.
+//! Checks the commit log from front to back, and classifies every range that is not an intact
+//! message.
 //!
-//! What an invalid range means depends on what follows it. If an intact message follows that its queue points to, the range is damage in
-//! the middle of the log. If intact messages follow that no queue points to, they are *stale*: an earlier recovery truncated them without
-//! erasing their bytes. The padding after a blank record holds arbitrary memory contents, so it is searched only for intact messages that
-//! store their real offset.
+//! What an invalid range means depends on what follows it. If an intact message follows that its
+//! queue points to, the range is damage in the middle of the log. If intact messages follow that no
+//! queue points to, they are *stale*: an earlier recovery truncated them without erasing their
+//! bytes. The padding after a blank record holds arbitrary memory contents, so it is searched only
+//! for intact messages that store their real offset.
 
 use super::index::IndexChecker;
 use super::units::{QueueChecker, QueueEntryPresence};
@@ -66,7 +68,8 @@ struct StaleMessages {
     messages: u64,
 }
 
-/// Scans the log, and checks each message against the queues and the index. Returns the end of the last message, or -1.
+/// Scans the log, and checks each message against the queues and the index. Returns the end of the
+/// last message, or -1.
 pub(super) fn check_log<'s>(
     context: &mut CheckContext<'s>,
     layout: &Layout,
@@ -189,7 +192,8 @@ impl LogChecker<'_, '_> {
                         at = at.saturating_add(len);
                         continue;
                     }
-                    // Within an invalid range, a record that does not store its real offset is only data that looks like a message.
+                    // Within an invalid range, a record that does not store its real offset is only
+                    // data that looks like a message.
                     None
                 }
                 RecordCheckResult::Blank => Some(InvalidReason::Blank),
@@ -285,8 +289,9 @@ impl LogChecker<'_, '_> {
         Ok(())
     }
 
-    /// Reports a leftover of an earlier truncation that directly follows the last message. The record is intact, but has a wrong
-    /// `physicalOffset` and no queue entry. Recovery accepts it as a valid message.
+    /// Reports a leftover of an earlier truncation that directly follows the last message. The
+    /// record is intact, but has a wrong `physicalOffset` and no queue entry. Recovery accepts it
+    /// as a valid message.
     fn report_adjacent_stale_record(&mut self, message: &LogMessage<'_>) {
         self.notes.add(
             ids::STALE_IN_LINE,
@@ -300,7 +305,8 @@ impl LogChecker<'_, '_> {
         );
     }
 
-    /// Reports an invalid range in the middle of the log. It ends at `to`, where a message begins that is certainly part of the log.
+    /// Reports an invalid range in the middle of the log. It ends at `to`, where a message begins
+    /// that is certainly part of the log.
     fn report_damage(&mut self, file: &LogFile, invalid: &InvalidRange, to: u64) {
         let offset = file.start.wrapping_add(long_of(invalid.from));
         let bytes = to.saturating_sub(invalid.from);
@@ -327,8 +333,9 @@ impl LogChecker<'_, '_> {
         data: &dyn ReadAt,
     ) -> Result<(), ReadError> {
         let offset = file.start.wrapping_add(long_of(invalid.from));
-        // The invalid range is a harmless leftover of an earlier truncation if the shutdown was clean and no queue entry points that far.
-        // This does not hold for a file of the wrong size, which is damaged in any case.
+        // The invalid range is a harmless leftover of an earlier truncation if the shutdown was
+        // clean and no queue entry points that far. This does not hold for a file of the wrong
+        // size, which is damaged in any case.
         let has_full_size =
             long_of(size) == i64::from(self.context.settings.mapped_file_size_commit_log);
         let is_leftover = self.context.stopped_cleanly
@@ -405,7 +412,8 @@ impl LogChecker<'_, '_> {
         Ok(())
     }
 
-    /// Checks the header fields and the properties for plausibility, because the checksum covers only the body.
+    /// Checks the header fields and the properties for plausibility, because the checksum covers
+    /// only the body.
     fn check_header(&mut self, message: &LogMessage<'_>) {
         let request = message.request;
         if request.commit_log_offset != message.offset {
@@ -495,10 +503,12 @@ fn begins_with_a_record(context: &CheckContext<'_>, path: &StorePath) -> Result<
 
 /// The number of bytes read between two progress reports.
 const PROGRESS_INTERVAL_BYTES: u64 = 4 << 20;
-/// A record that claims to be larger than this is treated as corrupt. By default the broker accepts messages of up to 4 MiB.
+/// A record that claims to be larger than this is treated as corrupt. By default the broker accepts
+/// messages of up to 4 MiB.
 pub(super) const MAX_RECORD_SIZE: usize = 64 << 20;
 
-/// Checks the record at position `at` like the broker, but rejects an oversized one without reading it.
+/// Checks the record at position `at` like the broker, but rejects an oversized one without reading
+/// it.
 fn check_bounded_record<'w>(
     window: &'w mut ReadWindow<'_>,
     at: u64,
@@ -520,7 +530,8 @@ fn reject_oversized(bytes: &[u8]) -> RecordCheckResult {
     })
 }
 
-/// Returns the position of the first zero byte and the number of zeros. Properties are text, so zeros indicate a torn write.
+/// Returns the position of the first zero byte and the number of zeros. Properties are text, so
+/// zeros indicate a torn write.
 fn first_zero_and_zero_count(properties: &[u8]) -> Option<(u64, u64)> {
     let first = memchr::memchr(0, properties)?;
     let zeros = properties.iter().filter(|byte| **byte == 0).count();
@@ -550,8 +561,8 @@ fn describe_rejection(reject: &RejectReason) -> (&'static str, Facts) {
             (ids::RECORD_PART, facts! { part = *name, len = *len })
         }
         RejectReason::DelayLevel { text } => (ids::RECORD_DELAY, facts! { length = text.len() }),
-        // These three reasons cannot occur here. The first two come from checks that only recovery enables, and `check_file` handles
-        // unwritten bytes before it calls this function.
+        // These three reasons cannot occur here. The first two come from checks that only recovery
+        // enables, and `check_file` handles unwritten bytes before it calls this function.
         RejectReason::DupInfo { .. }
         | RejectReason::OffsetField { .. }
         | RejectReason::NothingWritten => (ids::LOG_ZEROS, Facts::new()),

@@ -1,5 +1,5 @@
-//! Checks a store for damage, including the parts that recovery never reads. Every record, queue entry and index entry is read once and
-//! compared with the others.
+//! Checks a store for damage, including the parts that recovery never reads. Every record, queue
+//! entry and index entry is read once and compared with the others.
 //!
 //! | module | purpose |
 //! |---|---|
@@ -8,8 +8,9 @@
 //! | `index` | checks each message's index entries, the entries that belong to no message, and the hash chains |
 //! | `findings` | sorts the findings and links each to the recovery step that depends on it |
 //!
-//! One pass over the log drives the check. Queues and index files are read in step with it, because their entries are in log order.
-//! Memory use therefore does not grow with the store. This module simulates no recovery.
+//! One pass over the log drives the check. Queues and index files are read in step with it, because
+//! their entries are in log order. Memory use therefore does not grow with the store. This module
+//! simulates no recovery.
 //!
 //! Batch queues, queues in RocksDB and light message queues (`%LMQ%`) are not checked.
 
@@ -66,7 +67,8 @@ struct CheckContext<'s> {
     store: &'s Store,
     settings: Settings,
     delays: DelayLevels,
-    /// True if there is no `abort` file. A crash then cannot explain an inconsistency, which must have existed while the broker ran.
+    /// True if there is no `abort` file. A crash then cannot explain an inconsistency, which must
+    /// have existed while the broker ran.
     stopped_cleanly: bool,
     progress: Progress,
     on_progress: &'s mut dyn FnMut(Progress),
@@ -84,8 +86,9 @@ impl CheckContext<'_> {
     }
 }
 
-/// Checks the entire store for damage. `outcome` is a simulated recovery of the same store. Its findings are included in the report, and
-/// each problem is linked to the recovery step that it affects.
+/// Checks the entire store for damage. `outcome` is a simulated recovery of the same store. Its
+/// findings are included in the report, and each problem is linked to the recovery step that it
+/// affects.
 pub fn validate(
     store: &Store,
     options: &RecoveryOptions,
@@ -119,7 +122,8 @@ pub fn validate(
         seen: CheckTotals::default(),
     };
     let mut notes = FindingCollector::default();
-    // If DLedger is enabled but its log was not provided, there is no log to check the queues and the index against.
+    // If DLedger is enabled but its log was not provided, there is no log to check the queues and
+    // the index against.
     let unread = if context.settings.dledger_commit_log && layout::dledger_dir(store).is_none() {
         None
     } else {
@@ -134,7 +138,8 @@ pub fn validate(
     ))
 }
 
-/// Reports the errors that recovery met in DLedger's own files and in compacted topics, which the check does not read.
+/// Reports the errors that recovery met in DLedger's own files and in compacted topics, which the
+/// check does not read.
 fn report_dledger_and_compaction_errors(outcome: &Outcome, notes: &mut FindingCollector) {
     let steps = outcome.trace.steps.iter();
     let ends = steps.filter(|step| {

@@ -1,8 +1,10 @@
-//! Checks the consume queues against the log. A message stores its queue and queue offset, and the entry there must point back to it.
+//! Checks the consume queues against the log. A message stores its queue and queue offset, and the
+//! entry there must point back to it.
 //!
-//! During the scan of the log, each queue records which entries matched a message ([`CheckedQueue::matched`]; a healthy queue has one
-//! range). The remaining entries are examined one by one afterwards. Each is unwritten, a deliberate blank, or points to something that is
-//! not its message.
+//! During the scan of the log, each queue records which entries matched a message
+//! ([`CheckedQueue::matched`]; a healthy queue has one range). The remaining entries are examined
+//! one by one afterwards. Each is unwritten, a deliberate blank, or points to something that is not
+//! its message.
 
 mod unmatched;
 
@@ -68,8 +70,8 @@ struct QueueLag {
     place: Location,
 }
 
-/// The maximum number of ranges in [`CheckedQueue::matched`]. Matches that do not fit are not recorded, so those entries are examined again
-/// after the scan.
+/// The maximum number of ranges in [`CheckedQueue::matched`]. Matches that do not fit are not
+/// recorded, so those entries are examined again after the scan.
 const MAX_MATCHED_RANGES: usize = 4096;
 /// The number of entries in one read when a queue is searched backwards.
 const ENTRIES_PER_READ: u64 = 3000;
@@ -169,7 +171,8 @@ impl<'s> QueueChecker<'s> {
         self.queues.get_mut(at)
     }
 
-    /// Returns whether a message's queue entry points to the message. A matching entry is marked as matched, and its tags code is checked.
+    /// Returns whether a message's queue entry points to the message. A matching entry is marked as
+    /// matched, and its tags code is checked.
     pub fn match_entry(
         &mut self,
         store: &Store,
@@ -190,8 +193,9 @@ impl<'s> QueueChecker<'s> {
         let Some(unit) = queue.read_queue_entry(number, queue_count)? else {
             return Ok(QueueEntryPresence::No);
         };
-        // Also accept an entry that points to the record's stored `physicalOffset` instead of its real offset. The entry must be unmatched
-        // so far, or a leftover copy of a message would match the entry of the original.
+        // Also accept an entry that points to the record's stored `physicalOffset` instead of its
+        // real offset. The entry must be unmatched so far, or a leftover copy of a message would
+        // match the entry of the original.
         let by_field = unit.offset == message.request.commit_log_offset
             && queue.matched.last().is_none_or(|(_, to)| *to <= number);
         let points_to_message =
@@ -200,14 +204,15 @@ impl<'s> QueueChecker<'s> {
             return Ok(QueueEntryPresence::No);
         }
         queue.mark_matched(number);
-        // This message has an entry, so the queue is not lagging. Earlier missing entries are a gap in the queue, and are reported after
-        // the log scan.
+        // This message has an entry, so the queue is not lagging. Earlier missing entries are a gap
+        // in the queue, and are reported after the log scan.
         queue.lag = None;
         queue.check_tags_code(store, message, number, unit, notes)?;
         Ok(QueueEntryPresence::Yes)
     }
 
-    /// Checks a message that is part of the log for a missing queue, a jump in queue offsets or a missing entry.
+    /// Checks a message that is part of the log for a missing queue, a jump in queue offsets or a
+    /// missing entry.
     pub fn check_queue_position(
         &mut self,
         message: &LogMessage<'_>,
@@ -231,7 +236,8 @@ impl<'s> QueueChecker<'s> {
                 message.place(),
                 facts! { queue = message.queue_label_fact(), offset = message.offset },
             );
-            // Register the missing queue as an empty one, so that its later messages do not repeat the finding.
+            // Register the missing queue as an empty one, so that its later messages do not repeat
+            // the finding.
             let at = self.queues.len();
             self.by_topic
                 .entry(key.topic.clone())
@@ -421,7 +427,8 @@ impl<'s> CheckedQueue<'s> {
         }
     }
 
-    /// Checks an entry's tags code, which the broker uses to filter for a consumer before it reads the message.
+    /// Checks an entry's tags code, which the broker uses to filter for a consumer before it reads
+    /// the message.
     fn check_tags_code(
         &self,
         store: &Store,
@@ -516,7 +523,8 @@ impl<'s> CheckedQueue<'s> {
         Ok(last.map_or(0, |last| last.saturating_add(1)))
     }
 
-    /// Searches the entries backwards, and returns the first result of `find`. The trailing zeros of each file are skipped.
+    /// Searches the entries backwards, and returns the first result of `find`. The trailing zeros
+    /// of each file are skipped.
     fn find_from_end<T>(
         &self,
         find: impl Fn(i64, Unit) -> Option<T>,

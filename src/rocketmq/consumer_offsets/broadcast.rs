@@ -1,6 +1,8 @@
-//! Reads the offsets that broadcasting clients store locally, in `.rocketmq_offsets/CLIENT/GROUP/offsets.json`.
+//! Reads the offsets that broadcasting clients store locally, in
+//! `.rocketmq_offsets/CLIENT/GROUP/offsets.json`.
 //!
-//! The broker never reads these files: each client resumes from its own. Source: `LocalFileOffsetStore`.
+//! The broker never reads these files: each client resumes from its own. Source:
+//! `LocalFileOffsetStore`.
 
 use crate::contents::consumer_offsets::{ConsumerOffsetFile, GroupProgress};
 use crate::contents::rows::Explanation;
@@ -67,8 +69,8 @@ impl BroadcastClient {
     }
 }
 
-/// Reports broadcasting groups that have offset files under several client ids. A client reads only the folder of its current id, so a
-/// change of id loses its offsets.
+/// Reports broadcasting groups that have offset files under several client ids. A client reads only
+/// the folder of its current id, so a change of id loses its offsets.
 pub fn report_changing_client_ids(clients: &[BroadcastClient], notes: &mut FindingCollector) {
     let mut groups: BTreeMap<&str, Vec<&BroadcastClient>> = BTreeMap::new();
     for client in clients {
@@ -108,7 +110,8 @@ pub fn read_client_offset_files(original: &Store) -> Result<Vec<BroadcastClient>
     Ok(clients)
 }
 
-/// Parses an offset table whose keys are objects: `{"offsetTable":{{"brokerName":"broker-a","queueId":3,"topic":"TopicA"}:12}}`.
+/// Parses an offset table whose keys are objects:
+/// `{"offsetTable":{{"brokerName":"broker-a","queueId":3,"topic":"TopicA"}:12}}`.
 fn parse_client_offsets(json: &Value) -> BTreeMap<String, BTreeMap<i32, i64>> {
     let table = json.get("offsetTable").and_then(Value::as_object);
     let mut offsets: BTreeMap<String, BTreeMap<i32, i64>> = BTreeMap::new();

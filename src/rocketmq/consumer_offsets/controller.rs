@@ -1,9 +1,10 @@
-//! Reports on a broker in controller mode (`enableControllerMode`). `confirmPhyOffset` in its checkpoint shows how much of the log the
-//! other replicas had confirmed, and it compares its epochs with theirs to find where the logs diverge.
+//! Reports on a broker in controller mode (`enableControllerMode`). `confirmPhyOffset` in its
+//! checkpoint shows how much of the log the other replicas had confirmed, and it compares its
+//! epochs with theirs to find where the logs diverge.
 //!
-//! Before 5.2.0 a master dispatches only the confirmed messages, and the rest once the replicas have them. Meanwhile it gives the queue
-//! offsets of the unconfirmed messages to new messages. Later releases dispatch everything. The controller's choice of master is not
-//! simulated.
+//! Before 5.2.0 a master dispatches only the confirmed messages, and the rest once the replicas
+//! have them. Meanwhile it gives the queue offsets of the unconfirmed messages to new messages.
+//! Later releases dispatch everything. The controller's choice of master is not simulated.
 //!
 //! Source: `CommitLog#recoverAbnormally`, `ConsumeQueueStore#compensateForHA`.
 
@@ -18,7 +19,8 @@ use crate::rocketmq::release::Release;
 use crate::rocketmq::startup::metadata::membership::{EpochLoadResult, read_epochs};
 use crate::store::{ReadError, Store};
 
-/// Returns the replica's epochs and offsets. Returns `None` outside controller mode, or if the epoch file prevents startup.
+/// Returns the replica's epochs and offsets. Returns `None` outside controller mode, or if the
+/// epoch file prevents startup.
 pub fn replica_state(
     original: &Store,
     memory: &BrokerStateAfterStartup,
@@ -36,7 +38,8 @@ pub fn replica_state(
     })
 }
 
-/// Reports the messages that other replicas have not confirmed, if this release may assign their queue offsets to new messages.
+/// Reports the messages that other replicas have not confirmed, if this release may assign their
+/// queue offsets to new messages.
 pub fn report_unconfirmed_messages(
     original: &Store,
     running: &RunningBroker<'_>,
@@ -60,7 +63,8 @@ pub fn report_unconfirmed_messages(
             let unit = running.unit(topic, id, number)?;
             Ok(unit.is_some_and(|unit| unit.offset >= confirmed))
         })?;
-        // Unconfirmed messages that already had a queue entry before startup keep their offsets, so they are not counted.
+        // Unconfirmed messages that already had a queue entry before startup keep their offsets, so
+        // they are not counted.
         let had = match queue.before {
             Some(ends) => ends.max_offset,
             None if has_queues => queue.max_offset,

@@ -1,6 +1,8 @@
-//! Finds delayed messages that will be delivered twice, because the progress in `delayOffset.json` is out of date.
+//! Finds delayed messages that will be delivered twice, because the progress in `delayOffset.json`
+//! is out of date.
 //!
-//! A delivered message appears in the log a second time, under its real topic and with the same unique key.
+//! A delivered message appears in the log a second time, under its real topic and with the same
+//! unique key.
 
 use crate::facts;
 use crate::recovery::{Finding, Location, Severity};
@@ -13,10 +15,12 @@ use crate::rocketmq::startup::record::dispatch_request::DispatchProperties;
 use crate::store::{ReadError, Store};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The default `flushDelayOffsetInterval` in milliseconds. After any crash the file may be this old.
+/// The default `flushDelayOffsetInterval` in milliseconds. After any crash the file may be this
+/// old.
 const FLUSH_INTERVAL_MS: i64 = 10_000;
 
-/// Reports delayed messages that were delivered and will be delivered again. `last_write` is the store time of the last message.
+/// Reports delayed messages that were delivered and will be delivered again. `last_write` is the
+/// store time of the last message.
 pub fn delayed_redelivery_finding(
     original: &Store,
     running: &RunningBroker<'_>,
@@ -65,7 +69,8 @@ pub fn delayed_redelivery_finding(
     }))
 }
 
-/// Returns the delay queues whose next message was due well before `last_write`, with the offset at which delivery resumes.
+/// Returns the delay queues whose next message was due well before `last_write`, with the offset at
+/// which delivery resumes.
 fn overdue_delay_queue_offsets(
     running: &RunningBroker<'_>,
     delivered: &BTreeMap<i32, i64>,

@@ -1,5 +1,6 @@
-//! Estimates the store times of messages that retention deleted before a group read them. This is possible because queue and index files
-//! remain until all of their messages are deleted, and the index records the store time of each keyed message to the second.
+//! Estimates the store times of messages that retention deleted before a group read them. This is
+//! possible because queue and index files remain until all of their messages are deleted, and the
+//! index records the store time of each keyed message to the second.
 
 use crate::contents::consumer_offsets::{GroupProgress, MessageSpan};
 use crate::decode::Cursor;
@@ -62,7 +63,8 @@ impl<'s> IndexedStoreTimeLookup<'s> {
         Ok(Self { files, settings })
     }
 
-    /// Returns the store time of the message at a log offset, or of the next message that has a key.
+    /// Returns the store time of the message at a log offset, or of the next message that has a
+    /// key.
     fn store_time(&self, log_offset: i64) -> Result<Option<i64>, ReadError> {
         let reaches = |header: &IndexHeader| header.end_phy_offset >= log_offset;
         let mut files = self.files.iter();

@@ -1,7 +1,8 @@
 //! Counts the messages that consumers receive a second time after a startup on an edited copy.
 //!
-//! The broker resets a group's offset if the queue ends before it, which can make the group read messages again. If no committed offsets
-//! were provided, the count assumes one consumer that had read every queue to its end.
+//! The broker resets a group's offset if the queue ends before it, which can make the group read
+//! messages again. If no committed offsets were provided, the count assumes one consumer that had
+//! read every queue to its end.
 
 use super::resume;
 use crate::broker::{RecoveryOptions, RecoveryResult};
@@ -27,7 +28,8 @@ const DELAYED_REDELIVERY_FINDINGS: [&str; 3] = [
 /// The ids of the findings that count redelivered timer and transactional messages.
 const OTHER_REDELIVERY_FINDINGS: [&str; 2] = [ids::HAZARD_TIMER_TWICE, ids::HAZARD_COMMITTED_TWICE];
 
-/// Counts the redelivered messages. `original` is the input store, and `started` is the recovery of its copy `edited`.
+/// Counts the redelivered messages. `original` is the input store, and `started` is the recovery of
+/// its copy `edited`.
 pub fn delivered_twice(
     original: &Store,
     edited: &Store,
@@ -42,7 +44,8 @@ pub fn delivered_twice(
     count_redelivered(original, &offsets, started, release)
 }
 
-/// Counts like [`delivered_twice`], for a caller that already has the consumer offsets after recovery.
+/// Counts like [`delivered_twice`], for a caller that already has the consumer offsets after
+/// recovery.
 pub(crate) fn count_redelivered(
     original: &Store,
     offsets: &ConsumerOffsets,
@@ -81,8 +84,9 @@ fn are_committed_offsets_lost(offsets: &ConsumerOffsets) -> bool {
     is_unusable || findings.any(|finding| finding.id == ids::POSITIONS_NONE)
 }
 
-/// Counts the messages that one group with default settings receives again if it had read every queue and has lost its offsets. A queue
-/// also counts if the broker's memory decides where the group starts, so the result is an upper bound.
+/// Counts the messages that one group with default settings receives again if it had read every
+/// queue and has lost its offsets. A queue also counts if the broker's memory decides where the
+/// group starts, so the result is an upper bound.
 fn redelivered_without_offsets(
     started: &RecoveryResult,
     release: &Release,
@@ -118,7 +122,8 @@ fn redelivered_to_caught_up_consumer(
     };
     let recovered = RecoveredLogState::of(&started.outcome);
     let mut messages = 0u64;
-    // Skip the schedule and timer queues: no consumer reads them, and the broker tracks its own progress in them separately.
+    // Skip the schedule and timer queues: no consumer reads them, and the broker tracks its own
+    // progress in them separately.
     for queue in running
         .queues()
         .filter(|queue| ![SCHEDULE_TOPIC, TIMER_TOPIC].contains(&&*queue.topic))

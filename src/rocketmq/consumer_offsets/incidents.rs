@@ -1,7 +1,8 @@
-//! Diagnoses consumer incidents from committed offsets that do not fit their queues. Each finding gives the evidence and the recommended
-//! action.
+//! Diagnoses consumer incidents from committed offsets that do not fit their queues. Each finding
+//! gives the evidence and the recommended action.
 //!
-//! Harm that startup causes is found by [`crate::rocketmq::analysis::hazards`], and damage by [`crate::rocketmq::check`].
+//! Harm that startup causes is found by [`crate::rocketmq::analysis::hazards`], and damage by
+//! [`crate::rocketmq::check`].
 
 use super::delayed;
 use super::tables::{self, CommittedOffsets as Stored, ConfigTables};
@@ -20,13 +21,14 @@ use crate::rocketmq::startup::metadata::config::{self, LoadedConfig};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeMap;
 
-/// The longest dispatch lag that a crash can explain. A crash loses at most the last minute of writes to the queue files
-/// (`flushConsumeQueueThoroughInterval`).
+/// The longest dispatch lag that a crash can explain. A crash loses at most the last minute of
+/// writes to the queue files (`flushConsumeQueueThoroughInterval`).
 const MINUTE_MS: i64 = 60_000;
 /// If every consumer lags by more than this, the committed offsets are reported as out of date.
 const MAX_NORMAL_LAG_MS: i64 = 10 * MINUTE_MS;
 
-/// Diagnoses consumer problems from the committed offsets, the queues and the files in `config/`, and stores them in `offsets.findings`.
+/// Diagnoses consumer problems from the committed offsets, the queues and the files in `config/`,
+/// and stores them in `offsets.findings`.
 pub fn diagnose_consumer_offset_problems(
     original: &Store,
     outcome: &Outcome,
@@ -49,7 +51,8 @@ pub fn diagnose_consumer_offset_problems(
         if layout::has_config(original) {
             report_missing_offsets(tables, &place, &mut notes);
         }
-        // Every broker writes the topic and group files. If neither exists, they were not provided, so the topics cannot be checked.
+        // Every broker writes the topic and group files. If neither exists, they were not provided,
+        // so the topics cannot be checked.
         if has_config_file(original, layout::TOPICS) || has_config_file(original, layout::GROUPS) {
             report_missing_topics(loaded, tables, &offsets.topics, &mut notes);
             report_queues_beyond_read_count(tables, &offsets.topics, &mut notes);
@@ -62,8 +65,8 @@ pub fn diagnose_consumer_offset_problems(
         report_out_of_range_offsets(running, &offsets.groups, &place, &mut notes)?;
     }
     let mut findings = notes.finish();
-    // The finding that the broker uses the backup of the offsets file has more detail than the general finding about that damaged file, so
-    // drop the general one if both exist.
+    // The finding that the broker uses the backup of the offsets file has more detail than the
+    // general finding about that damaged file, so drop the general one if both exist.
     let is_reported = findings
         .iter()
         .any(|finding| finding.id.starts_with("positions-backup"));
@@ -107,8 +110,8 @@ fn has_config_file(original: &Store, name: &str) -> bool {
     names.any(|name| original.get(&layout::config_dir().join(name)).is_some())
 }
 
-/// Reports that the broker falls back to an older backup of a corrupt offsets file. The readable part of the corrupt file shows how
-/// many messages will be redelivered.
+/// Reports that the broker falls back to an older backup of a corrupt offsets file. The readable
+/// part of the corrupt file shows how many messages will be redelivered.
 fn report_offsets_backup_used(
     original: &Store,
     running: &RunningBroker<'_>,
@@ -233,7 +236,8 @@ fn report_missing_topics(
     }
 }
 
-/// Reports unconsumed messages in queues that consumers do not read, because the topic's `readQueueNums` is too low.
+/// Reports unconsumed messages in queues that consumers do not read, because the topic's
+/// `readQueueNums` is too low.
 fn report_queues_beyond_read_count(
     tables: &ConfigTables,
     queues: &[QueueEnds],
@@ -275,7 +279,8 @@ fn report_queues_beyond_read_count(
     }
 }
 
-/// Reports that all committed offsets are much older than the newest messages. Either consumers had stopped, or the file is an old copy.
+/// Reports that all committed offsets are much older than the newest messages. Either consumers had
+/// stopped, or the file is an old copy.
 fn report_stale_offsets(offsets: &ConsumerOffsets, place: &Location, notes: &mut FindingCollector) {
     let rows = || {
         offsets
@@ -306,7 +311,8 @@ fn report_stale_offsets(offsets: &ConsumerOffsets, place: &Location, notes: &mut
     }
 }
 
-/// Reports, for each group, the committed offsets that are below the minimum or above the maximum of their queue.
+/// Reports, for each group, the committed offsets that are below the minimum or above the maximum
+/// of their queue.
 fn report_out_of_range_offsets(
     running: &RunningBroker<'_>,
     rows: &[GroupProgress],
@@ -362,7 +368,8 @@ fn queue_label(row: &GroupProgress) -> Fact {
     Fact::queue(format!("{}/{}", row.topic, row.queue_id))
 }
 
-/// Reports messages that were missing from their queues for longer than a crash explains. Consumers could not read them before startup.
+/// Reports messages that were missing from their queues for longer than a crash explains. Consumers
+/// could not read them before startup.
 fn stalled_dispatch_finding(
     original: &Store,
     outcome: &Outcome,
@@ -386,7 +393,8 @@ fn stalled_dispatch_finding(
     };
     let messages = waited.iter().map(|(_, span)| span.messages);
     let messages = messages.fold(0u64, u64::saturating_add);
-    // Queues in RocksDB suggest that `storeType` was changed, unless the broker writes its queues both to files and to RocksDB.
+    // Queues in RocksDB suggest that `storeType` was changed, unless the broker writes its queues
+    // both to files and to RocksDB.
     let twice = outcome.options.settings.get(DOUBLE_WRITE) == Some(&Fact::word("true"));
     Ok((until.saturating_sub(since) > MINUTE_MS).then(|| {
         let facts = facts! { messages = messages, queues = long_len(waited.len()), since = since, until = until };

@@ -1,4 +1,5 @@
-//! Works out where consumers resume, from the recovered queues and the committed offsets that the broker loads.
+//! Works out where consumers resume, from the recovered queues and the committed offsets that the
+//! broker loads.
 //!
 //! | module | purpose |
 //! |---|---|
@@ -50,12 +51,13 @@ use retention::UnreadMessageRetention;
 use std::collections::BTreeSet;
 use tables::ConfigTables;
 
-/// The maximum number of listed queues that have neither a file nor a committed offset. The limit is needed because a topic's configuration
-/// can claim any number of queues.
+/// The maximum number of listed queues that have neither a file nor a committed offset. The limit
+/// is needed because a topic's configuration can claim any number of queues.
 const MAX_EMPTY_QUEUES: usize = 100_000;
 
-/// Returns the queue ranges, the consumer offsets and the findings about them. `started` is the recovery of the input store `original`. If
-/// the store does not load, only the offset files are listed.
+/// Returns the queue ranges, the consumer offsets and the findings about them. `started` is the
+/// recovery of the input store `original`. If the store does not load, only the offset files are
+/// listed.
 pub fn analyse_offsets(
     original: &Store,
     started: &RecoveryResult,
@@ -78,7 +80,8 @@ pub fn analyse_offsets(
     let log_start = records::commit_log_files(original)
         .first()
         .map(|(start, _)| *start);
-    // Without a queue folder, the queues may be empty or may not have been provided. Queues in RocksDB have no files.
+    // Without a queue folder, the queues may be empty or may not have been provided. Queues in
+    // RocksDB have no files.
     let in_rocksdb = memory
         .queues
         .iter()
@@ -154,7 +157,8 @@ pub fn analyse_offsets(
     Ok(offsets)
 }
 
-/// Returns the sort key of a finding. Lost messages come first, then redelivered ones, then problems that predate this startup.
+/// Returns the sort key of a finding. Lost messages come first, then redelivered ones, then
+/// problems that predate this startup.
 fn finding_rank(finding: &Finding) -> usize {
     const IDS_BY_PRIORITY: [&str; 14] = [
         ids::POSITIONS_CLEANED,
@@ -179,7 +183,8 @@ fn finding_rank(finding: &Finding) -> usize {
     })
 }
 
-/// Reads a `consumerOffset.json` that was provided without a store. The result has the committed offsets but no queue ranges.
+/// Reads a `consumerOffset.json` that was provided without a store. The result has the committed
+/// offsets but no queue ranges.
 pub fn from_offsets_file(path: &StorePath, text: &str) -> Option<ConsumerOffsets> {
     let json = fastjson::parse(text).ok()?;
     let mut groups = Vec::new();
@@ -256,7 +261,8 @@ fn offset_file_statuses(loaded: &[LoadedConfig]) -> Vec<ConsumerOffsetFile> {
     sources
 }
 
-/// Lists the queues like `mqadmin topicStatus`: those that exist, and those that their topics configure but that are not created yet.
+/// Lists the queues like `mqadmin topicStatus`: those that exist, and those that their topics
+/// configure but that are not created yet.
 fn topic_status_rows(
     running: &RunningBroker<'_>,
     tables: &ConfigTables,
@@ -293,7 +299,8 @@ fn topic_status_rows(
     keys.into_iter().map(row).collect()
 }
 
-/// Lists the offsets like `mqadmin consumerProgress`: all queues of every topic on which a group has committed an offset.
+/// Lists the offsets like `mqadmin consumerProgress`: all queues of every topic on which a group
+/// has committed an offset.
 fn consumer_progress_rows(
     running: &RunningBroker<'_>,
     tables: &ConfigTables,

@@ -1,4 +1,5 @@
-//! Determines what a group receives first after startup, by simulating `ConsumerManageProcessor#queryConsumerOffset` and its pulls.
+//! Determines what a group receives first after startup, by simulating
+//! `ConsumerManageProcessor#queryConsumerOffset` and its pulls.
 
 use crate::contents::consumer_offsets::{LogEnds, MessageSpan, NextDelivery};
 use crate::contents::rows::Explanation;
@@ -92,7 +93,8 @@ fn resume_from_committed_offset(
     Ok(next)
 }
 
-/// Returns the count and the time range of the messages at the queue offsets `from..to`, or `None` if the range is empty.
+/// Returns the count and the time range of the messages at the queue offsets `from..to`, or `None`
+/// if the range is empty.
 pub fn message_span(
     running: &RunningBroker<'_>,
     topic: &str,
@@ -111,16 +113,17 @@ pub fn message_span(
     }))
 }
 
-/// The prefix of retry topics. A client reads its retry topic from the beginning, unless it starts from a timestamp
-/// (`RebalancePushImpl#computePullFromWhere`).
+/// The prefix of retry topics. A client reads its retry topic from the beginning, unless it starts
+/// from a timestamp (`RebalancePushImpl#computePullFromWhere`).
 pub const RETRY_PREFIX: &str = "%RETRY%";
 /// The default `accessMessageInMemoryMaxRatio`, in percent of the machine's memory.
 const IN_MEMORY_PERCENT: i64 = 40;
 /// The least memory that a broker's machine is assumed to have.
 const MIN_MEMORY_BYTES: i64 = 1 << 30;
 
-/// Returns where a group without a committed offset starts. The group starts at 0 if the broker considers the queue's first message to be
-/// in memory. Otherwise the client's `consumeFromWhere` decides.
+/// Returns where a group without a committed offset starts. The group starts at 0 if the broker
+/// considers the queue's first message to be in memory. Otherwise the client's `consumeFromWhere`
+/// decides.
 fn resume_without_offset(
     running: &RunningBroker<'_>,
     release: &Release,
@@ -143,7 +146,8 @@ fn resume_without_offset(
         return client_decides(facts);
     }
     if release.is_since("5.0.0") {
-        // 5.x asks the operating system whether the message is in the page cache, which the files cannot show.
+        // 5.x asks the operating system whether the message is in the page cache, which the files
+        // cannot show.
         return match first {
             Some(_) => Ok(new_next_delivery(None, "cache-decides", facts)),
             None => client_decides(facts),

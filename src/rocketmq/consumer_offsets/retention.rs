@@ -1,5 +1,5 @@
-//! Works out which unread messages retention deletes next, and how much time each group has left. The retention rules are in
-//! [`crate::rocketmq::analysis::retention`].
+//! Works out which unread messages retention deletes next, and how much time each group has left.
+//! The retention rules are in [`crate::rocketmq::analysis::retention`].
 
 use super::resume;
 use crate::contents::consumer_offsets::{
@@ -118,7 +118,8 @@ impl<'r> UnreadMessageRetention<'r> {
         Ok(unread.filter(|unread| unread.messages > 0))
     }
 
-    /// Reports unread messages that were deleted before they expired. Retention does that only when the disk is full.
+    /// Reports unread messages that were deleted before they expired. Retention does that only when
+    /// the disk is full.
     fn report_early_deletion(
         &self,
         offsets: &ConsumerOffsets,
@@ -129,7 +130,8 @@ impl<'r> UnreadMessageRetention<'r> {
         let (true, Some(first)) = (rows.any(|row| row.next.why.id == "cleaned"), first) else {
             return Ok(());
         };
-        // Estimate the last write to the newest deleted file from the first message of the oldest remaining file.
+        // Estimate the last write to the newest deleted file from the first message of the oldest
+        // remaining file.
         let written = self.running.first_store_time(first)?;
         let (Some(written), Some(at)) = (written.filter(|_| first.from > 0), offsets.at) else {
             return Ok(());
@@ -147,7 +149,8 @@ impl<'r> UnreadMessageRetention<'r> {
         Ok(())
     }
 
-    /// Records in each group's progress row how long its next message is retained. Also reports the log files that have expired at startup.
+    /// Records in each group's progress row how long its next message is retained. Also reports the
+    /// log files that have expired at startup.
     pub fn add_deadlines_and_findings(
         &mut self,
         offsets: &mut ConsumerOffsets,

@@ -1,5 +1,6 @@
-//! Finds signs of failing consumers. A message that a group rejects waits in `%RETRY%GROUP` for another attempt, and moves to
-//! `%DLQ%GROUP` when the broker gives up. A pull outside a queue's range leaves an event in `OFFSET_MOVED_EVENT`.
+//! Finds signs of failing consumers. A message that a group rejects waits in `%RETRY%GROUP` for
+//! another attempt, and moves to `%DLQ%GROUP` when the broker gives up. A pull outside a queue's
+//! range leaves an event in `OFFSET_MOVED_EVENT`.
 
 use super::resume;
 use crate::contents::consumer_offsets::{ConsumerOffsets, QueueEnds};
@@ -13,11 +14,13 @@ use crate::rocketmq::ids;
 use crate::store::ReadError;
 
 const DEAD_LETTER_PREFIX: &str = "%DLQ%";
-/// The topic in which the broker records each pull outside a queue's range (`PullMessageProcessor#generateOffsetMovedEvent`).
+/// The topic in which the broker records each pull outside a queue's range
+/// (`PullMessageProcessor#generateOffsetMovedEvent`).
 const OFFSET_MOVED_TOPIC: &str = "OFFSET_MOVED_EVENT";
 const HOUR: i64 = 3_600_000;
 
-/// Reports dead letters, offset-moved events and a growing number of retries. `last_write` is the store time of the last message.
+/// Reports dead letters, offset-moved events and a growing number of retries. `last_write` is the
+/// store time of the last message.
 pub fn report_failing_consumers(
     running: &RunningBroker<'_>,
     offsets: &ConsumerOffsets,

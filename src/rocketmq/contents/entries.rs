@@ -1,7 +1,8 @@
-//! Lists queue entries and index entries as table rows, and checks each against the message that it points to.
+//! Lists queue entries and index entries as table rows, and checks each against the message that it
+//! points to.
 //!
-//! The broker's recovery does not make these checks when it reads the files (see `startup::queues::consume_queues` and
-//! `startup::key_index::index_service`).
+//! The broker's recovery does not make these checks when it reads the files (see
+//! `startup::queues::consume_queues` and `startup::key_index::index_service`).
 
 use super::extension::{self, ResolvedTagsCode};
 use super::messages::{LocatedMessage, MessageLookup, MessageReader};
@@ -22,8 +23,8 @@ use crate::rocketmq::options::Settings;
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 
-/// Describes the table of entries of the named queue or index file: its columns, and the files that hold the rows. The table is empty if
-/// there is no such queue or file.
+/// Describes the table of entries of the named queue or index file: its columns, and the files that
+/// hold the rows. The table is empty if there is no such queue or file.
 pub fn entry_list(
     store: &Store,
     recovered: &RecoveredLogState,
@@ -51,7 +52,8 @@ pub fn entry_list(
     })
 }
 
-/// Returns whether a file belongs to a queue or to the index, and the name of that queue or index file.
+/// Returns whether a file belongs to a queue or to the index, and the name of that queue or index
+/// file.
 pub fn list_of(store: &Store, path: &StorePath) -> Option<(LaneKind, String)> {
     match Layout::of(store).role(path) {
         FileRole::Queue { queue, .. } => Some((LaneKind::Queue, queue.label())),
@@ -127,7 +129,8 @@ fn index_file_entry_ranges(
     }])
 }
 
-/// Visits the entries of a queue or index file as table rows, in order, until `visit` returns false.
+/// Visits the entries of a queue or index file as table rows, in order, until `visit` returns
+/// false.
 pub fn for_each_row(
     store: &Store,
     recovered: &RecoveredLogState,
@@ -268,7 +271,8 @@ fn entry_mismatch(
             facts! { message = Fact::queue(message.target.label.as_str()), queue = Fact::queue(queue) },
         ));
     }
-    // Prepared and rolled-back transactions are never dispatched, so their queue offset does not refer to this queue.
+    // Prepared and rolled-back transactions are never dispatched, so their queue offset does not
+    // refer to this queue.
     let dispatched = matches!(
         message::transaction(message.sys_flag),
         Transaction::None | Transaction::Commit

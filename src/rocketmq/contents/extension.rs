@@ -14,7 +14,8 @@ use crate::store::{ReadError, ReadWindow, Store};
 pub enum ResolvedTagsCode {
     /// The code is a tag hash or a delivery time, not an address.
     Plain,
-    /// The `ConsumeQueueExt` files have no entry at this offset. The broker then has no tag, so the message passes every filter.
+    /// The `ConsumeQueueExt` files have no entry at this offset. The broker then has no tag, so the
+    /// message passes every filter.
     Missing {
         offset: i64,
     },

@@ -1,4 +1,5 @@
-//! Decodes parts of a store for display, without recovering it: the fields of one record, or the records around a log offset.
+//! Decodes parts of a store for display, without recovering it: the fields of one record, or the
+//! records around a log offset.
 
 use crate::broker::{LogRecordSpan, RecordKind};
 use crate::decode::crc::rocketmq_crc32;
@@ -145,7 +146,8 @@ fn dledger_fields(file: &dyn ReadAt, start: u64) -> Result<FieldTree, ReadError>
     })
 }
 
-/// Scans from the front of a file to the start of the record that contains the position `at`. Returns `at` if the scan ends earlier.
+/// Scans from the front of a file to the start of the record that contains the position `at`.
+/// Returns `at` if the scan ends earlier.
 fn find_record_start(
     file: &dyn ReadAt,
     at: u64,
@@ -248,8 +250,9 @@ fn read_message(
     Ok(())
 }
 
-/// Returns the start of the record that contains the position `at`, or `at` itself if the scan fails earlier. The scan begins at a
-/// nearby message if possible, and otherwise at the front of the file. `base` is the log offset of the file.
+/// Returns the start of the record that contains the position `at`, or `at` itself if the scan
+/// fails earlier. The scan begins at a nearby message if possible, and otherwise at the front of
+/// the file. `base` is the log offset of the file.
 fn find_message_start(file: &dyn ReadAt, base: i64, at: u64) -> Result<u64, ReadError> {
     let mut start = nearest_message_start(file, base, at)?.unwrap_or(0);
     let mut window = if start == 0 {
@@ -284,8 +287,9 @@ fn find_message_start(file: &dyn ReadAt, base: i64, at: u64) -> Result<u64, Read
     }
 }
 
-/// Searches backwards from `at` for the nearest message with a correct `physicalOffset` field. A scan can safely begin at that message,
-/// instead of reading up to a gigabyte from the front of the file.
+/// Searches backwards from `at` for the nearest message with a correct `physicalOffset` field. A
+/// scan can safely begin at that message, instead of reading up to a gigabyte from the front of the
+/// file.
 pub(super) fn nearest_message_start(
     file: &dyn ReadAt,
     base: i64,
@@ -361,7 +365,8 @@ fn index_fields(file: &dyn ReadAt, at: u64, settings: &Settings) -> Result<Field
     )
 }
 
-/// Returns the records within `bytes` on either side of a log offset, limited to the file that contains it.
+/// Returns the records within `bytes` on either side of a log offset, limited to the file that
+/// contains it.
 pub fn records(
     store: &Store,
     outcome: &Outcome,
@@ -446,7 +451,8 @@ fn record_at(
     }
 }
 
-/// Classifies bytes that are not a record: a run of zeros, or else unknown data up to the end of the file.
+/// Classifies bytes that are not a record: a run of zeros, or else unknown data up to the end of
+/// the file.
 fn classify_non_record(bytes: &[u8], left: u64) -> (RecordKind, u64, String) {
     match bytes.iter().position(|byte| *byte != 0) {
         None => (RecordKind::Zeros, left, String::new()),
@@ -455,8 +461,8 @@ fn classify_non_record(bytes: &[u8], left: u64) -> (RecordKind, u64, String) {
     }
 }
 
-/// Returns the broker settings for reading a store, such as the slot count of its index files. If a setting is invalid, it returns the
-/// broker's defaults.
+/// Returns the broker settings for reading a store, such as the slot count of its index files. If a
+/// setting is invalid, it returns the broker's defaults.
 pub fn settings_of(store: &Store, options: &crate::broker::RecoveryOptions) -> Settings {
     let layout = Layout::of(store);
     options::resolve_options(options, store, &layout)

@@ -1,7 +1,8 @@
 //! Simulates the broker's read paths: a query by key, and a consumer's pull.
 //!
-//! Source: `IndexService#queryOffset`, `IndexFile#selectPhyOffset`, `DefaultMessageStore#queryMessage`, `#getMessage` (4.9). A store
-//! that has not been recovered is read as if a broker were running on exactly these files.
+//! Source: `IndexService#queryOffset`, `IndexFile#selectPhyOffset`,
+//! `DefaultMessageStore#queryMessage`, `#getMessage` (4.9). A store that has not been recovered is
+//! read as if a broker were running on exactly these files.
 
 use super::entries;
 use super::extension;
@@ -112,7 +113,8 @@ struct ChainQuery<'c> {
 }
 
 impl ChainQuery<'_> {
-    /// Returns why an entry with the store time `time_ms` does not match the query, or `None` if it matches.
+    /// Returns why an entry with the store time `time_ms` does not match the query, or `None` if it
+    /// matches.
     fn reason_to_reject(
         &self,
         entry: &index_file::IndexEntry,
@@ -129,7 +131,8 @@ impl ChainQuery<'_> {
         }
     }
 
-    /// Returns why the broker stops after the entry `number`, or `None` if it continues with the previous entry.
+    /// Returns why the broker stops after the entry `number`, or `None` if it continues with the
+    /// previous entry.
     fn reason_to_stop(
         &self,
         header: &index_file::IndexHeader,
@@ -153,7 +156,8 @@ impl ChainQuery<'_> {
     }
 }
 
-/// Follows a hash chain from its slot to older entries, and returns the matching log offsets (`selectPhyOffset`).
+/// Follows a hash chain from its slot to older entries, and returns the matching log offsets
+/// (`selectPhyOffset`).
 fn follow_hash_chain(
     search: &mut IndexFileSearch,
     header: &index_file::IndexHeader,
@@ -165,7 +169,8 @@ fn follow_hash_chain(
     let Some(mut number) = read_hash_slot(search, header, &mut window, chain)? else {
         return Ok(offsets);
     };
-    // A cyclic chain would make the broker loop forever. Here the loop is limited to the number of entries.
+    // A cyclic chain would make the broker loop forever. Here the loop is limited to the number of
+    // entries.
     let mut end = "circle";
     for _ in 0..header.index_count {
         if offsets.len() >= chain.remaining {
@@ -211,8 +216,8 @@ fn follow_hash_chain(
     Ok(offsets)
 }
 
-/// Reads the key's hash slot into `search`, and returns the number of the newest entry in its chain. If there is no chain to follow,
-/// `search` says why.
+/// Reads the key's hash slot into `search`, and returns the number of the newest entry in its
+/// chain. If there is no chain to follow, `search` says why.
 fn read_hash_slot(
     search: &mut IndexFileSearch,
     header: &index_file::IndexHeader,
@@ -245,8 +250,8 @@ fn read_hash_slot(
     Ok(Some(newest))
 }
 
-/// Reads the message that the broker returns for an offset, and checks its key. The broker compares only key hashes, and leaves it to the
-/// client to compare the keys.
+/// Reads the message that the broker returns for an offset, and checks its key. The broker compares
+/// only key hashes, and leaves it to the client to compare the keys.
 fn read_query_result(
     offset: i64,
     query: &KeyQuery,
@@ -281,7 +286,8 @@ fn read_query_result(
     })
 }
 
-/// Simulates a pull (`getMessage`). Each entry is filtered by its tag hash before its message is read.
+/// Simulates a pull (`getMessage`). Each entry is filtered by its tag hash before its message is
+/// read.
 pub fn pull(
     store: &Store,
     recovered: &RecoveredLogState,
@@ -358,7 +364,8 @@ pub fn pull(
     Ok(pull)
 }
 
-/// Returns the minimum and maximum offsets of a queue according to its files, or `None` if it has no files.
+/// Returns the minimum and maximum offsets of a queue according to its files, or `None` if it has
+/// no files.
 pub(crate) fn queue_offset_range(
     store: &Store,
     recovered: &RecoveredLogState,
@@ -380,7 +387,8 @@ pub(crate) fn queue_offset_range(
 /// The maximum number of entries that the broker examines in one pull.
 const MAX_ENTRIES_PER_PULL: usize = 800;
 
-/// Returns the tags of a subscription with their hashes. The result is empty for a subscription to all messages.
+/// Returns the tags of a subscription with their hashes. The result is empty for a subscription to
+/// all messages.
 fn subscription_tag_codes(tags: &str) -> Vec<(String, i64)> {
     tags.split("||")
         .map(str::trim)
@@ -495,8 +503,9 @@ impl<'s> QueueReader<'s> {
         entries::queue_entry_row(&mut cursor, number, &place, self.queue, log, recovered).map(Some)
     }
 
-    /// Returns the queue's minimum and maximum offsets (`getMinOffsetInQueue`, `getMaxOffsetInQueue`). The minimum is the offset of the
-    /// first entry whose message is still in the log.
+    /// Returns the queue's minimum and maximum offsets (`getMinOffsetInQueue`,
+    /// `getMaxOffsetInQueue`). The minimum is the offset of the first entry whose message is still
+    /// in the log.
     fn offset_range(&self, min_log_offset: Option<i64>) -> Result<(i64, i64), ReadError> {
         let (Some(first), Some(last)) = (self.list.first(), self.list.last()) else {
             return Ok((0, 0));

@@ -1,5 +1,6 @@
-//! Reads the messages of a store for the dump, the message table and the message panel. Like the broker's own decoder, the dump stops
-//! reading a file at the first record that does not decode. The table continues at the next message, and has a row for the damaged range.
+//! Reads the messages of a store for the dump, the message table and the message panel. Like the
+//! broker's own decoder, the dump stops reading a file at the first record that does not decode.
+//! The table continues at the next message, and has a row for the damaged range.
 //!
 //! Whether recovery keeps a message comes from the recovery outcome.
 
@@ -38,7 +39,8 @@ use std::rc::Rc;
 /// One item that the scan of a file yields.
 enum DumpItem<'w> {
     Message(DecodedMessage<'w>),
-    /// The scan of a file has ended. The fields are the reason, named as in the dumps of real brokers, and the header values found there.
+    /// The scan of a file has ended. The fields are the reason, named as in the dumps of real
+    /// brokers, and the header values found there.
     End(&'static str, Vec<(&'static str, i64)>),
 }
 
@@ -48,11 +50,13 @@ struct DecodedMessage<'w> {
     frame: Frame,
     head: RecordHeaderAndBody<'w>,
     tail: TopicAndProperties<'w>,
-    /// The number of bytes that the fields take. It is less than the size in the frame if one of the two is damaged.
+    /// The number of bytes that the fields take. It is less than the size in the frame if one of
+    /// the two is damaged.
     fields_size: u64,
 }
 
-/// Returns true if the requested release supports IPv6 hosts, as all do since 4.6. Returns true if no release was requested.
+/// Returns true if the requested release supports IPv6 hosts, as all do since 4.6. Returns true if
+/// no release was requested.
 fn supports_ipv6_hosts(options: &RecoveryOptions) -> bool {
     let release = options.release.as_deref().map(Release::parse);
     release.is_none_or(|release| {
@@ -73,7 +77,8 @@ fn log_files(store: &Store) -> Vec<(StorePath, Rc<dyn ReadAt>)> {
         .collect()
 }
 
-/// Scans a file from the record at `from`. Returns the position at which to resume if `visit` stops the scan, and `None` at the end.
+/// Scans a file from the record at `from`. Returns the position at which to resume if `visit` stops
+/// the scan, and `None` at the end.
 fn scan_file(
     file: &dyn ReadAt,
     from: u64,
@@ -148,7 +153,8 @@ fn scan_end_for_invalid_frame(frame: Frame, left: u64) -> Option<DumpItem<'stati
     Some(DumpItem::End(why, size_and_magic_fields(frame)))
 }
 
-/// Decodes a message like `MessageDecoder.decode`. Returns `None` if a field extends past the record or a port is invalid.
+/// Decodes a message like `MessageDecoder.decode`. Returns `None` if a field extends past the
+/// record or a port is invalid.
 fn decode(bytes: &[u8], frame: Frame, v6_hosts: bool) -> Option<DecodedMessage<'_>> {
     let total = pos_of(i64::from(frame.total_size));
     let bytes = bytes.get(..usize_of(total)).unwrap_or(bytes);
@@ -177,8 +183,9 @@ impl<'w> DecodedMessage<'w> {
     }
 }
 
-/// Passes every message of the commit log to `line` as a JSON object, decoded as the broker's own decoder does. Each file ends at the
-/// first record that does not decode, with an object that gives the reason.
+/// Passes every message of the commit log to `line` as a JSON object, decoded as the broker's own
+/// decoder does. Each file ends at the first record that does not decode, with an object that gives
+/// the reason.
 pub fn dump(
     store: &Store,
     options: &RecoveryOptions,
@@ -199,7 +206,8 @@ pub fn dump(
     Ok(())
 }
 
-/// Visits every message of the commit log with its physical offset and its bytes. Files whose name is not an offset are skipped.
+/// Visits every message of the commit log with its physical offset and its bytes. Files whose name
+/// is not an offset are skipped.
 pub fn for_each_message(
     store: &Store,
     options: &RecoveryOptions,
@@ -268,14 +276,16 @@ fn message_json(decoded: &DecodedMessage<'_>, name: &str, at: u64) -> Json {
     })
 }
 
-/// Returns the message id, which is the store host and the physical offset in hex (`createMessageId`).
+/// Returns the message id, which is the store host and the physical offset in hex
+/// (`createMessageId`).
 fn message_id(host: Host<'_>, physical_offset: i64) -> String {
     let bytes = host.0.iter().copied().chain(physical_offset.to_be_bytes());
     bytes.map(|byte| format!("{byte:02X}")).collect()
 }
 
-/// Searches the log from the position `from` for messages that match `filter`. The search stops after about `budget` bytes, or when `hit`
-/// returns false. `hit` receives each match's position, the number of log bytes before it, and its table row.
+/// Searches the log from the position `from` for messages that match `filter`. The search stops
+/// after about `budget` bytes, or when `hit` returns false. `hit` receives each match's position,
+/// the number of log bytes before it, and its table row.
 pub fn search(
     BrowseContext {
         store,
@@ -373,7 +383,8 @@ impl LogFile<'_> {
         Ok(inspect::nearest_message_start(self.file, base, first)?.unwrap_or(0))
     }
 
-    /// Returns the position of the first message in `from..end` that stores its real offset, which is how the export finds it too.
+    /// Returns the position of the first message in `from..end` that stores its real offset, which
+    /// is how the export finds it too.
     fn next_message(&self, from: u64, end: u64) -> Result<Option<u64>, ReadError> {
         let Some(base) = self.base else {
             return Ok(None);
@@ -382,7 +393,8 @@ impl LogFile<'_> {
         Ok((next < end).then_some(next))
     }
 
-    /// Visits the rows from position `from` on. Returns the position at which to resume if `visit` stops the scan, and `None` at the end.
+    /// Visits the rows from position `from` on. Returns the position at which to resume if `visit`
+    /// stops the scan, and `None` at the end.
     fn visit_rows(
         &self,
         mut from: u64,
@@ -433,8 +445,8 @@ impl LogFile<'_> {
         }
     }
 
-    /// If a message follows the row at which the decoder stopped, turns that row into the damaged range before the message, and returns the
-    /// message's position.
+    /// If a message follows the row at which the decoder stopped, turns that row into the damaged
+    /// range before the message, and returns the message's position.
     fn extend_to_next_message(&self, row: &mut MessageRow) -> Result<Option<u64>, ReadError> {
         if matches!(&row.what, RowContent::End(why) if why == "blank") {
             return Ok(None);
@@ -506,7 +518,8 @@ fn message_of(decoded: &DecodedMessage<'_>) -> Message {
     }
 }
 
-/// Returns the defects of a message: a failure of the broker's own check, and a stored offset that is not the real one.
+/// Returns the defects of a message: a failure of the broker's own check, and a stored offset that
+/// is not the real one.
 fn message_defects(
     decoded: &DecodedMessage<'_>,
     log_offset: Option<i64>,
@@ -540,7 +553,8 @@ fn message_defects(
     found
 }
 
-/// Reads messages by log offset. Like the broker, it computes the file name from the offset and the configured file size.
+/// Reads messages by log offset. Like the broker, it computes the file name from the offset and the
+/// configured file size.
 pub(crate) struct MessageReader<'s> {
     pub(crate) store: &'s Store,
     dir: StorePath,
@@ -558,7 +572,8 @@ pub(crate) enum MessageLookup<'l> {
     Message(Box<LocatedMessage<'l>>),
 }
 
-/// A message that was read by log offset, with the fields that queue and index entries are checked against.
+/// A message that was read by log offset, with the fields that queue and index entries are checked
+/// against.
 pub(crate) struct LocatedMessage<'l> {
     pub target: TargetMessage,
     pub size: i32,

@@ -1,7 +1,9 @@
-//! Shows the recovered broker as consumers see it: where each queue begins and ends, and what a pull returns.
+//! Shows the recovered broker as consumers see it: where each queue begins and ends, and what a
+//! pull returns.
 //!
 //! This needs the broker's in-memory state, because `minLogicOffset` is not stored in any file.
-//! Source: `DefaultMessageStore#getMessage`, `#getMessageStoreTimeStamp`, `ConsumeQueue#getIndexBuffer`, `CommitLog#getMessage`.
+//! Source: `DefaultMessageStore#getMessage`, `#getMessageStoreTimeStamp`,
+//! `ConsumeQueue#getIndexBuffer`, `CommitLog#getMessage`.
 
 use crate::broker::RecoveryResult;
 use crate::contents::consumer_offsets::LogEnds;
@@ -40,7 +42,8 @@ pub(crate) struct BrokerStateAfterStartup {
 }
 
 impl BrokerStateAfterStartup {
-    /// Returns the queues in RocksDB as equivalent queue files, each with its path and its write position.
+    /// Returns the queues in RocksDB as equivalent queue files, each with its path and its write
+    /// position.
     pub fn rocksdb_queues_as_files(&self, disk: &Overlay) -> Vec<(StorePath, Rc<dyn ReadAt>, u64)> {
         let in_rocksdb = self.queues.iter();
         let in_rocksdb = in_rocksdb.filter(|queue| queue.next_in_rocksdb.is_some());
@@ -69,7 +72,8 @@ pub(crate) struct RunningBroker<'r> {
     pub disk: &'r Overlay,
     /// False if startup hangs, so that the broker never opens its port.
     pub serves: bool,
-    /// True for releases up to 4.9.3. They reset a consumer that is past the end of a queue to offset 0, if the queue still begins at 0.
+    /// True for releases up to 4.9.3. They reset a consumer that is past the end of a queue to
+    /// offset 0, if the queue still begins at 0.
     pub resets_overflow_to_zero: bool,
 }
 
@@ -81,7 +85,8 @@ pub(crate) struct PullResult {
     pub first_reset: Option<OffsetReset>,
 }
 
-/// The outcome of a consumer's repeated pulls: a message, a wait for new messages, or an endless loop.
+/// The outcome of a consumer's repeated pulls: a message, a wait for new messages, or an endless
+/// loop.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum PullOutcome {
     /// The consumer receives the message at this queue offset first.
@@ -102,7 +107,8 @@ pub(crate) enum OffsetReset {
     Start,
 }
 
-/// The number of pull responses without a message after which a consumer counts as being in an endless loop.
+/// The number of pull responses without a message after which a consumer counts as being in an
+/// endless loop.
 const MAX_REDIRECTS: usize = 1 << 16;
 
 impl<'r> RunningBroker<'r> {
@@ -125,7 +131,8 @@ impl<'r> RunningBroker<'r> {
         self.memory.queues.iter().map(|queue| &queue.key)
     }
 
-    /// Returns the minimum and maximum offsets of a queue. A missing queue is empty, because the broker creates it on first use.
+    /// Returns the minimum and maximum offsets of a queue. A missing queue is empty, because the
+    /// broker creates it on first use.
     pub fn offset_range(&self, topic: &str, id: i32) -> LogEnds {
         let queue = self.queue(topic, id);
         queue.map_or_else(LogEnds::default, |queue| LogEnds {
@@ -190,7 +197,8 @@ impl<'r> RunningBroker<'r> {
             .map(|unit| unit.offset))
     }
 
-    /// Counts the messages that a consumer receives in a range of queue offsets. Those in a missing log file do not count.
+    /// Counts the messages that a consumer receives in a range of queue offsets. Those in a missing
+    /// log file do not count.
     pub fn count_deliverable(
         &self,
         topic: &str,
@@ -211,7 +219,8 @@ impl<'r> RunningBroker<'r> {
         Ok(given)
     }
 
-    /// Finds by binary search the first queue offset in `from..to` for which `is_later` is true. Returns `to` if there is none.
+    /// Finds by binary search the first queue offset in `from..to` for which `is_later` is true.
+    /// Returns `to` if there is none.
     pub fn first_offset_where(
         &self,
         (from, to): (i64, i64),
@@ -219,7 +228,8 @@ impl<'r> RunningBroker<'r> {
     ) -> Result<i64, ReadError> {
         let (mut from, mut to) = (from, to);
         while from < to {
-            // A damaged file name can make the offsets negative. `midpoint` then rounds up, so keep the result below `to`.
+            // A damaged file name can make the offsets negative. `midpoint` then rounds up, so keep
+            // the result below `to`.
             let middle = from.midpoint(to).min(to.saturating_sub(1));
             if is_later(middle)? {
                 to = middle
@@ -271,7 +281,8 @@ impl<'r> RunningBroker<'r> {
         })
     }
 
-    /// Searches one queue file for the first entry at or after `from` that yields a message. The inner error is the offset to try next.
+    /// Searches one queue file for the first entry at or after `from` that yields a message. The
+    /// inner error is the offset to try next.
     fn first_message_in_file(
         &self,
         topic: &str,
@@ -320,13 +331,15 @@ impl<'r> RunningBroker<'r> {
             .get(self.memory.queues.find(topic.as_bytes(), id)?)
     }
 
-    /// Returns the entry at a queue offset, unless it is below the minimum offset (`getIndexBuffer`).
+    /// Returns the entry at a queue offset, unless it is below the minimum offset
+    /// (`getIndexBuffer`).
     pub fn unit(&self, topic: &str, id: i32, number: i64) -> Result<Option<Unit>, ReadError> {
         let queue = self.queue(topic, id);
         self.read_queue_entry(queue.and_then(|queue| locate_entry(queue, number)))
     }
 
-    /// Returns the entry at a queue offset even if it is below the minimum offset, as long as its file still exists.
+    /// Returns the entry at a queue offset even if it is below the minimum offset, as long as its
+    /// file still exists.
     pub fn entry_ignoring_min_offset(
         &self,
         topic: &str,
@@ -350,8 +363,8 @@ impl<'r> RunningBroker<'r> {
         Ok(consume_queue::parse_queue_entry(&mut Cursor::whole(&bytes), &mut ()).ok())
     }
 
-    /// Returns the log file and the position that an entry points to, if that range is written. Like `CommitLog#getMessage`, it does not
-    /// validate the bytes.
+    /// Returns the log file and the position that an entry points to, if that range is written.
+    /// Like `CommitLog#getMessage`, it does not validate the bytes.
     pub fn locate_message(&self, unit: Unit) -> Option<(&'r MappedFile, u64)> {
         let log = &self.memory.log;
         let file = log.find(unit.offset, unit.offset == 0)?;

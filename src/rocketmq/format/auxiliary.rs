@@ -1,16 +1,18 @@
-//! Recognises the auxiliary stores that may exist next to the commit log, consume queues and index, by their paths.
+//! Recognises the auxiliary stores that may exist next to the commit log, consume queues and index,
+//! by their paths.
 //!
 //! [`crate::rocketmq::open::auxiliary`] reports those whose recovery is not simulated.
 
 use super::dledger;
 use crate::store::StorePath;
 
-/// A kind of auxiliary store: data in the store directory other than the commit log, file-based queues and index.
+/// A kind of auxiliary store: data in the store directory other than the commit log, file-based
+/// queues and index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum AuxiliaryStore {
     RocksDbQueues,
-    /// The RocksDB database in `rocksdbstore/`, which 5.5 creates at every startup. Settings can move the index, timers and transactions
-    /// into this database.
+    /// The RocksDB database in `rocksdbstore/`, which 5.5 creates at every startup. Settings can
+    /// move the index, timers and transactions into this database.
     RocksDb,
     BatchQueue,
     QueueExtension,
@@ -20,7 +22,8 @@ pub enum AuxiliaryStore {
     TimerCheckpoint,
     Compaction,
     TieredStorage,
-    /// Commit log files in a directory not named `commitlog`; see [`crate::rocketmq::open::log_roots`].
+    /// Commit log files in a directory not named `commitlog`; see
+    /// [`crate::rocketmq::open::log_roots`].
     LogElsewhere,
 }
 
@@ -45,7 +48,8 @@ impl AuxiliaryStore {
     /// Classifies a file by the components of its path within the store.
     pub fn from_path(parts: &[&str]) -> Option<Self> {
         Some(match parts {
-            // RocksDB keeps its files in `consumequeue/`, next to the topic directories, unless a setting gives it a separate directory.
+            // RocksDB keeps its files in `consumequeue/`, next to the topic directories, unless a
+            // setting gives it a separate directory.
             ["consumequeue", name] if is_rocksdb_file(name) => Self::RocksDbQueues,
             ["consumequeue_rocksdb" | "consumequeue_r", ..] => Self::RocksDbQueues,
             ["rocksdbstore", ..] => Self::RocksDb,
@@ -53,7 +57,8 @@ impl AuxiliaryStore {
             ["consumequeue_ext", _, _, ..] => Self::QueueExtension,
             [group, "data" | "index", ..] if group.starts_with("dledger-") => Self::DLedger,
             [group, _] if group.starts_with("dledger-") => Self::DLedger,
-            // With timerWheelSnapshotFlush (5.5), each flush writes a new file named timerwheel.OFFSET.
+            // With timerWheelSnapshotFlush (5.5), each flush writes a new file named
+            // timerwheel.OFFSET.
             [name] if *name == "timerwheel" || name.starts_with("timerwheel.") => Self::TimerWheel,
             ["timerlog", _] => Self::TimerLog,
             ["config", "timercheck"] => Self::TimerCheckpoint,
@@ -70,7 +75,8 @@ impl AuxiliaryStore {
     }
 }
 
-/// Returns true for the name of a RocksDB file, such as `CURRENT`, `MANIFEST-000004` or `000012.sst`.
+/// Returns true for the name of a RocksDB file, such as `CURRENT`, `MANIFEST-000004` or
+/// `000012.sst`.
 fn is_rocksdb_file(name: &str) -> bool {
     let is_numbered = |suffix: &str| {
         name.strip_suffix(suffix).is_some_and(|number| {

@@ -1,4 +1,5 @@
-//! An entry (unit) of a batch consume queue, which locates a batch of messages in the commit log. 46 bytes, big-endian.
+//! An entry (unit) of a batch consume queue, which locates a batch of messages in the commit log.
+//! 46 bytes, big-endian.
 //!
 //! | offset | size | field | meaning |
 //! |---|---|---|---|
@@ -11,8 +12,8 @@
 //! | 38 | 4 | compactedOffset | |
 //! | 42 | 4 | reserved | |
 //!
-//! An entry counts as written if and only if offset ≥ 0, size > 0, msgBaseOffset ≥ 0 and batchSize > 0. Source: `BatchConsumeQueue` (5.0),
-//! `CQ_STORE_UNIT_SIZE`.
+//! An entry counts as written if and only if offset ≥ 0, size > 0, msgBaseOffset ≥ 0 and
+//! batchSize > 0. Source: `BatchConsumeQueue` (5.0), `CQ_STORE_UNIT_SIZE`.
 
 use crate::decode::{Cursor, CursorError, Fields, Value};
 

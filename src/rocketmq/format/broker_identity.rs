@@ -1,6 +1,8 @@
-//! `brokerIdentity` (since 5.1.1) identifies a node in controller mode. It has one line: `CLUSTER#BROKER#ID`.
+//! `brokerIdentity` (since 5.1.1) identifies a node in controller mode. It has one line:
+//! `CLUSTER#BROKER#ID`.
 //!
-//! `brokerIdentity-temp` appends a check code, `#ADDRESS;TIME`, and holds an id that was requested but not yet granted.
+//! `brokerIdentity-temp` appends a check code, `#ADDRESS;TIME`, and holds an id that was requested
+//! but not yet granted.
 //!
 //! Source: `BrokerMetadata`, `TempBrokerMetadata`.
 
@@ -14,10 +16,12 @@ pub struct BrokerIdentity {
     pub id: i64,
 }
 
-/// Parses an identity file. Returns `None` if the broker would treat it as absent and request an id from the controller.
+/// Parses an identity file. Returns `None` if the broker would treat it as absent and request an id
+/// from the controller.
 pub fn parse_identity(bytes: &[u8], is_temporary: bool) -> Option<BrokerIdentity> {
     let text = java::string(bytes);
-    // Trim trailing `#` separators first, because the broker's `String#split` drops trailing empty fields.
+    // Trim trailing `#` separators first, because the broker's `String#split` drops trailing empty
+    // fields.
     let parts: Vec<&str> = text.trim_end_matches('#').split('#').collect();
     let [cluster, broker, id, code @ ..] = parts.as_slice() else {
         return None;

@@ -1,5 +1,5 @@
-//! The `checkpoint` file records the store time up to which data is known to be flushed. It is one page long and holds big-endian longs:
-//! three in 4.9, six in 5.5.
+//! The `checkpoint` file records the store time up to which data is known to be flushed. It is one
+//! page long and holds big-endian longs: three in 4.9, six in 5.5.
 //!
 //! | offset | size | field | meaning |
 //! |---|---|---|---|
@@ -56,7 +56,8 @@ pub fn parse_checkpoint(
 }
 
 impl Checkpoint {
-    /// Returns the earlier of the checkpoint's commit log and consume queue timestamps, minus three seconds (`getMinTimestamp`).
+    /// Returns the earlier of the checkpoint's commit log and consume queue timestamps, minus three
+    /// seconds (`getMinTimestamp`).
     pub fn min_timestamp(&self) -> i64 {
         self.physic_msg_timestamp
             .min(self.logics_msg_timestamp)
@@ -64,7 +65,8 @@ impl Checkpoint {
             .max(0)
     }
 
-    /// Returns the earlier of [`Self::min_timestamp`] and the index timestamp (`getMinTimestampIndex`).
+    /// Returns the earlier of [`Self::min_timestamp`] and the index timestamp
+    /// (`getMinTimestampIndex`).
     pub fn min_timestamp_index(&self) -> i64 {
         self.min_timestamp().min(self.index_msg_timestamp)
     }

@@ -1,5 +1,5 @@
-//! A consume queue entry, which the broker calls a unit, locates one message in the commit log. 20 bytes, big-endian; entry *n* is at byte
-//! 20 *n*.
+//! A consume queue entry, which the broker calls a unit, locates one message in the commit log. 20
+//! bytes, big-endian; entry *n* is at byte 20 *n*.
 //!
 //! | offset | size | field | meaning |
 //! |---|---|---|---|
@@ -7,9 +7,9 @@
 //! | 8 | 4 | size | its total size |
 //! | 12 | 8 | tagsCode | hash of the tag; for a delayed message the time it is due |
 //!
-//! An all-zero entry is unwritten. If a queue starts in the middle of its first file, the broker pads the front of that file with
-//! `(0, 2147483647, 0)` entries.
-//! Source: `ConsumeQueue` (4.9), `CQ_STORE_UNIT_SIZE`.
+//! An all-zero entry is unwritten. If a queue starts in the middle of its first file, the broker
+//! pads the front of that file with `(0, 2147483647, 0)` entries. Source: `ConsumeQueue` (4.9),
+//! `CQ_STORE_UNIT_SIZE`.
 
 use crate::decode::{Cursor, CursorError, Fields, Value};
 use serde::{Deserialize, Serialize};
@@ -46,8 +46,8 @@ impl Unit {
         bytes
     }
 
-    /// Returns true if the entry's offset is not negative and its size is positive. The broker stops reading a queue at the first invalid
-    /// entry.
+    /// Returns true if the entry's offset is not negative and its size is positive. The broker
+    /// stops reading a queue at the first invalid entry.
     pub fn is_valid(self) -> bool {
         self.offset >= 0 && self.size > 0
     }

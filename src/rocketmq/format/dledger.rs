@@ -13,7 +13,8 @@
 //! | 44 | 4 | bodySize | |
 //! | 48 | n | body | |
 //!
-//! DLedger's index has a 32-byte unit per entry, which repeats magic, pos, size, index and term, in that order.
+//! DLedger's index has a 32-byte unit per entry, which repeats magic, pos, size, index and term, in
+//! that order.
 //!
 //! Source: `DLedgerEntryCoder`, `DLedgerEntry` (0.3.3).
 
@@ -69,21 +70,24 @@ impl EntryHeader {
     }
 }
 
-/// Returns the log offset at which an entry ends, according to its 32-byte record (unit) in DLedger's index.
+/// Returns the log offset at which an entry ends, according to its 32-byte record (unit) in
+/// DLedger's index.
 pub fn entry_end_from_index_record(unit: &[u8]) -> Result<i64, CursorError> {
     let mut cursor = Cursor::whole(unit);
     cursor.take(4)?;
     Ok(cursor.i64()?.wrapping_add(cursor.i32()?.into()))
 }
 
-/// Returns the valid DLedger entry header at the start of `bytes`, if any. A plain commit log record never passes this check, so a scanner
-/// that skips the header cannot skip part of a message.
+/// Returns the valid DLedger entry header at the start of `bytes`, if any. A plain commit log
+/// record never passes this check, so a scanner that skips the header cannot skip part of a
+/// message.
 pub fn parse_valid_entry_header(bytes: &[u8]) -> Option<EntryHeader> {
     let found = parse_entry_header(&mut Cursor::whole(bytes), &mut ()).ok();
     found.filter(|entry| entry.magic == MAGIC && entry.has_consistent_size())
 }
 
-/// Returns true if `bytes` begin with the end-of-file filler. `left` is the number of bytes that remain in the file.
+/// Returns true if `bytes` begin with the end-of-file filler. `left` is the number of bytes that
+/// remain in the file.
 pub fn is_filler(bytes: &[u8], left: u64) -> bool {
     let mut cursor = Cursor::whole(bytes);
     cursor.i32() == Ok(FILLER_MAGIC)
@@ -92,8 +96,8 @@ pub fn is_filler(bytes: &[u8], left: u64) -> bool {
             .is_ok_and(|size| u64::try_from(size) == Ok(left))
 }
 
-/// Returns how many bytes at the start of `bytes` belong to DLedger and not to a message: an entry header whose `pos` equals `offset`, or
-/// the padding at the end of a file.
+/// Returns how many bytes at the start of `bytes` belong to DLedger and not to a message: an entry
+/// header whose `pos` equals `offset`, or the padding at the end of a file.
 pub fn header_or_padding_len(bytes: &[u8], offset: i64, left: u64) -> Option<u64> {
     match parse_valid_entry_header(bytes) {
         Some(entry) => (entry.pos == offset).then_some(BODY_AT),

@@ -1,4 +1,5 @@
-//! `epochFileCheckpoint` (controller mode, since 5.0) records the log offset at which each master began to write. It is a text file.
+//! `epochFileCheckpoint` (controller mode, since 5.0) records the log offset at which each master
+//! began to write. It is a text file.
 //!
 //! | line | meaning |
 //! |---|---|
@@ -6,8 +7,9 @@
 //! | 2 | CRC-32 of the following lines with the top bit cleared; 0 disables the check |
 //! | 3 … | `EPOCH-OFFSET`: an epoch number and its start offset |
 //!
-//! The file is valid if (1) it is UTF-8, (2) all numbers parse, (3) the epoch count matches and (4) the CRC matches. The broker handles a
-//! failure of (2) differently from the others; see [`EpochFileError`]. Source: `CheckpointFile`, `EpochEntrySerializer`.
+//! The file is valid if (1) it is UTF-8, (2) all numbers parse, (3) the epoch count matches and (4)
+//! the CRC matches. The broker handles a failure of (2) differently from the others; see
+//! [`EpochFileError`]. Source: `CheckpointFile`, `EpochEntrySerializer`.
 
 use crate::contents::epochs::Epochs;
 use crate::decode::crc::rocketmq_crc32;
@@ -17,9 +19,11 @@ use crate::decode::num::u64_of;
 /// The reason why an epoch file cannot be read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum EpochFileError {
-    /// The encoding, the epoch count or the CRC is wrong. The broker catches the `IOException` and tries the backup file.
+    /// The encoding, the epoch count or the CRC is wrong. The broker catches the `IOException` and
+    /// tries the backup file.
     Refused,
-    /// The line at byte `at` causes an uncaught `NumberFormatException`. An empty or all-zero file fails in this way too.
+    /// The line at byte `at` causes an uncaught `NumberFormatException`. An empty or all-zero file
+    /// fails in this way too.
     NoNumber { at: u64 },
 }
 
@@ -38,7 +42,8 @@ pub fn parse_epochs(bytes: &[u8]) -> Result<Epochs, EpochFileError> {
     for (at, line) in lines {
         checked.push_str(line);
         checked.push('\n');
-        // Trim trailing `-` separators first, because the broker's `String#split` drops trailing empty fields.
+        // Trim trailing `-` separators first, because the broker's `String#split` drops trailing
+        // empty fields.
         let parts: Vec<&str> = line.trim_end_matches('-').split('-').collect();
         if let [epoch, start] = parts.as_slice() {
             let epoch = java::parse_int(epoch).zip(java::parse_long(start));

@@ -1,12 +1,15 @@
-//! Parses the files in `config/` as the broker's JSON library (fastjson) does: `{"offsetTable":{"TopicA@group":{0:12}}}`.
+//! Parses the files in `config/` as the broker's JSON library (fastjson) does:
+//! `{"offsetTable":{"TopicA@group":{0:12}}}`.
 //!
-//! Numeric keys are unquoted. A byte order mark, comments, single quotes and missing commas are accepted, but characters after the value
-//! are not. A number may be quoted or have a fraction, so numbers must be read with `long` or `int`.
+//! Numeric keys are unquoted. A byte order mark, comments, single quotes and missing commas are
+//! accepted, but characters after the value are not. A number may be quoted or have a fraction, so
+//! numbers must be read with `long` or `int`.
 
 use crate::decode::java;
 use serde_json::{Map, Value};
 
-/// Parses a JSON object; blank text gives null. An error holds the byte offset at which the broker's parser fails.
+/// Parses a JSON object; blank text gives null. An error holds the byte offset at which the
+/// broker's parser fails.
 pub fn parse(text: &str) -> Result<Value, usize> {
     let unmarked = text.strip_prefix(BYTE_ORDER_MARK).unwrap_or(text);
     let blank = unmarked.trim_start_matches([' ', '\n', '\r', '\t', '\x0c', '\x08']);
@@ -23,7 +26,8 @@ pub fn parse(text: &str) -> Result<Value, usize> {
     }
 }
 
-/// Converts a value to a Java `Long`, or returns `None` where fastjson throws. A string may have thousands separators but no fraction.
+/// Converts a value to a Java `Long`, or returns `None` where fastjson throws. A string may have
+/// thousands separators but no fraction.
 pub(crate) fn long(value: &Value) -> Option<i64> {
     match value {
         Value::String(text) => java::parse_long(&text.replace(',', "")),
@@ -32,7 +36,8 @@ pub(crate) fn long(value: &Value) -> Option<i64> {
     }
 }
 
-/// Converts a value to a Java `Integer`. Unlike a `Long`, it may be a string with a fraction of zeros.
+/// Converts a value to a Java `Integer`. Unlike a `Long`, it may be a string with a fraction of
+/// zeros.
 pub(crate) fn int(value: &Value) -> Option<i32> {
     match value {
         Value::String(text) => int_key(text),
@@ -53,7 +58,8 @@ pub(crate) fn int_key(key: &str) -> Option<i32> {
 const END_OF_INPUT: char = '\x1a';
 const BYTE_ORDER_MARK: char = '\u{feff}';
 
-/// Parses damaged JSON and returns the part before the first syntax error. Of a partly written file, that is often nearly everything.
+/// Parses damaged JSON and returns the part before the first syntax error. Of a partly written
+/// file, that is often nearly everything.
 pub fn salvage(text: &str) -> Value {
     let mut reader = Parser::new(text);
     reader.accepts_truncation = true;
@@ -65,11 +71,13 @@ pub fn salvage(text: &str) -> Value {
 struct Parser<'t> {
     text: &'t str,
     at: usize,
-    /// If true, an object or array that is still open where a truncated file ends is treated as closed.
+    /// If true, an object or array that is still open where a truncated file ends is treated as
+    /// closed.
     accepts_truncation: bool,
 }
 
-/// The nesting limit, which protects the stack from malicious input. No real configuration file reaches it.
+/// The nesting limit, which protects the stack from malicious input. No real configuration file
+/// reaches it.
 const MAX_DEPTH: u32 = 64;
 
 type ParseResult<T = ()> = Result<T, ()>;
@@ -95,7 +103,8 @@ impl<'t> Parser<'t> {
         self.at = self.at.saturating_add(1);
     }
 
-    /// Skips whitespace and comments. NUL counts as whitespace, so a file that a crash padded with zeros still parses.
+    /// Skips whitespace and comments. NUL counts as whitespace, so a file that a crash padded with
+    /// zeros still parses.
     fn skip_whitespace(&mut self) {
         loop {
             match self.text.as_bytes().get(self.at..) {
@@ -107,7 +116,8 @@ impl<'t> Parser<'t> {
         }
     }
 
-    /// Skips the comment that begins here. Without its `end`, a comment runs to the end of the text.
+    /// Skips the comment that begins here. Without its `end`, a comment runs to the end of the
+    /// text.
     fn skip_comment(&mut self, end: &str) {
         let inside = self.text.get(self.at.saturating_add(2)..);
         let rest = inside.and_then(|inside| inside.split_once(end));
@@ -171,7 +181,8 @@ impl<'t> Parser<'t> {
         }
         self.advance();
         let value = self.parse_value(depth.saturating_add(1))?;
-        // Discard a number at the very end of a truncated file, because some of its digits may be missing.
+        // Discard a number at the very end of a truncated file, because some of its digits may be
+        // missing.
         let is_torn = matches!(self.peek(), None | Some(0));
         if self.accepts_truncation && is_torn && value.is_number() {
             return Err(());
@@ -240,8 +251,8 @@ impl<'t> Parser<'t> {
     }
 }
 
-/// Resolves JSON escapes, and returns text with an invalid escape unchanged. Topic and group names need escapes only for quotes and
-/// slashes.
+/// Resolves JSON escapes, and returns text with an invalid escape unchanged. Topic and group names
+/// need escapes only for quotes and slashes.
 fn unescaped(text: &str) -> String {
     if !text.contains('\\') {
         return text.to_owned();
@@ -259,7 +270,8 @@ fn bare_token_value(word: &str) -> Value {
     }
 }
 
-/// Parses a number such as `12`, `12L`, `12.0` or `1.2e1`. The fraction is discarded, because all numbers that recovery uses are integers.
+/// Parses a number such as `12`, `12L`, `12.0` or `1.2e1`. The fraction is discarded, because all
+/// numbers that recovery uses are integers.
 fn integer_part(word: &str) -> Option<i64> {
     let number = word.strip_suffix(['L', 'S', 'B', 'F', 'D']).unwrap_or(word);
     if number.contains(['e', 'E']) {

@@ -11,8 +11,8 @@
 //! | 40 | 4 × slots | slot | number of the newest entry with that hash, 0 none |
 //! | 40 + 4 × slots | 20 × entries | entry | keyHash 4, phyOffset 8, timeDiff 4 (seconds since beginTimestamp), prevIndex 4 |
 //!
-//! Entry 0 is never used. The file does not record its slot and entry counts; they come from the broker's settings.
-//! Source: `IndexHeader`, `IndexFile` (4.9).
+//! Entry 0 is never used. The file does not record its slot and entry counts; they come from the
+//! broker's settings. Source: `IndexHeader`, `IndexFile` (4.9).
 
 use crate::decode::num::pos_of;
 use crate::decode::{Cursor, CursorError, Fields, Value};
@@ -82,8 +82,9 @@ pub fn parse_header(
     })
 }
 
-/// Reads only the header of an index file, or returns `None` if the file is too short. Reading further can be expensive: an index file that
-/// the simulation rebuilt would then generate all its entries.
+/// Reads only the header of an index file, or returns `None` if the file is too short. Reading
+/// further can be expensive: an index file that the simulation rebuilt would then generate all its
+/// entries.
 pub fn read_header(path: &StorePath, file: &dyn ReadAt) -> Result<Option<IndexHeader>, ReadError> {
     if file.size() < HEADER {
         return Ok(None);
@@ -100,7 +101,8 @@ impl IndexHeader {
         i64::from(self.index_count).saturating_sub(1).max(0)
     }
 
-    /// Updates the header for one more entry. `opens_slot` is true if the entry is the first in its hash slot.
+    /// Updates the header for one more entry. `opens_slot` is true if the entry is the first in its
+    /// hash slot.
     pub fn count(&mut self, phy_offset: i64, store_timestamp: i64, opens_slot: bool) {
         if self.index_count <= 1 {
             self.begin_phy_offset = phy_offset;
@@ -134,7 +136,8 @@ impl IndexHeader {
     }
 }
 
-/// An index file entry: a key hash, the offset of its message, and a link to the previous entry in the same slot.
+/// An index file entry: a key hash, the offset of its message, and a link to the previous entry in
+/// the same slot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct IndexEntry {
     pub key_hash: i32,
@@ -183,7 +186,8 @@ impl IndexEntry {
     }
 }
 
-/// Converts a key's Java hash code to the hash stored in the index (`IndexFile.indexKeyHashMethod`).
+/// Converts a key's Java hash code to the hash stored in the index
+/// (`IndexFile.indexKeyHashMethod`).
 pub fn key_hash(java_hash: i32) -> i32 {
     java_hash.checked_abs().unwrap_or(0)
 }

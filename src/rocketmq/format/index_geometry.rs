@@ -5,8 +5,9 @@ use super::layout::{FileRole, Layout};
 use crate::decode::num::{pos_of, usize_of};
 use crate::store::{Store, StorePath};
 
-/// Infers the slot and entry counts from the store's index files, by finding counts that put every entry in the slot of its hash.
-/// Returns `None` if a file has the default size or if no counts fit.
+/// Infers the slot and entry counts from the store's index files, by finding counts that put every
+/// entry in the slot of its hash. Returns `None` if a file has the default size or if no counts
+/// fit.
 pub fn infer_slot_and_entry_counts(
     store: &Store,
     layout: &Layout,
@@ -24,7 +25,8 @@ pub fn infer_slot_and_entry_counts(
             candidates.push((path, file.size(), header));
         }
     }
-    // Try the index files with the most entries first, because more entries rule out more wrong slot counts.
+    // Try the index files with the most entries first, because more entries rule out more wrong
+    // slot counts.
     candidates.sort_by_key(|(_, _, header)| std::cmp::Reverse(header.index_count));
     candidates
         .iter()
@@ -32,18 +34,20 @@ pub fn infer_slot_and_entry_counts(
         .find_map(|(path, size, header)| search_slot_and_entry_counts(store, path, *size, header))
 }
 
-/// Finds the slot and entry counts of a small index file by trying every pair that matches its size. The slot count is right if, for every
-/// entry, slot `hash % slots` holds the number of that entry or of a later one.
+/// Finds the slot and entry counts of a small index file by trying every pair that matches its
+/// size. The slot count is right if, for every entry, slot `hash % slots` holds the number of that
+/// entry or of a later one.
 ///
-/// Entries are tested from the newest, which only one slot can hold, so nearly every wrong pair fails at its first entry.
+/// Entries are tested from the newest, which only one slot can hold, so nearly every wrong pair
+/// fails at its first entry.
 fn search_slot_and_entry_counts(
     store: &Store,
     path: &StorePath,
     size: u64,
     header: &IndexHeader,
 ) -> Option<(i32, i32)> {
-    /// The size of the largest index file whose slot count is searched for. Only test stores have other sizes than the default of 420 MB,
-    /// and their files are small.
+    /// The size of the largest index file whose slot count is searched for. Only test stores have
+    /// other sizes than the default of 420 MB, and their files are small.
     const MAX_SEARCHED: u64 = 64 << 20;
     let body = size.checked_sub(HEADER)?;
     let used = i64::from(header.index_count);
@@ -59,7 +63,8 @@ fn search_slot_and_entry_counts(
         Some(i32::from_be_bytes(four.try_into().ok()?))
     };
     let max_entries = body / ENTRY;
-    // A crafted file could make many pairs fail late. This limit keeps the search linear in the size of the file.
+    // A crafted file could make many pairs fail late. This limit keeps the search linear in the
+    // size of the file.
     let mut tests_left = max_entries.saturating_mul(8);
     (pos_of(used)..=max_entries)
         .rev()

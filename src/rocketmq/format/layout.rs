@@ -1,4 +1,5 @@
-//! The directory layout of a store (`StorePathConfigHelper`): the standard paths, and the role of each file.
+//! The directory layout of a store (`StorePathConfigHelper`): the standard paths, and the role of
+//! each file.
 
 use super::auxiliary::{AuxiliaryStore, is_dledger_data};
 use super::dledger;
@@ -9,7 +10,8 @@ use std::collections::BTreeMap;
 /// The purpose of a file in the store, as determined by its path.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FileRole {
-    /// A commit log file in [`log_dir`]. `start` is the offset in its name, or `None` if the name is not a number.
+    /// A commit log file in [`log_dir`]. `start` is the offset in its name, or `None` if the name
+    /// is not a number.
     CommitLog {
         start: Option<i64>,
     },
@@ -47,7 +49,8 @@ impl FileRole {
     }
 }
 
-/// Identifies a consume queue. Keys sort by topic and then by queue id, to match the order in the tests' state dumps of real brokers.
+/// Identifies a consume queue. Keys sort by topic and then by queue id, to match the order in the
+/// tests' state dumps of real brokers.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct QueueKey {
     pub topic: String,
@@ -55,8 +58,8 @@ pub struct QueueKey {
 }
 
 impl QueueKey {
-    /// Returns the queue's directory, such as `consumequeue/TopicA/0`. Like the broker, this builds the path from the parsed queue id, so
-    /// the files in a directory named `00` are never found.
+    /// Returns the queue's directory, such as `consumequeue/TopicA/0`. Like the broker, this builds
+    /// the path from the parsed queue id, so the files in a directory named `00` are never found.
     pub fn folder(&self) -> StorePath {
         consume_queue_dir()
             .join(&self.topic)
@@ -79,8 +82,8 @@ pub fn commit_log_dir() -> StorePath {
     StorePath::new("commitlog")
 }
 
-/// Returns the DLedger node directory, such as `dledger-n0`, if it holds the entire log. Returns `None` if another node directory or
-/// `commitlog/` also has log files.
+/// Returns the DLedger node directory, such as `dledger-n0`, if it holds the entire log. Returns
+/// `None` if another node directory or `commitlog/` also has log files.
 pub fn dledger_dir(store: &Store) -> Option<StorePath> {
     let has_files = |dir: &StorePath| store.list(dir).is_some_and(|files| !files.is_empty());
     let mut nodes = store.dirs().filter(|dir| {
@@ -127,7 +130,8 @@ pub fn abort_file() -> StorePath {
     StorePath::new(ABORT)
 }
 
-/// Returns the path at which 5.x saves the previous content of `abort` at startup. The broker never reads it.
+/// Returns the path at which 5.x saves the previous content of `abort` at startup. The broker never
+/// reads it.
 pub fn abort_backup_file() -> StorePath {
     StorePath::new("abort.bak")
 }
@@ -151,7 +155,8 @@ pub const ORDER_INFO: &str = "consumerOrderInfo.json";
 pub(crate) const TIMER_METRICS: &str = "timermetrics";
 pub const DELAY_OFFSETS: &str = "delayOffset.json";
 
-/// The directory in which a broadcasting client keeps its offsets: `~/.rocketmq_offsets/CLIENT/GROUP/offsets.json`.
+/// The directory in which a broadcasting client keeps its offsets:
+/// `~/.rocketmq_offsets/CLIENT/GROUP/offsets.json`.
 pub const CLIENT_OFFSETS: &str = ".rocketmq_offsets";
 
 /// Returns the directory of the broker's metadata files.
@@ -159,7 +164,8 @@ pub fn config_dir() -> StorePath {
     StorePath::new("config")
 }
 
-/// Returns true if the input includes the broker's metadata files. Without them nothing shows what was delivered or consumed.
+/// Returns true if the input includes the broker's metadata files. Without them nothing shows what
+/// was delivered or consumed.
 pub(crate) fn has_config(store: &Store) -> bool {
     let entries = store.list(&config_dir());
     entries.is_some_and(|entries| !entries.is_empty())
@@ -170,7 +176,8 @@ pub fn delay_offset_file() -> StorePath {
     config_dir().join(DELAY_OFFSETS)
 }
 
-/// Formats an offset as a file name of twenty digits, preceded by the sign if negative (`UtilAll.offset2FileName`).
+/// Formats an offset as a file name of twenty digits, preceded by the sign if negative
+/// (`UtilAll.offset2FileName`).
 pub fn file_name(offset: i64) -> String {
     if offset < 0 {
         format!("-{:020}", offset.unsigned_abs())
@@ -229,8 +236,8 @@ fn role_of_path(path: &StorePath) -> FileRole {
             start: java::parse_long(name),
         },
         ["consumequeue", topic, queue, name] => match java::parse_int(queue) {
-            // Only the canonical spelling of a queue id counts. The broker parses a folder named `00` as queue 0, but loads the files in
-            // `0`.
+            // Only the canonical spelling of a queue id counts. The broker parses a folder named
+            // `00` as queue 0, but loads the files in `0`.
             Some(id) if id.to_string() == *queue => FileRole::Queue {
                 queue: QueueKey {
                     topic: (*topic).to_owned(),
@@ -251,7 +258,8 @@ fn role_of_path(path: &StorePath) -> FileRole {
     }
 }
 
-/// Returns true if the broker reads this path or something below it. The deepest such path is `consumequeue/TOPIC/QUEUE/FILE`.
+/// Returns true if the broker reads this path or something below it. The deepest such path is
+/// `consumequeue/TOPIC/QUEUE/FILE`.
 pub fn is_read(path: &StorePath) -> bool {
     let mut path = path.clone();
     (0..4).any(|_| {
@@ -266,7 +274,8 @@ pub fn is_root(store: &Store, dir: &StorePath) -> bool {
     let has = |inner: StorePath| store.is_dir(&dir.join(inner.as_str()));
     let is_node =
         |name: &str| name.starts_with("dledger-") && has(StorePath::new(name).join(dledger::DATA));
-    // Before 5.0, a broker creates no log or queue directory until it receives a message. Log files in `dir` itself are loose files.
+    // Before 5.0, a broker creates no log or queue directory until it receives a message. Log files
+    // in `dir` itself are loose files.
     let is_unused_store = || {
         let has_file = |name: StorePath| store.get(&dir.join(name.as_str())).is_some();
         let mut entries = store.list(dir).into_iter().flatten();
@@ -283,15 +292,16 @@ pub fn is_root(store: &Store, dir: &StorePath) -> bool {
             .is_some_and(|entries| entries.iter().any(|entry| is_node(&entry.name)))
 }
 
-/// Returns true if the store has RocksDB queues and no queue files. A broker with `rocksdbCQDoubleWriteEnable` has both.
+/// Returns true if the store has RocksDB queues and no queue files. A broker with
+/// `rocksdbCQDoubleWriteEnable` has both.
 pub fn queues_are_in_rocksdb(layout: &Layout) -> bool {
     let has = |wanted: fn(&FileRole) -> bool| layout.files().any(|(_, role)| wanted(role));
     has(|role| *role == FileRole::Beside(AuxiliaryStore::RocksDbQueues))
         && !has(|role| matches!(role, FileRole::Queue { .. }))
 }
 
-/// Returns true if the store has a DLedger log with entries. The log stays on disk after DLedger is disabled, so an explicit
-/// `enableDLegerCommitLog` setting takes priority over this result.
+/// Returns true if the store has a DLedger log with entries. The log stays on disk after DLedger is
+/// disabled, so an explicit `enableDLegerCommitLog` setting takes priority over this result.
 pub fn dledger_has_entries(store: &Store, layout: &Layout) -> bool {
     let mut data = layout.files().filter(|(path, role)| {
         **role == FileRole::Beside(AuxiliaryStore::DLedger) && is_dledger_data(path)

@@ -1,4 +1,5 @@
-//! A commit log record. Records are big-endian, follow each other without gaps, and never span two files.
+//! A commit log record. Records are big-endian, follow each other without gaps, and never span two
+//! files.
 //!
 //! | offset | size | field | meaning |
 //! |---|---|---|---|
@@ -23,10 +24,12 @@
 //! | … | 2 | propertiesLength | a negative length means 0 |
 //! | … | … | properties | name, byte 01, value; pairs are separated by byte 02, and a trailing separator is optional |
 //!
-//! Parsing has three stages, because the broker validates between them: [`parse_size_and_magic`] (size and magic),
-//! [`parse_header_and_body`] (up to and including the body) and [`parse_topic_and_properties`] (topic and properties).
+//! Parsing has three stages, because the broker validates between them: [`parse_size_and_magic`]
+//! (size and magic), [`parse_header_and_body`] (up to and including the body) and
+//! [`parse_topic_and_properties`] (topic and properties).
 //!
-//! Source: `CommitLog.MessageExtEncoder`, `MessageDecoder`; since 5.0 `MessageExtEncoder`, `MessageVersion`.
+//! Source: `CommitLog.MessageExtEncoder`, `MessageDecoder`; since 5.0 `MessageExtEncoder`,
+//! `MessageVersion`.
 
 use crate::decode::num::long_of;
 use crate::decode::{Cursor, CursorError, Fields, Value, java, num};
@@ -38,7 +41,8 @@ use std::borrow::Cow;
 pub const MESSAGE_MAGIC: i32 = -626_843_481;
 /// `MessageDecoder.MESSAGE_MAGIC_CODE_V2`, from 5.0 on: for topics longer than 127 bytes.
 pub const MESSAGE_MAGIC_V2: i32 = -626_843_477;
-/// The magic code of the padding record that fills the unused end of a commit log file (`CommitLog.BLANK_MAGIC_CODE`).
+/// The magic code of the padding record that fills the unused end of a commit log file
+/// (`CommitLog.BLANK_MAGIC_CODE`).
 pub const BLANK_MAGIC: i32 = -875_286_124;
 
 /// The size of a record without its hosts, body, topic, topic length and properties.
@@ -74,7 +78,8 @@ impl MessageVersion {
     }
 }
 
-/// The position of `magicCode` in a record. The `*_AT` constants allow reading a field without parsing the record.
+/// The position of `magicCode` in a record. The `*_AT` constants allow reading a field without
+/// parsing the record.
 pub const MAGIC_AT: u64 = 4;
 pub const QUEUE_OFFSET_AT: u64 = 20;
 pub const PHYSICAL_OFFSET_AT: u64 = 28;
@@ -82,7 +87,8 @@ pub const SYS_FLAG_AT: u64 = 36;
 
 const BORN_HOST_V6: i32 = 1 << 4;
 const STORE_HOST_V6: i32 = 1 << 5;
-/// The `sysFlag` bits that mark a host as IPv6. Releases up to 4.5 ignore them and read every host as eight bytes.
+/// The `sysFlag` bits that mark a host as IPv6. Releases up to 4.5 ignore them and read every host
+/// as eight bytes.
 const V6_HOSTS: i32 = BORN_HOST_V6 | STORE_HOST_V6;
 const COMPRESSED: i32 = 1;
 const TRANSACTION: i32 = 3 << 2;
@@ -96,12 +102,13 @@ pub enum Transaction {
     Rollback,
 }
 
-/// The `sysFlag` of a filler record with which a storescope repair replaces a destroyed message, at the same queue offset. No broker
-/// uses or checks the upper sixteen bits.
+/// The `sysFlag` of a filler record with which a storescope repair replaces a destroyed message, at
+/// the same queue offset. No broker uses or checks the upper sixteen bits.
 pub(crate) const FILLER_FLAG: i32 = 0x5353 << 16;
 
-/// Returns true for a filler record that a storescope repair wrote over destroyed data. A placeholder has either `FILLER_FLAG` or, if
-/// it belongs to no queue, the flag of a rolled-back transaction. No broker writes either flag.
+/// Returns true for a filler record that a storescope repair wrote over destroyed data. A
+/// placeholder has either `FILLER_FLAG` or, if it belongs to no queue, the flag of a rolled-back
+/// transaction. No broker writes either flag.
 pub fn is_repair_filler(sys_flag: i32) -> bool {
     transaction(sys_flag) == Transaction::Rollback || sys_flag == FILLER_FLAG
 }
@@ -126,7 +133,8 @@ pub fn has_v6_host(sys_flag: i32) -> bool {
     sys_flag & V6_HOSTS != 0
 }
 
-/// Returns `sys_flag` as a release interprets it: the IPv6 bits are cleared unless the release supports `v6_hosts`.
+/// Returns `sys_flag` as a release interprets it: the IPv6 bits are cleared unless the release
+/// supports `v6_hosts`.
 pub fn host_flags(sys_flag: i32, v6_hosts: bool) -> i32 {
     if v6_hosts {
         sys_flag
@@ -150,8 +158,8 @@ pub fn store_timestamp_at(sys_flag: i32) -> u64 {
     num::pos_of(i64::from(born_host_len(sys_flag))).saturating_add(48)
 }
 
-/// Returns the total size that a record with these field lengths must have (`CommitLog.calMsgLength`). Negative body and property lengths
-/// count as 0.
+/// Returns the total size that a record with these field lengths must have
+/// (`CommitLog.calMsgLength`). Negative body and property lengths count as 0.
 pub fn expected_length(
     version: MessageVersion,
     sys_flag: i32,
@@ -168,12 +176,13 @@ pub fn expected_length(
         .wrapping_add(properties_len.max(0))
 }
 
-/// The reason why a record cannot be parsed. The variants correspond to the exceptions that Java throws.
+/// The reason why a record cannot be parsed. The variants correspond to the exceptions that Java
+/// throws.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RecordParseError {
     Stop(CursorError),
-    /// A field has a negative length or does not fit the `totalSize`-byte array that the broker copies it into
-    /// (`IndexOutOfBoundsException`).
+    /// A field has a negative length or does not fit the `totalSize`-byte array that the broker
+    /// copies it into (`IndexOutOfBoundsException`).
     Part {
         name: &'static str,
         len: i32,
@@ -196,10 +205,12 @@ pub fn find_magic(bytes: &[u8]) -> Option<usize> {
         .find(|at| matches!(bytes.get(at.saturating_add(3)), Some(0xa7 | 0xab)))
 }
 
-/// Finds the next plausible record start in damaged data, or returns `end`. `start` is the log offset of the file.
+/// Finds the next plausible record start in damaged data, or returns `end`. `start` is the log
+/// offset of the file.
 ///
-/// A candidate needs a magic code and a `physicalOffset` field that matches its position. A magic code alone can occur by chance, and the
-/// random size before it could cost a read of the entire file.
+/// A candidate needs a magic code and a `physicalOffset` field that matches its position. A magic
+/// code alone can occur by chance, and the random size before it could cost a read of the entire
+/// file.
 pub fn find_next_record(
     window: &mut ReadWindow<'_>,
     mut from: u64,
@@ -271,7 +282,8 @@ pub struct RecordHeaderAndBody<'a> {
 }
 
 impl RecordHeaderAndBody<'_> {
-    /// Returns true if both hosts have a valid port. A client fails to decode a message with an invalid one.
+    /// Returns true if both hosts have a valid port. A client fails to decode a message with an
+    /// invalid one.
     pub(crate) fn has_valid_ports(&self) -> bool {
         is_port(self.born_host.port()) && is_port(self.store_host.port())
     }
@@ -290,8 +302,9 @@ pub(crate) fn is_topic(bytes: &[u8]) -> bool {
 
 /// Parses the fields that follow the [`Frame`], up to and including the body.
 ///
-/// The broker copies each variable-length field into an array of `capacity` bytes, and a longer field is an error; `None` means no limit.
-/// With `with_body: false` the body is exempt from that limit, because dispatch skips the body.
+/// The broker copies each variable-length field into an array of `capacity` bytes, and a longer
+/// field is an error; `None` means no limit. With `with_body: false` the body is exempt from that
+/// limit, because dispatch skips the body.
 #[inline]
 pub fn parse_header_and_body<'a>(
     cursor: &mut Cursor<'a>,
@@ -302,7 +315,8 @@ pub fn parse_header_and_body<'a>(
     parse_head_for_release(cursor, capacity, with_body, true, fields)
 }
 
-/// Parses like [`parse_header_and_body`], but reads every host as eight bytes unless `v6_hosts` is set, as releases before 4.6 do.
+/// Parses like [`parse_header_and_body`], but reads every host as eight bytes unless `v6_hosts` is
+/// set, as releases before 4.6 do.
 #[inline(always)]
 pub fn parse_head_for_release<'a>(
     cursor: &mut Cursor<'a>,
@@ -401,10 +415,12 @@ pub fn parse_topic_and_properties<'a>(
     })
 }
 
-/// Iterates over the properties that have both a name and a value, in file order (`MessageDecoder.string2messageProperties`).
+/// Iterates over the properties that have both a name and a value, in file order
+/// (`MessageDecoder.string2messageProperties`).
 ///
-/// The broker keeps the last value of a repeated name. It decodes UTF-8 before splitting, but splitting the raw bytes gives the same
-/// result, because a malformed sequence never consumes a separator.
+/// The broker keeps the last value of a repeated name. It decodes UTF-8 before splitting, but
+/// splitting the raw bytes gives the same result, because a malformed sequence never consumes a
+/// separator.
 pub fn properties(bytes: &[u8]) -> PropertyIter<'_> {
     PropertyIter { rest: bytes }
 }
@@ -437,12 +453,13 @@ impl<'p> Iterator for PropertyIter<'p> {
     }
 }
 
-/// Returns the position of the first separator, searching eight bytes at a time. Names and values are too short to repay the setup cost of
-/// a SIMD search.
+/// Returns the position of the first separator, searching eight bytes at a time. Names and values
+/// are too short to repay the setup cost of a SIMD search.
 #[inline(always)]
 fn find_separator<const N: usize>(separators: [u8; N], bytes: &[u8]) -> Option<usize> {
     let eight = |byte| u64::from_le_bytes([byte; 8]);
-    // Finds a zero byte among eight with a bit trick: the lowest set bit of the result lies in the first zero byte of `word`.
+    // Finds a zero byte among eight with a bit trick: the lowest set bit of the result lies in the
+    // first zero byte of `word`.
     let zeros = |word: u64| word.wrapping_sub(eight(1)) & !word & eight(0x80);
     let (words, rest) = bytes.as_chunks::<8>();
     let mut at = 0usize;

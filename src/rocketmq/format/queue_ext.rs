@@ -1,7 +1,7 @@
 //! An entry (unit) of a consume queue extension file. Big-endian.
 //!
-//! With extensions enabled, a queue entry's `tagsCode` holds the address of its extension entry: the offset in the extension files minus
-//! 2^63. Every value up to −2147483649 is an address.
+//! With extensions enabled, a queue entry's `tagsCode` holds the address of its extension entry:
+//! the offset in the extension files minus 2^63. Every value up to −2147483649 is an address.
 //!
 //! | offset | size | field | meaning |
 //! |---|---|---|---|
@@ -58,7 +58,8 @@ impl ExtUnit {
         .concat()
     }
 
-    /// Returns how many bytes the broker reads for this entry. It uses the bitmap size and ignores the size field.
+    /// Returns how many bytes the broker reads for this entry. It uses the bitmap size and ignores
+    /// the size field.
     pub fn bytes_read(self) -> i32 {
         i32::from(Self::MIN_SIZE).saturating_add(self.bit_map_size.max(0).into())
     }
@@ -69,7 +70,8 @@ pub fn tags_code_for(offset: i64) -> Option<i64> {
     Some(offset.wrapping_add(i64::MIN)).filter(|code| *code <= LAST_ADDRESS)
 }
 
-/// Decodes a `tagsCode` into an offset in the extension files, or returns `None` for an ordinary tag hash (`isExtAddr`, `unDecorate`).
+/// Decodes a `tagsCode` into an offset in the extension files, or returns `None` for an ordinary
+/// tag hash (`isExtAddr`, `unDecorate`).
 pub fn extension_offset_from_tags_code(tags_code: i64) -> Option<i64> {
     (tags_code <= LAST_ADDRESS).then(|| tags_code.wrapping_sub(i64::MIN))
 }

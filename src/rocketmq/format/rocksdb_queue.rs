@@ -1,4 +1,5 @@
-//! Keys and values of consume queues in RocksDB (`storeType=defaultRocksDB`), which use two column families. Numbers are big-endian.
+//! Keys and values of consume queues in RocksDB (`storeType=defaultRocksDB`), which use two column
+//! families. Numbers are big-endian.
 //!
 //! | family | key | value |
 //! |---|---|---|
@@ -16,9 +17,11 @@ use crate::decode::num::usize_of;
 pub const UNITS: &str = "default";
 /// The column family of the minimum and maximum offsets.
 pub const OFFSETS: &str = "offset";
-/// The possible directories of the database. The second is used since 5.4 with `useSeparateStorePathForRocksdbCQ`.
+/// The possible directories of the database. The second is used since 5.4 with
+/// `useSeparateStorePathForRocksdbCQ`.
 pub const FOLDERS: [&str; 2] = ["consumequeue", "consumequeue_rocksdb"];
-/// The pseudo-topic under which the last dispatched offset is stored (`TopicValidator.RMQ_SYS_ROCKSDB_OFFSET_TOPIC`).
+/// The pseudo-topic under which the last dispatched offset is stored
+/// (`TopicValidator.RMQ_SYS_ROCKSDB_OFFSET_TOPIC`).
 const CHECKPOINT_TOPIC: &str = "CHECKPOINT_TOPIC";
 
 /// The commit log offset and queue offset of one message (`PhyAndCQOffset`).
@@ -33,7 +36,8 @@ pub struct PhyAndCqOffset {
 pub enum OffsetRecord {
     /// The last entry of a queue.
     Max(QueueKey, PhyAndCqOffset),
-    /// A queue's minimum offset as the broker last computed it: the first entry whose message was then still in the commit log.
+    /// A queue's minimum offset as the broker last computed it: the first entry whose message was
+    /// then still in the commit log.
     Min(QueueKey, PhyAndCqOffset),
     /// The end offset of the last dispatched message.
     End(i64),
@@ -86,7 +90,8 @@ fn parse_topic(key: &mut Cursor<'_>) -> Option<String> {
     Some(topic)
 }
 
-/// Decodes a record of the `offset` column family. Returns `None` for a malformed record, which the broker skips.
+/// Decodes a record of the `offset` column family. Returns `None` for a malformed record, which the
+/// broker skips.
 pub fn parse_offset_record(key: &[u8], value: &[u8]) -> Option<OffsetRecord> {
     let mut key = Cursor::whole(key);
     let topic = parse_topic(&mut key)?;

@@ -1,5 +1,6 @@
-//! The files of the timer wheel (since 5.0). `timerwheel` has a slot for each second of two weeks, `timerlog` has a record for each
-//! scheduled message, and `config/timercheck` records how far both are flushed. Big-endian.
+//! The files of the timer wheel (since 5.0). `timerwheel` has a slot for each second of two weeks,
+//! `timerlog` has a record for each scheduled message, and `config/timercheck` records how far both
+//! are flushed. Big-endian.
 //!
 //! | slot at | size | field | meaning |
 //! |---|---|---|---|
@@ -27,14 +28,16 @@ use crate::decode::num::u32_bits;
 use crate::decode::{Cursor, CursorError, Fields, Value};
 
 pub const SLOT: u64 = 32;
-/// The size of the wheel file: one slot per second for twice seven days. The broker rejects any other size.
+/// The size of the wheel file: one slot per second for twice seven days. The broker rejects any
+/// other size.
 pub const WHEEL_LENGTH: u64 = 7 * 24 * 3600 * 2 * SLOT;
 pub const LOG_RECORD: u64 = 52;
 
-/// The magic code that marks the end of the records in a timer log file (`TimerLog.BLANK_MAGIC_CODE`).
+/// The magic code that marks the end of the records in a timer log file
+/// (`TimerLog.BLANK_MAGIC_CODE`).
 pub const BLANK_MAGIC: i32 = super::message::BLANK_MAGIC;
-/// Flags a message whose due time is too far ahead for the timer wheel. When the record's slot is reached, `TimerMessageStore` puts the
-/// message into the wheel again instead of delivering it.
+/// Flags a message whose due time is too far ahead for the timer wheel. When the record's slot is
+/// reached, `TimerMessageStore` puts the message into the wheel again instead of delivering it.
 pub const MAGIC_ROLL: i32 = 2;
 /// Flags a message that cancels another one and is never delivered itself.
 pub const MAGIC_DELETE: i32 = 4;

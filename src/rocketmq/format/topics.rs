@@ -8,19 +8,23 @@ pub const SCHEDULE: &str = "SCHEDULE_TOPIC_XXXX";
 pub const TIMER: &str = "rmq_sys_wheel_timer";
 /// The topic that holds transactional (half) messages until the producer commits or rolls back.
 pub const HALF: &str = "RMQ_SYS_TRANS_HALF_TOPIC";
-/// The topic whose records list the queue offsets of the half messages that have been committed or rolled back.
+/// The topic whose records list the queue offsets of the half messages that have been committed or
+/// rolled back.
 pub const OP: &str = "RMQ_SYS_TRANS_OP_HALF_TOPIC";
 /// A system topic that no application reads.
 pub const SELF_TEST: &str = "SELF_TEST_TOPIC";
-/// The consumer group under which the broker's transaction checker stores its offsets in the topics [`HALF`] and [`OP`].
+/// The consumer group under which the broker's transaction checker stores its offsets in the topics
+/// [`HALF`] and [`OP`].
 pub const TRANSACTION_GROUP: &str = "CID_RMQ_SYS_TRANS";
 
-/// Returns true for a topic that holds messages until the broker stores them again under their real topic.
+/// Returns true for a topic that holds messages until the broker stores them again under their real
+/// topic.
 pub fn is_deferred_delivery_topic(topic: &str) -> bool {
     [SCHEDULE, TIMER, HALF].contains(&topic)
 }
 
-/// Returns true for a system topic that only the broker reads, including those that hold delayed, scheduled and half messages.
+/// Returns true for a system topic that only the broker reads, including those that hold delayed,
+/// scheduled and half messages.
 pub fn is_internal(topic: &str) -> bool {
     [
         SCHEDULE,
@@ -33,13 +37,15 @@ pub fn is_internal(topic: &str) -> bool {
         || topic.starts_with("RMQ_SYS_")
 }
 
-/// Returns true for a retry or dead-letter topic, which holds copies of messages that a consumer rejected.
+/// Returns true for a retry or dead-letter topic, which holds copies of messages that a consumer
+/// rejected.
 pub fn is_retry_or_dead_letter(topic: &str) -> bool {
     topic.starts_with("%RETRY%") || topic.starts_with("%DLQ%")
 }
 
-/// Parses the body of a record in the transaction topic [`OP`]: the queue offsets of half messages that were committed or rolled back. The
-/// body is one decimal offset up to 5.0, and a comma-separated list since 5.1.
+/// Parses the body of a record in the transaction topic [`OP`]: the queue offsets of half messages
+/// that were committed or rolled back. The body is one decimal offset up to 5.0, and a
+/// comma-separated list since 5.1.
 pub fn parse_resolved_half_offsets(body: &[u8]) -> impl Iterator<Item = i64> {
     let numbers = body.split(|byte| *byte == b',');
     numbers.filter_map(|number| std::str::from_utf8(number).ok()?.parse().ok())

@@ -1,9 +1,11 @@
-//! Reports auxiliary stores whose recovery is not simulated: RocksDB queues that no setting explains, batch queues, disabled extension
-//! files, a DLedger log next to a commit log, the messages of compacted topics, and tiered storage.
+//! Reports auxiliary stores whose recovery is not simulated: RocksDB queues that no setting
+//! explains, batch queues, disabled extension files, a DLedger log next to a commit log, the
+//! messages of compacted topics, and tiered storage.
 //!
-//! Each is recognised by its path and reported in a [`Finding`]. If the verdict depends on the store, the finding is marked as a limit of
-//! the analysis. Dispatch still takes these stores into account: `RocksDbAndBatchQueues` keeps it from creating queue files for queues that
-//! are stored in another form.
+//! Each is recognised by its path and reported in a [`Finding`]. If the verdict depends on the
+//! store, the finding is marked as a limit of the analysis. Dispatch still takes these stores into
+//! account: `RocksDbAndBatchQueues` keeps it from creating queue files for queues that are stored
+//! in another form.
 //!
 //! Their byte formats are in `format`, and their display is in `inspect`.
 
@@ -68,8 +70,8 @@ pub fn findings(store: &Store, layout: &Layout, settings: &Settings) -> Vec<Find
     // Do not warn about consume queues in RocksDB if their recovery is simulated for this release.
     let are_simulated = settings.has_rocksdb_queues() && settings.release.policy().rocksdb_queues;
     kinds.retain(|auxiliary| !(are_simulated && auxiliary.kind == AuxiliaryStore::RocksDbQueues));
-    // Do not warn about a RocksDB copy of the queue files if `rocksdbCQDoubleWriteEnable` explains why it exists. That copy is simulated,
-    // disabled, or reported below as an unsupported setting.
+    // Do not warn about a RocksDB copy of the queue files if `rocksdbCQDoubleWriteEnable` explains
+    // why it exists. That copy is simulated, disabled, or reported below as an unsupported setting.
     let is_explained =
         both_forms && settings.double_write.enable.is_some() || settings.writes_twice();
     kinds.retain(|auxiliary| match auxiliary.kind {
@@ -98,7 +100,8 @@ fn unsimulated_double_write_finding(settings: &Settings) -> Option<Finding> {
     Some(Finding::new(id, Severity::Warning, None, facts).limiting())
 }
 
-/// Returns the top-level folder of a path. For a file at the top level or in `config/`, returns the file's own path.
+/// Returns the top-level folder of a path. For a file at the top level or in `config/`, returns the
+/// file's own path.
 fn top_level_folder(path: &StorePath) -> StorePath {
     let first = path.as_str().split('/').next().unwrap_or("");
     match first {
@@ -160,7 +163,8 @@ fn auxiliary_store_findings(
             }));
             findings
         }
-        // The timer's log and checkpoint have no effect without the timer wheel, so the wheel's findings cover them.
+        // The timer's log and checkpoint have no effect without the timer wheel, so the wheel's
+        // findings cover them.
         AuxiliaryStore::TimerLog | AuxiliaryStore::TimerCheckpoint => Vec::new(),
         // `log_roots` reports commit log files in other folders when the store is opened.
         AuxiliaryStore::LogElsewhere => Vec::new(),
@@ -171,7 +175,8 @@ fn auxiliary_store_findings(
             if auxiliary.files.iter().any(|file| holds_data(&file)) {
                 limiting_finding(ids::BESIDE_COMPACTION, Severity::Warning, facts)
             } else {
-                // Every 5.x broker creates `compaction/`, so the folder is not reported unless it holds data.
+                // Every 5.x broker creates `compaction/`, so the folder is not reported unless it
+                // holds data.
                 Vec::new()
             }
         }
@@ -181,21 +186,22 @@ fn auxiliary_store_findings(
     }
 }
 
-/// Returns the id of the finding that explains why the timer wheel is not simulated, or `None` if it is simulated.
+/// Returns the id of the finding that explains why the timer wheel is not simulated, or `None` if
+/// it is simulated.
 pub fn timer_unsupported_reason(store: &Store) -> Option<&'static str> {
     let mut wheels = store.files().map(|(path, _)| path.as_str());
     if wheels.any(|path| path.starts_with("timerwheel.")) {
         return Some(ids::BESIDE_TIMER_SNAPSHOTS);
     }
-    // A store without `lock` was copied only in part. If `config/` is missing too, the timer's checkpoint in that folder was probably left
-    // out of the copy rather than lost.
+    // A store without `lock` was copied only in part. If `config/` is missing too, the timer's
+    // checkpoint in that folder was probably left out of the copy rather than lost.
     let is_complete = store.get(&layout::lock_file()).is_some();
     let has_config = store.is_dir(&layout::config_dir());
     (!is_complete && !has_config).then_some(ids::BESIDE_TIMER_PART)
 }
 
-/// Reports a timer wheel file of the wrong size. The broker fails to start with that file, because `TimerWheel` throws after the store is
-/// loaded.
+/// Reports a timer wheel file of the wrong size. The broker fails to start with that file, because
+/// `TimerWheel` throws after the store is loaded.
 fn wrong_wheel_size_findings(auxiliary: &AuxiliaryFiles, settings: &Settings) -> Vec<Finding> {
     const ID: &str = ids::TIMER_WHEEL_LENGTH;
     // With snapshots, the broker may open another file than `timerwheel`.
@@ -267,7 +273,8 @@ fn count_dledger_entries(store: &Store) -> DLedgerTotals {
     read
 }
 
-/// Scans the records of a file. `step` receives the first `head` bytes of each, and returns its size or `None` to stop.
+/// Scans the records of a file. `step` receives the first `head` bytes of each, and returns its
+/// size or `None` to stop.
 fn scan_records(
     store: &Store,
     path: &StorePath,

@@ -1,5 +1,5 @@
-//! Finds `broker.conf` among the input files, and parses it as the broker does (`Properties#load`). It supplies the settings that cannot
-//! be inferred from the store.
+//! Finds `broker.conf` among the input files, and parses it as the broker does (`Properties#load`).
+//! It supplies the settings that cannot be inferred from the store.
 
 use crate::broker::BrokerConf;
 use crate::decode::properties::has_malformed_unicode_escape;
@@ -10,7 +10,8 @@ use crate::store::{ReadAt, Store, StorePath};
 pub(crate) const BROKER_NAME: &str = "brokerName";
 pub(crate) const CLUSTER_NAME: &str = "brokerClusterName";
 
-/// Every real `broker.conf` has at least one of these keys, which distinguishes it from other configuration files.
+/// Every real `broker.conf` has at least one of these keys, which distinguishes it from other
+/// configuration files.
 const TYPICAL_KEYS: [&str; 5] = [
     "brokerName",
     "brokerClusterName",
@@ -19,7 +20,8 @@ const TYPICAL_KEYS: [&str; 5] = [
     "flushDiskType",
 ];
 
-/// Looks for the broker's configuration at the top level of the input, and then in `conf/broker.conf`. Unreadable files are skipped.
+/// Looks for the broker's configuration at the top level of the input, and then in
+/// `conf/broker.conf`. Unreadable files are skipped.
 pub fn find(input: &Store) -> Option<BrokerConf> {
     let at_top = input
         .files()
@@ -36,7 +38,8 @@ fn has_conf_name(name: &str) -> bool {
     name.ends_with(".conf") || name.ends_with(".properties")
 }
 
-/// Reads the settings that affect recovery. Returns `None` if the file is unreadable or is not a broker's configuration.
+/// Reads the settings that affect recovery. Returns `None` if the file is unreadable or is not a
+/// broker's configuration.
 pub fn read(file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
     let all = BrokerConf::read_properties(bytes)?;
     let is_known = |key: &str| file::intended_setting(key).is_some();
@@ -59,8 +62,8 @@ pub fn read(file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
     })
 }
 
-/// Returns true if a `broker.conf` setting may affect recovery or the advice. An unsimulated feature that is set to `false` does not, and
-/// neither does the default way to flush.
+/// Returns true if a `broker.conf` setting may affect recovery or the advice. An unsimulated
+/// feature that is set to `false` does not, and neither does the default way to flush.
 fn affects_recovery(key: &str, value: &str) -> bool {
     if key == FLUSH_TYPE {
         return value == SYNC_FLUSH;

@@ -1,4 +1,5 @@
-//! Imports the offset files of broadcasting clients. They are kept in each client's home folder, and may be provided with the store.
+//! Imports the offset files of broadcasting clients. They are kept in each client's home folder,
+//! and may be provided with the store.
 
 use crate::rocketmq::format::layout::CLIENT_OFFSETS;
 use crate::store::{Store, StorePath};

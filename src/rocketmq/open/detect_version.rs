@@ -1,7 +1,9 @@
-//! Infers which release wrote a store. Each piece of evidence gives a lower or an upper bound on the version.
+//! Infers which release wrote a store. Each piece of evidence gives a lower or an upper bound on
+//! the version.
 //!
-//! Only the newest data is used, because a store survives broker upgrades. The files do not distinguish 4.9.3 from 4.9.8, which is
-//! harmless because their rules are the same. Nor do they distinguish 4.9.3 from 4.9.1 and 4.9.2.
+//! Only the newest data is used, because a store survives broker upgrades. The files do not
+//! distinguish 4.9.3 from 4.9.8, which is harmless because their rules are the same. Nor do they
+//! distinguish 4.9.3 from 4.9.1 and 4.9.2.
 
 use crate::decode::Cursor;
 use crate::decode::num::{pos_of, u64_of, usize_of};
@@ -27,7 +29,8 @@ pub fn detect_version(store: &Store) -> Result<DetectedVersion<SupportedRelease>
     Ok(DetectedVersion::from_hints(hints))
 }
 
-/// Adds evidence from `abort`. 4.x leaves it empty. 5.x writes its process id there, and keeps the old contents in `abort.bak` forever.
+/// Adds evidence from `abort`. 4.x leaves it empty. 5.x writes its process id there, and keeps the
+/// old contents in `abort.bak` forever.
 fn add_abort_evidence(store: &Store, hints: &mut Vec<VersionHint>) {
     let abort = layout::abort_file();
     let backup = layout::abort_backup_file();
@@ -51,8 +54,8 @@ fn add_abort_evidence(store: &Store, hints: &mut Vec<VersionHint>) {
             place: Some(Location::whole(&abort, 0)),
         });
     } else if store.get(&layout::lock_file()).is_some() {
-        // The lock file shows that the entire store was provided, so `abort.bak` is really absent. Every 5.x broker creates `abort.bak`, so
-        // the store was written by 4.x.
+        // The lock file shows that the entire store was provided, so `abort.bak` is really absent.
+        // Every 5.x broker creates `abort.bak`, so the store was written by 4.x.
         hints.push(VersionHint {
             bound: VersionBound::Until("4.9"),
             id: ids::RELEASE_NO_ABORT_BACKUP,
@@ -61,7 +64,8 @@ fn add_abort_evidence(store: &Store, hints: &mut Vec<VersionHint>) {
     }
 }
 
-/// Adds version evidence from the checkpoint file. Later releases appended fields, so the fields in use narrow down the release.
+/// Adds version evidence from the checkpoint file. Later releases appended fields, so the fields in
+/// use narrow down the release.
 fn add_checkpoint_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Result<(), ReadError> {
     let path = layout::checkpoint_file();
     let Some(read) = read_checkpoint(store, &path)? else {
@@ -83,7 +87,8 @@ fn add_checkpoint_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Resul
         });
     }
     if read.logics_msg_timestamp > 0 {
-        // 5.5 writes `logicsMsgTimestamp` and `logicsPhysicalOffset` in the same flush, so a timestamp alone means an older release.
+        // 5.5 writes `logicsMsgTimestamp` and `logicsPhysicalOffset` in the same flush, so a
+        // timestamp alone means an older release.
         hints.push(VersionHint {
             bound: VersionBound::Until("5.4"),
             id: ids::RELEASE_NO_LOGICS_OFFSET,
@@ -102,7 +107,8 @@ fn read_checkpoint(store: &Store, path: &StorePath) -> Result<Option<Checkpoint>
     Ok(checkpoint::parse_checkpoint(&mut Cursor::whole(&bytes), &mut ()).ok())
 }
 
-/// Adds evidence from the newest messages: their format version, the terminator of their properties, and the property CRC.
+/// Adds evidence from the newest messages: their format version, the terminator of their
+/// properties, and the property CRC.
 fn add_message_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Result<(), ReadError> {
     let dir = layout::commit_log_dir();
     let mut entries = store.list(&dir).unwrap_or_default();
@@ -178,8 +184,8 @@ fn add_message_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Result<(
     Ok(())
 }
 
-/// Adds version evidence from the newest index file. Up to 4.7.0, `hashSlotCount` always equals the number of entries, so a lower count
-/// means 4.7.1 or later.
+/// Adds version evidence from the newest index file. Up to 4.7.0, `hashSlotCount` always equals the
+/// number of entries, so a lower count means 4.7.1 or later.
 fn add_index_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Result<(), ReadError> {
     let dir = layout::index_dir();
     let newest = store.list(&dir).unwrap_or_default().pop();
@@ -208,7 +214,8 @@ struct MessageFeatures {
     has_crc: bool,
 }
 
-/// Returns the features and the length of the message at the position `at`, or `None` if it does not decode.
+/// Returns the features and the length of the message at the position `at`, or `None` if it does
+/// not decode.
 fn read_message_features(
     window: &mut ReadWindow<'_>,
     at: u64,

@@ -21,13 +21,15 @@ use std::ops::Range;
 pub(super) enum FileKind {
     /// The file belongs at this path.
     At(StorePath),
-    /// A file that is named after an offset and begins with zeros. It is part of the commit log if it has the size of the log's files.
+    /// A file that is named after an offset and begins with zeros. It is part of the commit log if
+    /// it has the size of the log's files.
     Unwritten { start: i64 },
     /// A consume queue file. Only the commit log can say of which queue.
     Queue,
 }
 
-/// The number of bytes that are read from the front of a file. Damage to the first pages therefore does not hide what the file is.
+/// The number of bytes that are read from the front of a file. Damage to the first pages therefore
+/// does not hide what the file is.
 const HEAD_BYTES: u64 = 64 << 10;
 /// The store times that a real file can have: the years 2010 to 2100, in Unix milliseconds.
 const PLAUSIBLE_TIMES: Range<i64> = 1_262_304_000_000..4_102_444_800_000;
@@ -69,7 +71,8 @@ pub(super) fn identify_file(
     })
 }
 
-/// Removes the number that a browser adds to a second download of the same name: `topics (1).json` becomes `topics.json`.
+/// Removes the number that a browser adds to a second download of the same name: `topics (1).json`
+/// becomes `topics.json`.
 fn without_copy_number(name: &str) -> String {
     let parts = name.rsplit_once('(').and_then(|(stem, rest)| {
         let (number, extension) = rest.split_once(')')?;
@@ -113,7 +116,8 @@ fn commit_log_path(name: &str, head: &[u8], size: u64) -> Option<StorePath> {
     } else if dledger::parse_valid_entry_header(head).is_some() {
         None
     } else {
-        // The front of the file is damaged. A later message counts only if it implies a start offset at which a file of this size can begin.
+        // The front of the file is damaged. A later message counts only if it implies a start
+        // offset at which a file of this size can begin.
         let magic = message::find_magic(head)?;
         start_from_message(head, magic.checked_sub(4)?)
             .filter(|start| pos_of(*start).is_multiple_of(size))
@@ -121,7 +125,8 @@ fn commit_log_path(name: &str, head: &[u8], size: u64) -> Option<StorePath> {
     Some(layout::commit_log_dir().join(&layout::file_name(start?)))
 }
 
-/// Returns the start offset of a log file, from the `physicalOffset` field of the message at position `at`.
+/// Returns the start offset of a log file, from the `physicalOffset` field of the message at
+/// position `at`.
 fn start_from_message(head: &[u8], at: usize) -> Option<i64> {
     let field = head.get(at.saturating_add(28)..)?.first_chunk()?;
     let start = i64::from_be_bytes(*field).checked_sub(long_of(u64_of(at)))?;
@@ -139,8 +144,9 @@ fn is_checkpoint(head: &[u8]) -> bool {
         && (later.iter()).all(|time| *time == 0 || PLAUSIBLE_TIMES.contains(time))
 }
 
-/// Returns the path of an index file. The broker orders these files by their names, which are the times at which it created them. A file
-/// that has lost its name is named after the store time of its first message.
+/// Returns the path of an index file. The broker orders these files by their names, which are the
+/// times at which it created them. A file that has lost its name is named after the store time of
+/// its first message.
 fn index_path(name: &str, head: &[u8], size: u64) -> Option<StorePath> {
     let header = index_file::parse_header(&mut Cursor::whole(head), &mut ()).ok()?;
     let is_plausible = PLAUSIBLE_TIMES.contains(&header.begin_timestamp)
@@ -164,7 +170,8 @@ fn config_path(head: &[u8]) -> Option<StorePath> {
     let name = match head.first()? {
         b'{' if has("\"topicConfigTable\"") => layout::TOPICS,
         b'{' if has("\"subscriptionGroupTable\"") => layout::GROUPS,
-        // The keys of committed offsets are `topic@group`. Several other files also have an `offsetTable`.
+        // The keys of committed offsets are `topic@group`. Several other files also have an
+        // `offsetTable`.
         b'{' if has("\"offsetTable\"") && has("@") => layout::CONSUMER_OFFSETS,
         _ => return None,
     };

@@ -1,14 +1,15 @@
-//! Determines which access the broker needs to each file and folder of its store, so that permission problems can be reported.
+//! Determines which access the broker needs to each file and folder of its store, so that
+//! permission problems can be reported.
 //!
-//! Source: `MappedFile#init`, `MappedFileQueue#load`, `IndexService#load`, `ConfigManager#load` and `#persist`,
-//! `DefaultMessageStore#createTempFile`.
+//! Source: `MappedFile#init`, `MappedFileQueue#load`, `IndexService#load`, `ConfigManager#load` and
+//! `#persist`, `DefaultMessageStore#createTempFile`.
 
 use crate::broker::RequiredFileAccess;
 use crate::rocketmq::format::layout;
 use crate::store::{Store, StorePath};
 
-/// The names of the files that the broker opens for writing at startup. Log, queue and index files are recognised by their numeric names
-/// instead.
+/// The names of the files that the broker opens for writing at startup. Log, queue and index files
+/// are recognised by their numeric names instead.
 const OPENED_FOR_WRITING: [&str; 5] = [
     "checkpoint",
     "lock",
@@ -17,7 +18,8 @@ const OPENED_FOR_WRITING: [&str; 5] = [
     "abort.bak",
 ];
 
-/// Returns the access that the broker needs to a file or folder ([`crate::broker::Broker::file_uses`]).
+/// Returns the access that the broker needs to a file or folder
+/// ([`crate::broker::Broker::file_uses`]).
 ///
 /// `needs_index` is true for a version whose startup fails if an index file cannot be loaded.
 pub(crate) fn required_access(
@@ -35,7 +37,8 @@ pub(crate) fn required_access(
         _ if *path == layout::config_dir() => RequiredFileAccess::Saved,
         // After a crash, recovery creates a new index file, and the broker exits if it cannot.
         _ if *path == layout::index_dir() && abort.is_some() => RequiredFileAccess::Written,
-        // The broker must be able to create files in a queue folder. Otherwise startup hangs while it retries adding queue entries.
+        // The broker must be able to create files in a queue folder. Otherwise startup hangs while
+        // it retries adding queue entries.
         _ if store.is_dir(path) && is_queue_folder(path) => RequiredFileAccess::Extended,
         _ if store.is_dir(path) => RequiredFileAccess::Scanned,
         _ if path.parent() == layout::index_dir() && !needs_index => RequiredFileAccess::Optional,

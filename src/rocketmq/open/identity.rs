@@ -1,4 +1,5 @@
-//! Reads which broker a directory or a settings file belongs to. A store does not name its broker, so only the layout can tell.
+//! Reads which broker a directory or a settings file belongs to. A store does not name its broker,
+//! so only the layout can tell.
 
 use crate::broker::identity::{DirectoryEvidence, SettingsEvidence};
 use crate::store::{Store, StorePath};

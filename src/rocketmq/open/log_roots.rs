@@ -1,9 +1,11 @@
-//! Merges a commit log that is spread over several folders (`storePathCommitLog=/disk1/commitlog,/disk2/commitlog`). The broker loads
-//! all their files as one sequence, sorted by name (`MultiPathMappedFileQueue#load`, 4.9.2). This module therefore puts them into one
-//! `commitlog/`, and reports where they came from.
+//! Merges a commit log that is spread over several folders
+//! (`storePathCommitLog=/disk1/commitlog,/disk2/commitlog`). The broker loads all their files as
+//! one sequence, sorted by name (`MultiPathMappedFileQueue#load`, 4.9.2). This module therefore
+//! puts them into one `commitlog/`, and reports where they came from.
 //!
-//! If `storePathCommitLog` is set, it names the folders to merge. Otherwise, if the store has no `commitlog/`, all folders with log files
-//! are merged. If it has one, the other folders are only reported, because they may hold files that an operator moved away.
+//! If `storePathCommitLog` is set, it names the folders to merge. Otherwise, if the store has no
+//! `commitlog/`, all folders with log files are merged. If it has one, the other folders are only
+//! reported, because they may hold files that an operator moved away.
 
 use crate::decode::Cursor;
 use crate::facts;
@@ -21,8 +23,9 @@ struct CommitLogFolder {
     names: BTreeSet<String>,
 }
 
-/// Picks the store's root among several folders that look like one. The root is the only candidate with queues, an index or a checkpoint.
-/// It must have no commit log files, because the other candidates are assumed to hold its log. Otherwise returns `None`.
+/// Picks the store's root among several folders that look like one. The root is the only candidate
+/// with queues, an index or a checkpoint. It must have no commit log files, because the other
+/// candidates are assumed to hold its log. Otherwise returns `None`.
 pub fn pick_store_root<'r>(input: &Store, roots: &'r [StorePath]) -> Option<&'r StorePath> {
     let (bare, complete): (Vec<&StorePath>, Vec<&StorePath>) = roots
         .iter()
@@ -40,7 +43,8 @@ fn lacks_queues_index_and_checkpoint(input: &Store, folder: &StorePath) -> bool 
         && input.get(&folder.join("checkpoint")).is_none()
 }
 
-/// Returns the store under `root` with its log folders merged. `setting` is the value of `storePathCommitLog`.
+/// Returns the store under `root` with its log folders merged. `setting` is the value of
+/// `storePathCommitLog`.
 pub fn merge_log_folders(
     input: &Store,
     root: &StorePath,
@@ -101,7 +105,8 @@ pub fn merge_log_folders(
     (store, findings)
 }
 
-/// Returns the folders that contain log files, inside or outside the store, except those that belong to another store.
+/// Returns the folders that contain log files, inside or outside the store, except those that
+/// belong to another store.
 fn find_commit_log_folders(input: &Store, root: &StorePath) -> Vec<CommitLogFolder> {
     let holds_other_data = |path: &StorePath| {
         let parts: Vec<&str> = path.as_str().split('/').collect();
@@ -153,7 +158,8 @@ fn begins_with_a_record(input: &Store, path: &StorePath) -> bool {
     })
 }
 
-/// Matches each path in the setting to the input folder with the longest common suffix. A path without a match is reported.
+/// Matches each path in the setting to the input folder with the longest common suffix. A path
+/// without a match is reported.
 fn folders_named_by_setting<'f>(
     folders: &'f [CommitLogFolder],
     setting: &str,
@@ -185,8 +191,9 @@ fn folders_named_by_setting<'f>(
     chosen
 }
 
-/// Reports the folders next to `commitlog/` that contain log files. A folder that shares a file name with `commitlog/` is reported as a
-/// copy. Any other folder is reported as a possible part of the log.
+/// Reports the folders next to `commitlog/` that contain log files. A folder that shares a file
+/// name with `commitlog/` is reported as a copy. Any other folder is reported as a possible part of
+/// the log.
 fn sibling_log_folder_findings(
     folders: &[CommitLogFolder],
     root: &StorePath,

@@ -1,7 +1,8 @@
 //! Sorts files that were provided without their folders into the store's directory layout.
 //!
-//! The module `file_kind` recognises each file. The commit log is placed first, because only the messages that a queue file points to say
-//! which queue it belongs to. A queue file that cannot be placed is reported.
+//! The module `file_kind` recognises each file. The commit log is placed first, because only the
+//! messages that a queue file points to say which queue it belongs to. A queue file that cannot be
+//! placed is reported.
 
 use super::file_kind::{FileKind, identify_file, offset_in_name};
 use crate::decode::Cursor;
@@ -18,7 +19,8 @@ use std::rc::Rc;
 /// The maximum number of messages that are read to find the queue of one file.
 const MAX_MESSAGE_READS: usize = 1000;
 
-/// Returns a store with each file in its proper folder, and findings about what was and was not placed.
+/// Returns a store with each file in its proper folder, and findings about what was and was not
+/// placed.
 pub fn sort_files_into_store_layout(store: &Store) -> (Store, Vec<Finding>) {
     let mut sorted = store.clone();
     let mut findings = place_files(&mut sorted, |_| true);
@@ -30,9 +32,11 @@ pub fn sort_files_into_store_layout(store: &Store) -> (Store, Vec<Finding>) {
     (sorted, findings)
 }
 
-/// Places the files that were provided beside some of a store's folders, such as a queue file beside `commitlog/`.
+/// Places the files that were provided beside some of a store's folders, such as a queue file
+/// beside `commitlog/`.
 ///
-/// A store with a `lock` file is the broker's own directory. The broker ignores the other files in it, so they stay where they are.
+/// A store with a `lock` file is the broker's own directory. The broker ignores the other files in
+/// it, so they stay where they are.
 pub(crate) fn place_files_beside_folders(store: &mut Store) -> Vec<Finding> {
     if store.get(&layout::lock_file()).is_some() {
         return Vec::new();
@@ -52,7 +56,8 @@ pub(crate) fn place_files_beside_folders(store: &mut Store) -> Vec<Finding> {
     findings
 }
 
-/// Moves each selected file that has no role in the store to where it belongs. Returns findings about the files that cannot be placed.
+/// Moves each selected file that has no role in the store to where it belongs. Returns findings
+/// about the files that cannot be placed.
 fn place_files(store: &mut Store, is_selected: impl Fn(&StorePath) -> bool) -> Vec<Finding> {
     let layout = Layout::of(store);
     let mut findings = Vec::new();
@@ -134,8 +139,9 @@ fn log_files(store: &Store) -> Vec<LogFile> {
     files.collect()
 }
 
-/// Returns the path of a queue file, from the first of its entries that points to a message in `log`. That message names the topic and the
-/// queue, and its queue offset gives the name of the file.
+/// Returns the path of a queue file, from the first of its entries that points to a message in
+/// `log`. That message names the topic and the queue, and its queue offset gives the name of the
+/// file.
 fn queue_file_path(
     log: &[LogFile],
     name: &str,
@@ -171,7 +177,8 @@ fn queue_file_path(
     Ok(None)
 }
 
-/// Returns the queue and the queue offset of the message at position `at`, if it is `size` bytes long and has a topic.
+/// Returns the queue and the queue offset of the message at position `at`, if it is `size` bytes
+/// long and has a topic.
 fn queue_of_message(
     file: &dyn ReadAt,
     at: u64,

@@ -8,8 +8,9 @@ use crate::rocketmq::format::layout;
 use crate::rocketmq::ids;
 use crate::store::{Store, StorePath};
 
-/// Returns the standard files and folders that the user left out of the input. The result is empty for a store with a `lock` file: every
-/// broker creates that file and never deletes it, so its presence suggests that the entire store was copied.
+/// Returns the standard files and folders that the user left out of the input. The result is empty
+/// for a store with a `lock` file: every broker creates that file and never deletes it, so its
+/// presence suggests that the entire store was copied.
 pub fn paths_omitted_from_input(store: &Store) -> Vec<StorePath> {
     let has_log = store
         .list(&layout::log_dir(store))
@@ -27,8 +28,8 @@ pub fn paths_omitted_from_input(store: &Store) -> Vec<StorePath> {
     parts.into_iter().filter(is_missing).collect()
 }
 
-/// Reports a missing commit log or queue directory in a store that is otherwise complete. Both are often symbolic links to other disks,
-/// and browsers and some copy tools leave links out.
+/// Reports a missing commit log or queue directory in a store that is otherwise complete. Both are
+/// often symbolic links to other disks, and browsers and some copy tools leave links out.
 pub(crate) fn missing_symlink_finding(store: &Store) -> Option<Finding> {
     let log = layout::log_dir(store);
     let queues = layout::consume_queue_dir();
@@ -41,8 +42,8 @@ pub(crate) fn missing_symlink_finding(store: &Store) -> Option<Finding> {
     if is_absent(&log) && (has_files(store, &queues) || is_absent(&queues) && !is_unused(store)) {
         return Some(finding(Severity::Warning, &log).limiting());
     }
-    // A missing `consumequeue/` is reported only as information: operators also delete the folder on purpose, and RocksDB queues may use
-    // another directory.
+    // A missing `consumequeue/` is reported only as information: operators also delete the folder
+    // on purpose, and RocksDB queues may use another directory.
     let has_other_queues = || {
         store
             .dirs()
@@ -52,14 +53,15 @@ pub(crate) fn missing_symlink_finding(store: &Store) -> Option<Finding> {
         .then(|| finding(Severity::Info, &queues))
 }
 
-/// Returns true if startup depends on no file in `storePathCommitLog`, so that the directory need not be provided. That holds if the broker
-/// has never stored a message, or uses DLedger. Only a store that was converted to DLedger has older files there, and recovery does not
-/// scan them.
+/// Returns true if startup depends on no file in `storePathCommitLog`, so that the directory need
+/// not be provided. That holds if the broker has never stored a message, or uses DLedger. Only a
+/// store that was converted to DLedger has older files there, and recovery does not scan them.
 pub(crate) fn needs_no_log_folder(store: &Store) -> bool {
     layout::dledger_dir(store).is_some() || is_unused(store)
 }
 
-/// Returns true for a complete store that has no queue or index file, and whose checkpoint has no store time.
+/// Returns true for a complete store that has no queue or index file, and whose checkpoint has no
+/// store time.
 fn is_unused(store: &Store) -> bool {
     let mut time = [0; 8];
     let checkpoint = store.get(&layout::checkpoint_file());
@@ -75,8 +77,8 @@ fn has_files(store: &Store, dir: &StorePath) -> bool {
     store.files().any(|(path, _)| path.below(dir).is_some())
 }
 
-/// Returns true if a finding still holds when the consume queues were left out of the input. Most predictions of lost or repeated messages
-/// need the queues.
+/// Returns true if a finding still holds when the consume queues were left out of the input. Most
+/// predictions of lost or repeated messages need the queues.
 pub fn finding_applies_without_queues(finding: &Finding) -> bool {
     let log_only_ids = [
         ids::LOG_HOLE,

@@ -1,8 +1,8 @@
-//! Finds what stops a broker from starting although its store is healthy: the `lock` file, and the ports, role and name servers in
-//! `broker.conf`.
+//! Finds what stops a broker from starting although its store is healthy: the `lock` file, and the
+//! ports, role and name servers in `broker.conf`.
 //!
-//! Source: `BrokerStartup`, `BrokerController#initialize`, `DefaultMessageStore#start`. A port that another program uses cannot be
-//! detected from the files.
+//! Source: `BrokerStartup`, `BrokerController#initialize`, `DefaultMessageStore#start`. A port that
+//! another program uses cannot be detected from the files.
 
 use crate::broker::RecoveryOptions;
 use crate::decode::java;
@@ -37,7 +37,8 @@ fn check_settings(options: &RecoveryOptions, release: &Release) -> Option<Findin
     };
     let is_checked = |servers: &&str| !servers.trim().is_empty() || !release.is_since("5.0.0");
     let servers = settings.get(NAME_SERVERS).filter(is_checked);
-    // A missing `brokerId` defaults to 0, the master's id, only if the role comes from `broker.conf`. Otherwise the id is unknown.
+    // A missing `brokerId` defaults to 0, the master's id, only if the role comes from
+    // `broker.conf`. Otherwise the id is unknown.
     let id = settings.get("brokerId").and_then(java::parse_long);
     let has_master_id = id.map_or(options.is_set_by_config_file("brokerRole"), |id| id <= 0);
     if servers.is_some_and(|servers| !servers.trim_end_matches(';').split(';').all(is_address)) {
@@ -66,7 +67,8 @@ fn check_settings(options: &RecoveryOptions, release: &Release) -> Option<Findin
     }
 }
 
-/// Reports a `broker.conf` that enables DLedger without naming its peers, on a store that has never used DLedger (`DLedgerCommitLog`).
+/// Reports a `broker.conf` that enables DLedger without naming its peers, on a store that has never
+/// used DLedger (`DLedgerCommitLog`).
 pub(crate) fn missing_dledger_peers_finding(
     store: &Store,
     options: &RecoveryOptions,
@@ -83,7 +85,8 @@ fn check_thread_pools(options: &RecoveryOptions) -> Option<Finding> {
     Some(Finding::invalid_setting(key, "INT >= 1".to_owned()))
 }
 
-/// Reports a `lock` that is held by a process or is a folder. An unlocked file from an earlier run is harmless.
+/// Reports a `lock` that is held by a process or is a folder. An unlocked file from an earlier run
+/// is harmless.
 fn check_lock(store: &Store) -> Option<Finding> {
     let path = layout::lock_file();
     let id = match store.get(&path) {
@@ -98,8 +101,9 @@ fn check_lock(store: &Store) -> Option<Finding> {
     ))
 }
 
-/// Reports an invalid or conflicting port setting. A broker listens on the client port, on that port minus 2 (the VIP channel), and on a
-/// port for slaves. A value that is not a number counts as unset.
+/// Reports an invalid or conflicting port setting. A broker listens on the client port, on that
+/// port minus 2 (the VIP channel), and on a port for slaves. A value that is not a number counts as
+/// unset.
 fn check_ports(options: &RecoveryOptions, release: &Release) -> Option<Finding> {
     let [clients, slaves] = PORTS.map(|key| java::parse_int(options.settings.get(key)?));
     let clients = clients.unwrap_or(10911);

@@ -32,24 +32,27 @@ pub(crate) fn role_and_premise(
     let (role, state, id) = match (options.replicas, configured) {
         (Some(1), _) => (ReplicationRole::OnlyCopy, Given, "role.only-copy"),
         _ if is_dledger && has_one_peer => (ReplicationRole::OnlyCopy, Read, "role.only-copy"),
-        // DLedger acknowledges a message only when a majority has it. A leader that the other nodes elect therefore has every
-        // acknowledged message, even if this node was the leader before.
+        // DLedger acknowledges a message only when a majority has it. A leader that the other nodes
+        // elect therefore has every acknowledged message, even if this node was the leader before.
         (Some(_), _) if is_dledger => (ReplicationRole::Follower, Given, "role.dledger"),
         _ if is_dledger => (ReplicationRole::Follower, Inferred, "role.dledger"),
-        // A master under a controller acknowledges messages alone once its slaves have left the SyncStateSet.
+        // A master under a controller acknowledges messages alone once its slaves have left the
+        // SyncStateSet.
         _ if settings.controller_mode => (ReplicationRole::Elected, Unknown, "role.elected"),
         (_, Some("SLAVE")) => (ReplicationRole::Follower, Read, "role.slave"),
         (_, Some("SYNC_MASTER")) => (ReplicationRole::Source, Read, "role.sync-master"),
         (Some(_), _) => (ReplicationRole::Source, Given, "role.copies"),
-        // The default role, ASYNC_MASTER, is used both with and without slaves, so it does not show whether replicas exist.
+        // The default role, ASYNC_MASTER, is used both with and without slaves, so it does not show
+        // whether replicas exist.
         (None, _) => (ReplicationRole::Unknown, Unknown, "role.unknown"),
     };
     let facts = facts! { n = u64::from(options.replicas.unwrap_or(0)) };
     (role, Premise::with_facts(state, id, facts))
 }
 
-/// Returns true for a broker configured as a permanent slave, without DLedger or a controller to elect it master. A permanent slave
-/// delivers no delayed, scheduled or transactional messages, and copies `config/` from its master.
+/// Returns true for a broker configured as a permanent slave, without DLedger or a controller to
+/// elect it master. A permanent slave delivers no delayed, scheduled or transactional messages, and
+/// copies `config/` from its master.
 pub(crate) fn is_fixed_slave(
     store: &Store,
     options: &RecoveryOptions,

@@ -1,9 +1,10 @@
 //! Interprets the lines of `broker.conf` as a given version of the broker does.
 //!
-//! The broker reports nothing about a line that it cannot use, and keeps its default. It trims neither numbers nor booleans, and it
-//! trims strings only since 5.2.
+//! The broker reports nothing about a line that it cannot use, and keeps its default. It trims
+//! neither numbers nor booleans, and it trims strings only since 5.2.
 //!
-//! Source: `MixAll#properties2Object`, and the setters of `MessageStoreConfig` and `BrokerConfig` (4.4 to 5.3).
+//! Source: `MixAll#properties2Object`, and the setters of `MessageStoreConfig` and `BrokerConfig`
+//! (4.4 to 5.3).
 
 use super::{
     COMPACTION, EXTENSION_SIZE, FLUSH_TYPE, LOG_FOLDERS, NAME_SERVERS, PORTS, PREFERRED_QUEUES,
@@ -80,14 +81,16 @@ pub(crate) fn intended_setting(key: &str) -> Option<&'static str> {
     Some(setting)
 }
 
-/// The name prefixes of the `BrokerController` settings for thread pool sizes (`…ThreadPoolNums`). `POOL_QUEUES` has the prefixes of the
-/// settings for the pools' queue sizes (`…PoolQueueCapacity`).
+/// The name prefixes of the `BrokerController` settings for thread pool sizes (`…ThreadPoolNums`).
+/// `POOL_QUEUES` has the prefixes of the settings for the pools' queue sizes
+/// (`…PoolQueueCapacity`).
 const POOL_THREADS: &str = "sendMessage pullMessage litePullMessage putMessageFuture ackMessage processReplyMessage queryMessage \
     adminBroker clientManage consumerManage heartbeat endTransaction loadBalanceProcessor";
 const POOL_QUEUES: &str = "sendThread putThread pullThread litePullThread ackThread replyThread queryThread adminBrokerThread \
     clientManagerThread consumerManagerThread heartbeatThread endTransaction loadBalanceThread";
 
-/// Returns true if a line sets the size of a thread pool or of its queue to 0 or less. Java rejects that, so the broker does not start.
+/// Returns true if a line sets the size of a thread pool or of its queue to 0 or less. Java rejects
+/// that, so the broker does not start.
 pub(crate) fn is_nonpositive_pool_size(key: &str, value: &str) -> bool {
     let sizes = |pools: &str, ending| {
         let pool = key.strip_suffix(ending);
@@ -105,8 +108,9 @@ pub(crate) fn legacy_setting_name(setting: &str, release: &Release) -> Option<&'
     (!release.is_since(RENAMED_IN)).then_some(old)
 }
 
-/// Returns `request` with its version set to the detected `release`, so that `broker.conf` is interpreted as that release would do. The
-/// request is unchanged if it already names a version or has no settings file.
+/// Returns `request` with its version set to the detected `release`, so that `broker.conf` is
+/// interpreted as that release would do. The request is unchanged if it already names a version or
+/// has no settings file.
 pub(crate) fn with_detected_release<'a>(
     options: &'a RecoveryOptions,
     release: &Release,
@@ -120,11 +124,13 @@ pub(crate) fn with_detected_release<'a>(
     }
 }
 
-/// The settings that take effect, and a finding for each line of `broker.conf` that does not have its intended effect.
+/// The settings that take effect, and a finding for each line of `broker.conf` that does not have
+/// its intended effect.
 #[derive(Default)]
 pub(crate) struct EffectiveSettings {
     pub settings: BTreeMap<String, String>,
-    /// The size settings whose line the broker ignores. They have the broker's default, even if the store's files have another size.
+    /// The size settings whose line the broker ignores. They have the broker's default, even if the
+    /// store's files have another size.
     pub defaulted: Vec<&'static str>,
     pub findings: Vec<Finding>,
 }
@@ -136,8 +142,9 @@ impl EffectiveSettings {
     }
 }
 
-/// Works out which settings take effect. `inferred` holds the sizes inferred from the store's files.
-/// Settings that do not come from a file are passed on unchanged, to be validated by the caller.
+/// Works out which settings take effect. `inferred` holds the sizes inferred from the store's
+/// files. Settings that do not come from a file are passed on unchanged, to be validated by the
+/// caller.
 pub(crate) fn resolve_effective_settings(
     options: &RecoveryOptions,
     inferred: &Settings,
@@ -158,14 +165,14 @@ pub(crate) fn resolve_effective_settings(
                 reader.read_line(setting, value)
             }
             Some(setting) => unknown.push((key, setting, value)),
-            // Skip a malformed line or an invalid thread pool size. Such a line sets nothing, and a separate check reports that it stops
-            // the broker.
+            // Skip a malformed line or an invalid thread pool size. Such a line sets nothing, and a
+            // separate check reports that it stops the broker.
             None if options.is_set_by_config_file(key)
                 && (has_malformed_unicode_escape(value)
                     || is_nonpositive_pool_size(key, value)) => {}
             None => {
-                // If both spellings of a setting are given, the old one sorts first and wins. The old one must win, because a repair plan
-                // for an old broker version uses it.
+                // If both spellings of a setting are given, the old one sorts first and wins. The
+                // old one must win, because a repair plan for an old broker version uses it.
                 let renamed = RENAMED_SETTINGS.iter().find(|(old, _)| old == key);
                 let key = renamed.map_or(key.as_str(), |(_, new)| new);
                 given
@@ -225,8 +232,8 @@ impl SettingsReader<'_> {
             _ => java::parse_int(value).map(i64::from),
         };
         match parsed {
-            // The broker raises a non-positive ratio or timer precision to the allowed minimum. Store 1 here, which later code raises to
-            // the same minimum.
+            // The broker raises a non-positive ratio or timer precision to the allowed minimum.
+            // Store 1 here, which later code raises to the same minimum.
             Some(..=0) if setting.ends_with("Ratio") || setting == "timerPrecisionMs" => {
                 self.set(setting, &1);
             }
@@ -260,8 +267,9 @@ impl SettingsReader<'_> {
         self.set(setting, &value);
     }
 
-    /// Handles a `broker.conf` line whose key this broker version does not recognise. If the line gives the size that the store's files
-    /// have, an earlier broker honoured it. This version will use the default size instead.
+    /// Handles a `broker.conf` line whose key this broker version does not recognise. If the line
+    /// gives the size that the store's files have, an earlier broker honoured it. This version will
+    /// use the default size instead.
     fn read_unknown_key(&mut self, key: &str, setting: &'static str, value: &str) {
         let default = numeric_setting(&Settings::default(), setting);
         let on_disk = numeric_setting(self.inferred, setting).filter(|size| Some(*size) != default);
@@ -315,7 +323,8 @@ impl SettingsReader<'_> {
     }
 }
 
-/// Returns true for a setting that gives a file size or a capacity. Its value must be positive, and most can be inferred from the files.
+/// Returns true for a setting that gives a file size or a capacity. Its value must be positive, and
+/// most can be inferred from the files.
 fn is_size_setting(setting: &str) -> bool {
     setting.contains("FileSize")
         || ["maxHashSlotNum", "maxIndexNum", "timerRollWindowSlot"].contains(&setting)

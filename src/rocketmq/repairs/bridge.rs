@@ -1,9 +1,12 @@
-//! Bridges damage in the commit log, so that the next recovery scan reaches the intact messages after it.
+//! Bridges damage in the commit log, so that the next recovery scan reaches the intact messages
+//! after it.
 //!
-//! A record of which only a length, the magic code or a checksum is damaged is restored (see [`super::record`]). Every other message that
-//! is known to have been there is replaced by a filler record (see [`super::filler`]), because a consumer discards the rest of a pull at
-//! the first bytes that it cannot decode. If nothing intact follows in a file, a blank record is written so that the scan moves on to the
-//! next file. A file that is missing between others is created and filled in the same way, because 4.9 may wait forever in such a gap.
+//! A record of which only a length, the magic code or a checksum is damaged is restored (see
+//! [`super::record`]). Every other message that is known to have been there is replaced by a filler
+//! record (see [`super::filler`]), because a consumer discards the rest of a pull at the first
+//! bytes that it cannot decode. If nothing intact follows in a file, a blank record is written so
+//! that the scan moves on to the next file. A file that is missing between others is created and
+//! filled in the same way, because 4.9 may wait forever in such a gap.
 
 use super::filler::{self, Filler};
 use super::neighbours::{CommittedTransactions, LostMessagesWithoutLogOffset};
@@ -35,17 +38,19 @@ struct DamagedRange {
     is_readable: bool,
 }
 
-/// The id of a repair that overwrites damage with filler or blank records, so that the recovery scan can pass it. A repair that only
-/// restores records has the id `commit-log-restored`.
+/// The id of a repair that overwrites damage with filler or blank records, so that the recovery
+/// scan can pass it. A repair that only restores records has the id `commit-log-restored`.
 pub(crate) const BRIDGE: &str = ids::REPAIR_BRIDGE;
-/// The maximum size of a filler record that overwrites damage. The broker may not have enough memory to read a larger record.
+/// The maximum size of a filler record that overwrites damage. The broker may not have enough
+/// memory to read a larger record.
 const MAX_FILLER_SIZE: i64 = 4 << 20;
-/// The body size of a filler for a destroyed transaction op record. The body always fits, because the filler omits properties
-/// that took at least this much space in the original.
+/// The body size of a filler for a destroyed transaction op record. The body always fits, because
+/// the filler omits properties that took at least this much space in the original.
 const OP_BODY_BYTES: i64 = 32;
 
-/// Builds the repair that lets the recovery scan pass all damage, by restoring records or overwriting them with fillers. `lost` lists
-/// the messages whose bytes are damaged. `with_property_crc` is true if the broker requires a property checksum in every record. An op
+/// Builds the repair that lets the recovery scan pass all damage, by restoring records or
+/// overwriting them with fillers. `lost` lists the messages whose bytes are damaged.
+/// `with_property_crc` is true if the broker requires a property checksum in every record. An op
 /// record can list up to `offsets_per_op` half messages.
 pub(super) fn restore_or_fill_damaged_ranges(
     store: &Store,
@@ -115,8 +120,8 @@ pub(super) fn restore_or_fill_damaged_ranges(
     Ok(repair)
 }
 
-/// Returns the edits that correct intact messages that store a wrong queue or queue offset. Without the edits, rebuilding the queues would
-/// put these messages in the wrong place.
+/// Returns the edits that correct intact messages that store a wrong queue or queue offset. Without
+/// the edits, rebuilding the queues would put these messages in the wrong place.
 fn correct_misplaced_records(
     store: &Store,
     with_property_crc: bool,
@@ -145,8 +150,9 @@ fn correct_misplaced_records(
     Ok(edits)
 }
 
-/// Returns the edits that create the log files missing between others, filled with zeros. It returns none if more than eight are missing,
-/// because such a gap is not the accidental loss of a file.
+/// Returns the edits that create the log files missing between others, filled with zeros. It
+/// returns none if more than eight are missing, because such a gap is not the accidental loss of a
+/// file.
 fn create_missing_files(store: &Store) -> Vec<Edit> {
     const MAX_FILES: usize = 8;
     let files = records::commit_log_files(store);
@@ -174,8 +180,8 @@ fn create_missing_files(store: &Store) -> Vec<Edit> {
     edits
 }
 
-/// Returns the damaged ranges that come before the last intact message. Later damage needs no repair, because the log ends there. `intact`
-/// receives every intact or restorable record.
+/// Returns the damaged ranges that come before the last intact message. Later damage needs no
+/// repair, because the log ends there. `intact` receives every intact or restorable record.
 fn find_damaged_ranges(
     store: &Store,
     with_property_crc: bool,
@@ -186,7 +192,8 @@ fn find_damaged_ranges(
         let after = files.partition_point(|(start, _)| *start <= offset);
         files.get(after.checked_sub(1)?)
     };
-    // Only the first `confirmed` ranges need a repair. Each of them is followed by an intact record or contains a restorable record.
+    // Only the first `confirmed` ranges need a repair. Each of them is followed by an intact record
+    // or contains a restorable record.
     let mut damaged_ranges = Vec::<DamagedRange>::new();
     let mut confirmed = 0;
     let mut store_timestamp = 0;
@@ -195,8 +202,9 @@ fn find_damaged_ranges(
         let mut is_restorable = false;
         let mut is_readable = false;
         let damaged = match item {
-            // Treat a record of the schedule, timer or op topic as damaged if its routing properties are zeroed, because the broker's
-            // reader of that topic would stop at it. In other topics an application can still use the body.
+            // Treat a record of the schedule, timer or op topic as damaged if its routing
+            // properties are zeroed, because the broker's reader of that topic would stop at it. In
+            // other topics an application can still use the body.
             ScanItem::Record(record) if has_zeroed_routing_properties(&record) => {
                 record.offset..record.end()
             }
@@ -225,7 +233,8 @@ fn find_damaged_ranges(
         let Some((file_start, path)) = file_at(damaged.start) else {
             return Ok(());
         };
-        // Each damaged record is a separate range. A range that is too short for a record is merged with its neighbour.
+        // Each damaged record is a separate range. A range that is too short for a record is merged
+        // with its neighbour.
         let is_short = |from: i64, to: i64| to.saturating_sub(from) < records::MIN_RECORD_SIZE;
         match damaged_ranges.last_mut() {
             Some(last)
@@ -294,8 +303,8 @@ impl DamagedRangePatcher<'_, '_> {
                 continue;
             };
             let after = start.saturating_add(long_of(size));
-            // The locations come from queue entries, which can contradict each other. Skip a message that would leave a gap too small for a
-            // record.
+            // The locations come from queue entries, which can contradict each other. Skip a
+            // message that would leave a gap too small for a record.
             if self.is_fillable(at, start)
                 && self.is_fillable(after, end)
                 && long_of(size) >= self.min_filler_size()
@@ -319,8 +328,8 @@ impl DamagedRangePatcher<'_, '_> {
         gap == 0 || gap >= self.min_filler_size()
     }
 
-    /// Writes a minimal filler record for each lost message whose log offset is unknown but may be in `from..to`. Returns the log
-    /// offset at which the fillers end.
+    /// Writes a minimal filler record for each lost message whose log offset is unknown but may be
+    /// in `from..to`. Returns the log offset at which the fillers end.
     fn write_fillers_for_unlocated_messages(
         &mut self,
         from: i64,
@@ -353,8 +362,8 @@ impl DamagedRangePatcher<'_, '_> {
         Ok(at)
     }
 
-    /// Covers a damaged range with restored or filler records. No queue entry points into the range, so its message boundaries are
-    /// unknown.
+    /// Covers a damaged range with restored or filler records. No queue entry points into the
+    /// range, so its message boundaries are unknown.
     fn fill_range(&mut self, from: i64, to: i64) -> Result<(), ReadError> {
         let mut at = self.write_fillers_for_unlocated_messages(from, to)?;
         while at < to {
@@ -381,7 +390,8 @@ impl DamagedRangePatcher<'_, '_> {
         }
     }
 
-    /// Restores the record at the log offset `at` if possible. Otherwise it writes a filler record of the same size.
+    /// Restores the record at the log offset `at` if possible. Otherwise it writes a filler record
+    /// of the same size.
     fn restore_or_fill(
         &mut self,
         at: i64,

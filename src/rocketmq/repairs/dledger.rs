@@ -16,7 +16,8 @@ pub fn required_repair(store: &Store, folder: &StorePath, end: &StartupEnd) -> O
     let rule = end.rule.as_deref()?;
     let index = folder.join(dledger::INDEX);
     if [rules::DLEDGER_NAME.id, rules::DLEDGER_CHECKPOINT.id].contains(&rule) {
-        // Delete a misnamed data file only if it is empty or a copy. Any other data file may hold the only copy of its log entries.
+        // Delete a misnamed data file only if it is empty or a copy. Any other data file may hold
+        // the only copy of its log entries.
         let proper = path.parent().join(path.name().split('.').next()?);
         let is_copy = proper != path && store.get(&proper).is_some();
         let is_empty = store.get(&path).is_some_and(|file| file.size() == 0);
@@ -27,8 +28,9 @@ pub fn required_repair(store: &Store, folder: &StorePath, end: &StartupEnd) -> O
     is_of_index.then(|| Repair::new(ids::REPAIR_DLEDGER_INDEX_ANEW, vec![Edit::delete(index)]))
 }
 
-/// Returns the optional repairs: deleting the DLedger checkpoint, the `abort` file or the consume queues. Without the checkpoint no entry
-/// is known to be committed, so 5.x dispatches the entire log.
+/// Returns the optional repairs: deleting the DLedger checkpoint, the `abort` file or the consume
+/// queues. Without the checkpoint no entry is known to be committed, so 5.x dispatches the entire
+/// log.
 pub fn optional_repairs(store: &Store, folder: &StorePath) -> Vec<Repair> {
     let all = [
         (

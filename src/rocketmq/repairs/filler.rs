@@ -1,8 +1,9 @@
 //! Builds the record that takes the place of a destroyed message.
 //!
-//! A filler has the size, topic, queue and queue offset of the message that it replaces, and the broker dispatches it like any other
-//! message. Queue offsets therefore stay the same even if the queues are rebuilt. The broker reads its own topics too, so a filler in one
-//! of them has the fields that the broker's reader needs:
+//! A filler has the size, topic, queue and queue offset of the message that it replaces, and the
+//! broker dispatches it like any other message. Queue offsets therefore stay the same even if the
+//! queues are rebuilt. The broker reads its own topics too, so a filler in one of them has the
+//! fields that the broker's reader needs:
 //!
 //! | topic | the filler has | without it |
 //! |---|---|---|
@@ -23,26 +24,32 @@ use crate::rocketmq::format::topics;
 
 /// The `sysFlag` of a rolled-back transaction (`MessageSysFlag.TRANSACTION_ROLLBACK_TYPE`).
 const ROLLED_BACK: i32 = 3 << 2;
-/// The number of bytes at the start of the old body that a filler record overwrites. With IPv6 hosts, the old header extends into
-/// these bytes. Overwriting them also keeps applications from parsing the old body.
+/// The number of bytes at the start of the old body that a filler record overwrites. With IPv6
+/// hosts, the old header extends into these bytes. Overwriting them also keeps applications from
+/// parsing the old body.
 const OVERWRITTEN_BODY_BYTES: usize = 24;
-/// The message property by which an application can recognise a filler for a destroyed message. It is omitted if it does not fit.
+/// The message property by which an application can recognise a filler for a destroyed message. It
+/// is omitted if it does not fit.
 const FILLER_PROPERTY: &str = "STORESCOPE_FILLER\u{1}true\u{2}";
 
-/// Describes a filler record that a repair writes over a destroyed message. [`Filler::patch`] turns it into the bytes to write.
+/// Describes a filler record that a repair writes over a destroyed message. [`Filler::patch`] turns
+/// it into the bytes to write.
 pub(super) struct Filler<'m> {
     /// The commit log offset.
     pub offset: i64,
     pub size: i64,
     pub store_timestamp: i64,
-    /// The lost message that this filler record replaces, or `None` for space that belongs to no known message.
+    /// The lost message that this filler record replaces, or `None` for space that belongs to no
+    /// known message.
     pub message: Option<&'m Loss>,
-    /// For a transaction op record, the queue offsets of the half messages that it marks as committed or rolled back.
+    /// For a transaction op record, the queue offsets of the half messages that it marks as
+    /// committed or rolled back.
     pub decided: &'m [i64],
     pub with_property_crc: bool,
 }
 
-/// The bytes to write at both ends of a destroyed record to turn it into a valid filler. The rest of the body stays as it is on disk.
+/// The bytes to write at both ends of a destroyed record to turn it into a valid filler. The rest
+/// of the body stays as it is on disk.
 pub(super) struct FillerPatch {
     /// The bytes at the start of the record.
     pub front: Vec<u8>,
@@ -50,15 +57,17 @@ pub(super) struct FillerPatch {
     pub back: Vec<u8>,
 }
 
-/// Returns the size of the shortest filler record that can take the queue offset of a destroyed message in `topic`.
+/// Returns the size of the shortest filler record that can take the queue offset of a destroyed
+/// message in `topic`.
 pub(super) fn min_filler_size(topic: &str, with_property_crc: bool) -> i64 {
     let crc = if with_property_crc {
         PROPERTY_CRC_LEN
     } else {
         0
     };
-    // A record that is delivered needs a body, because the 4.9 client throws on an empty one and skips the rest of its pull. The shortest
-    // body of an op record is `-1`. A topic longer than 127 bytes needs a wider length field.
+    // A record that is delivered needs a body, because the 4.9 client throws on an empty one and
+    // skips the rest of its pull. The shortest body of an op record is `-1`. A topic longer than
+    // 127 bytes needs a wider length field.
     let variable = topic.len().saturating_add(required_properties(topic).len());
     let extra = if topic == topics::OP || topic.len() > 127 {
         2
@@ -85,7 +94,8 @@ fn required_properties(topic: &str) -> String {
 }
 
 impl Filler<'_> {
-    /// Returns the bytes to write over `old`, the damaged contents of the range, so that the range becomes this filler record.
+    /// Returns the bytes to write over `old`, the damaged contents of the range, so that the range
+    /// becomes this filler record.
     pub fn patch(&self, old: &[u8]) -> FillerPatch {
         let fits =
             |message: &&Loss| self.size >= min_filler_size(&message.topic, self.with_property_crc);
@@ -143,7 +153,8 @@ impl Filler<'_> {
         FillerPatch { front, back }
     }
 
-    /// Encodes the fields before the body. The table in [`crate::rocketmq::format::message`] has the layout.
+    /// Encodes the fields before the body. The table in [`crate::rocketmq::format::message`] has
+    /// the layout.
     fn header(&self, magic: i32, message: Option<&Loss>, body: &[u8]) -> Vec<u8> {
         let (queue_id, queue_offset, sys_flag) = match message {
             Some(message) => (
@@ -188,8 +199,9 @@ fn encode_short(len: usize) -> [u8; 2] {
     i16::try_from(len).unwrap_or(0).to_be_bytes()
 }
 
-/// Returns a transaction op record body of exactly `len` bytes. The body lists as many of the half message offsets in `decided` as fit,
-/// padded with leading zeros. If none fits, the body is -1, which the broker skips as already handled.
+/// Returns a transaction op record body of exactly `len` bytes. The body lists as many of the half
+/// message offsets in `decided` as fit, padded with leading zeros. If none fits, the body is -1,
+/// which the broker skips as already handled.
 fn transaction_op_record_body(decided: &[i64], len: usize) -> Vec<u8> {
     let mut list = String::new();
     for offset in decided {

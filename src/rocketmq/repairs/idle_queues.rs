@@ -1,5 +1,6 @@
-//! Keeps the offsets of the queues that the log cannot rebuild. A repair that deletes `consumequeue/` leaves them out, and another repair
-//! recreates them if their files are already gone.
+//! Keeps the offsets of the queues that the log cannot rebuild. A repair that deletes
+//! `consumequeue/` leaves them out, and another repair recreates them if their files are already
+//! gone.
 
 use crate::decode::java;
 use crate::decode::num::{long_of, pos_of, usize_of};
@@ -16,18 +17,21 @@ use crate::rocketmq::release::Release;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The maximum total size of the recreated entries in a plan. It allows one full queue file of the default size.
+/// The maximum total size of the recreated entries in a plan. It allows one full queue file of the
+/// default size.
 const MAX_RECREATED_BYTES: i64 = 8 << 20;
 
-/// An entry that points before the first log file, as do those of messages that retention has deleted. For the offset 0,
-/// `CommitLog#getMessage` would return the first bytes of the oldest file.
+/// An entry that points before the first log file, as do those of messages that retention has
+/// deleted. For the offset 0, `CommitLog#getMessage` would return the first bytes of the oldest
+/// file.
 const EXPIRED_ENTRY: Unit = Unit {
     offset: 1,
     size: 1,
     tags_code: 0,
 };
 
-/// Returns the repair that gives each idle queue without files a last file, which ends at the queue's highest committed offset.
+/// Returns the repair that gives each idle queue without files a last file, which ends at the
+/// queue's highest committed offset.
 pub(super) fn recreate_idle_queues(
     store: &Store,
     release: &Release,
@@ -63,8 +67,9 @@ pub(super) fn recreate_idle_queues(
     Ok((!edits.is_empty()).then(|| Repair::new(ids::REPAIR_IDLE_QUEUES_RECREATED, edits)))
 }
 
-/// Replaces the deletion of `consumequeue/` in `repair` with deletions that leave out the idle queues. `store` must have all log files,
-/// because a queue whose messages are in an omitted file would look idle.
+/// Replaces the deletion of `consumequeue/` in `repair` with deletions that leave out the idle
+/// queues. `store` must have all log files, because a queue whose messages are in an omitted file
+/// would look idle.
 pub(crate) fn keep_idle_queues(
     store: &Store,
     settings: &Settings,

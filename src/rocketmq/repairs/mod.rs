@@ -1,7 +1,9 @@
-//! Proposes repairs that an operator can apply to a RocketMQ store before startup, so that fewer messages are lost.
+//! Proposes repairs that an operator can apply to a RocketMQ store before startup, so that fewer
+//! messages are lost.
 //!
-//! The repairs do not interfere with each other, so a plan can combine any of them. Their effect is judged elsewhere, by simulating a
-//! startup on the edited copy. Restoring files from a backup or a replica is not a repair in this sense.
+//! The repairs do not interfere with each other, so a plan can combine any of them. Their effect is
+//! judged elsewhere, by simulating a startup on the edited copy. Restoring files from a backup or a
+//! replica is not a repair in this sense.
 
 mod bridge;
 mod dledger;
@@ -31,7 +33,8 @@ use crate::rocketmq::ids;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeSet;
 
-/// Returns the changes that may shorten startup. Recovery scans much less of the log after a clean shutdown than after a crash.
+/// Returns the changes that may shorten startup. Recovery scans much less of the log after a clean
+/// shutdown than after a crash.
 pub fn repairs_for_faster_startup(store: &Store, settings: &Settings) -> Vec<Repair> {
     let mut shortcuts = Vec::new();
     let abort = layout::abort_file();
@@ -55,7 +58,8 @@ fn setting_edit(name: &str, value: impl ToString) -> Edit {
     }
 }
 
-/// Returns the repairs that may save messages, the least invasive first. `lost` lists the messages that recovery of this store loses.
+/// Returns the repairs that may save messages, the least invasive first. `lost` lists the messages
+/// that recovery of this store loses.
 pub fn propose_repairs(
     store: &Store,
     options: &RecoveryOptions,
@@ -80,8 +84,9 @@ pub fn propose_repairs(
     )?;
     match replication::replication_role(store, options, settings) {
         ReplicationRole::Follower => bridge = refetch::truncate_at_first_damage(store, lost),
-        // Write no filler records on a master. Its slave still has the destroyed messages, and fillers would hide them
-        // permanently. If the slave's store was provided, a plan has already copied what it has.
+        // Write no filler records on a master. Its slave still has the destroyed messages, and
+        // fillers would hide them permanently. If the slave's store was provided, a plan has
+        // already copied what it has.
         ReplicationRole::Source if bridge.id == BRIDGE && store.replicas.is_empty() => {
             bridge.edits.clear()
         }
@@ -117,7 +122,8 @@ pub fn propose_repairs(
         ));
     }
     repairs.push(queues);
-    // A node that copies from a master needs the exact end of each queue, and a committed offset is only a lower bound.
+    // A node that copies from a master needs the exact end of each queue, and a committed offset is
+    // only a lower bound.
     if !replication::is_elected(store, options, settings)
         && !replication::is_fixed_slave(store, options, settings)
     {
@@ -128,8 +134,8 @@ pub fn propose_repairs(
     Ok(repairs)
 }
 
-/// Returns the start offsets of the log files that are missing between others. It returns at most 1,000, because a damaged file name can
-/// imply a gap of any size.
+/// Returns the start offsets of the log files that are missing between others. It returns at most
+/// 1,000, because a damaged file name can imply a gap of any size.
 fn missing_file_offsets(store: &Store, size: i64) -> Vec<i64> {
     const MAX_FILES: usize = 1000;
     let files = records::commit_log_files(store);
@@ -140,8 +146,9 @@ fn missing_file_offsets(store: &Store, size: i64) -> Vec<i64> {
     missing.take(MAX_FILES).collect()
 }
 
-/// Returns the log files to copy from a slave, which has the same bytes at the same offsets. These are the files with damaged messages,
-/// plus all missing files if the location of a message is unknown.
+/// Returns the log files to copy from a slave, which has the same bytes at the same offsets. These
+/// are the files with damaged messages, plus all missing files if the location of a message is
+/// unknown.
 pub fn files_to_restore(
     store: &Store,
     settings: &Settings,

@@ -1,5 +1,5 @@
-//! Uses the intact records around a damaged range to work out which lost messages and transaction decisions its filler records must
-//! replace.
+//! Uses the intact records around a damaged range to work out which lost messages and transaction
+//! decisions its filler records must replace.
 
 use crate::recovery::result::losses::Loss;
 use crate::rocketmq::analysis::losses::records::Record;
@@ -8,7 +8,8 @@ use crate::rocketmq::format::topics;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-/// Destroyed messages that are known only from a gap in their queue, with the part of the log in which each must have been.
+/// Destroyed messages that are known only from a gap in their queue, with the part of the log in
+/// which each must have been.
 pub(super) struct LostMessagesWithoutLogOffset<'l> {
     /// The lost messages of each queue, by topic and queue id.
     queues: BTreeMap<&'l [u8], BTreeMap<i32, QueueGaps<'l>>>,
@@ -16,7 +17,8 @@ pub(super) struct LostMessagesWithoutLogOffset<'l> {
 
 #[derive(Default)]
 struct QueueGaps<'l> {
-    /// The lost messages of this queue, by queue offset, until the log scan finds a later message of the same queue.
+    /// The lost messages of this queue, by queue offset, until the log scan finds a later message
+    /// of the same queue.
     open: BTreeMap<i64, &'l Loss>,
     /// The commit log offset of the last record that was seen.
     last: i64,
@@ -38,8 +40,8 @@ impl<'l> LostMessagesWithoutLogOffset<'l> {
         Self { queues }
     }
 
-    /// Uses a message with a known log offset to narrow the log range in which the earlier lost messages of its queue were stored. Must be
-    /// called in log order for every such message.
+    /// Uses a message with a known log offset to narrow the log range in which the earlier lost
+    /// messages of its queue were stored. Must be called in log order for every such message.
     pub fn narrow_by_known_message(
         &mut self,
         topic: &[u8],
@@ -64,8 +66,8 @@ impl<'l> LostMessagesWithoutLogOffset<'l> {
         gaps.last = offset;
     }
 
-    /// Returns each lost message with the log range in which it must have been, sorted by the end of the range. Each queue's messages stay
-    /// in order.
+    /// Returns each lost message with the log range in which it must have been, sorted by the end
+    /// of the range. Each queue's messages stay in order.
     pub fn into_ranges(self) -> Vec<(Range<i64>, &'l Loss)> {
         let queues = self.queues.into_values().flat_map(BTreeMap::into_values);
         let mut all: Vec<_> = queues.flat_map(|gaps| gaps.closed).collect();
@@ -74,7 +76,8 @@ impl<'l> LostMessagesWithoutLogOffset<'l> {
     }
 }
 
-/// Finds transactions that were committed and whose op record is destroyed. The broker would commit them a second time.
+/// Finds transactions that were committed and whose op record is destroyed. The broker would commit
+/// them a second time.
 #[derive(Default)]
 pub(super) struct CommittedTransactions {
     /// The queue offset of each undecided half message, by `UNIQ_KEY`.
@@ -85,7 +88,8 @@ pub(super) struct CommittedTransactions {
 }
 
 impl CommittedTransactions {
-    /// Tracks half messages, commits and op records. Must be called in log order for every intact record.
+    /// Tracks half messages, commits and op records. Must be called in log order for every intact
+    /// record.
     pub fn observe(&mut self, record: &Record<'_>) {
         let key = || property_value(record.properties, "UNIQ_KEY");
         if record.is_in_topic(topics::OP) {
@@ -107,8 +111,8 @@ impl CommittedTransactions {
         }
     }
 
-    /// Removes up to `limit` transactions that were committed before a commit log offset, and returns the queue offsets of their half
-    /// messages, the latest first.
+    /// Removes up to `limit` transactions that were committed before a commit log offset, and
+    /// returns the queue offsets of their half messages, the latest first.
     pub fn take_before(&mut self, offset: i64, limit: usize) -> Vec<i64> {
         let earlier = self.committed.iter().filter(|(_, at)| **at < offset);
         let mut earlier: Vec<(i64, i64)> = earlier.map(|(half, at)| (*at, *half)).collect();

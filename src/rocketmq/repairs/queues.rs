@@ -1,8 +1,10 @@
-//! Rebuilds the consume queues. Recovery rebuilds them only from the part of the log that it scans. Since 5.4 that is at most the last ten
-//! files (`commitLogRecoverMaxNum`), so older messages would be in no queue.
+//! Rebuilds the consume queues. Recovery rebuilds them only from the part of the log that it scans.
+//! Since 5.4 that is at most the last ten files (`commitLogRecoverMaxNum`), so older messages would
+//! be in no queue.
 //!
-//! If the first messages of a queue are destroyed, the rebuilt queue begins with blank entries. The next startup treats them as messages
-//! of a deleted file, and consumers that begin there miss the rest of the first log file.
+//! If the first messages of a queue are destroyed, the rebuilt queue begins with blank entries. The
+//! next startup treats them as messages of a deleted file, and consumers that begin there miss the
+//! rest of the first log file.
 
 use crate::broker::RecoveryOptions;
 use crate::decode::Cursor;
@@ -21,12 +23,12 @@ use crate::rocketmq::release::Release;
 use crate::rocketmq::rules;
 use crate::store::{ReadAt, ReadError, Store, find};
 
-/// The maximum total size of the rebuilt queue files that a repair plan may embed. With embedded files, the operator need not change
-/// `commitLogRecoverMaxNum`.
+/// The maximum total size of the rebuilt queue files that a repair plan may embed. With embedded
+/// files, the operator need not change `commitLogRecoverMaxNum`.
 const MAX_EMBEDDED_BYTES: u64 = 1 << 20;
 
-/// Builds the repair that rebuilds all queues. `bridges` are the edits that make the log readable to its end, and `lost` lists the
-/// messages whose bytes are damaged.
+/// Builds the repair that rebuilds all queues. `bridges` are the edits that make the log readable
+/// to its end, and `lost` lists the messages whose bytes are damaged.
 pub(super) fn queue_rebuild_repair(
     store: &Store,
     options: &RecoveryOptions,
@@ -49,15 +51,16 @@ pub(super) fn queue_rebuild_repair(
     }
     let (setting, value) = ("commitLogRecoverMaxNum".to_owned(), files.to_string());
     let mut options = options.clone();
-    // Disable `ConsumeQueueExt`: the plan includes no extension files, so the entries must hold tags codes rather than extension addresses.
-    // The broker can read both forms.
+    // Disable `ConsumeQueueExt`: the plan includes no extension files, so the entries must hold
+    // tags codes rather than extension addresses. The broker can read both forms.
     options
         .settings
         .insert(EXTENSION.to_owned(), false.to_string());
     if is_limited {
         options.settings.insert(setting.clone(), value.clone());
     }
-    // Simulate a clean shutdown, because recovery after a crash would skip the older log files and leave their messages out of the queues.
+    // Simulate a clean shutdown, because recovery after a crash would skip the older log files and
+    // leave their messages out of the queues.
     let clean_shutdown = [Edit::delete(layout::abort_file())];
     let without_queues = edit::apply(store, &[bridges, &edits, &clean_shutdown].concat())?;
     let started =
@@ -84,8 +87,9 @@ pub(super) fn queue_rebuild_repair(
     })
 }
 
-/// Returns the edits that create all queue files of `store`, or `None` if the files are too large to embed in a repair plan. Leading blank
-/// entries are replaced by the entries of the input store `original`, which point to the fillers for destroyed messages.
+/// Returns the edits that create all queue files of `store`, or `None` if the files are too large
+/// to embed in a repair plan. Leading blank entries are replaced by the entries of the input store
+/// `original`, which point to the fillers for destroyed messages.
 fn queue_file_edits(store: &Store, original: &Store) -> Result<Option<Vec<Edit>>, ReadError> {
     let mut edits = Vec::new();
     let mut left = MAX_EMBEDDED_BYTES;

@@ -1,5 +1,6 @@
-//! Restores a damaged record from its own bytes. Each length, the magic code and each checksum can be derived from the other fields. The
-//! body must be intact, because only its checksum confirms that the record was reconstructed correctly.
+//! Restores a damaged record from its own bytes. Each length, the magic code and each checksum can
+//! be derived from the other fields. The body must be intact, because only its checksum confirms
+//! that the record was reconstructed correctly.
 
 use crate::decode::Cursor;
 use crate::decode::crc::rocketmq_crc32;
@@ -12,8 +13,9 @@ use crate::rocketmq::startup::record::check_message::{
 use crate::rocketmq::startup::record::reject::RejectReason;
 use crate::rocketmq::startup::record::summary::integrity_options;
 
-/// Returns true if an otherwise intact record is rejected: by recovery for a corrupt checksum or numeric property, or by clients for an
-/// invalid port. A record without bytes comes from a summary, whose properties recovery accepts.
+/// Returns true if an otherwise intact record is rejected: by recovery for a corrupt checksum or
+/// numeric property, or by clients for an invalid port. A record without bytes comes from a
+/// summary, whose properties recovery accepts.
 pub(super) fn is_rejected(record: &Record<'_>, with_property_crc: bool) -> bool {
     let of_properties = || match check_record(record.bytes, with_property_crc) {
         Some(RecordCheckResult::Bad(bad)) => matches!(
@@ -39,7 +41,8 @@ fn check_record(record: &[u8], property_crc: bool) -> Option<RecordCheckResult> 
     check_message(&mut Cursor::whole(record), check).ok()
 }
 
-/// Returns the restored record, or `None` if it cannot be restored. `bytes` is the complete record, and `offset` its log offset.
+/// Returns the restored record, or `None` if it cannot be restored. `bytes` is the complete record,
+/// and `offset` its log offset.
 pub(super) fn restore_record(
     bytes: &[u8],
     offset: i64,
@@ -55,7 +58,8 @@ pub(super) fn restore_record(
     let after_header = bytes.get(body_at..)?;
     let crc = u32::from_be_bytes(read_field(bytes, BODY_CRC_AT)?);
     let is_body = |body: &[u8]| match body {
-        // An empty body has the checksum 0, like zeroed bytes, so the record must also store its real offset.
+        // An empty body has the checksum 0, like zeroed bytes, so the record must also store its
+        // real offset.
         [] => crc == 0 && read_field(bytes, PHYSICAL_OFFSET_AT) == Some(offset.to_be_bytes()),
         _ => checksum_confirms_body(crc, rocketmq_crc32(body)),
     };
@@ -115,8 +119,9 @@ pub(super) fn restore_record(
     .then_some(record)
 }
 
-/// Restores a record and sets its topic, queue id and queue offset. The record's bytes cannot confirm these three values, so the caller
-/// takes them from a queue entry or from a gap in the queue offsets.
+/// Restores a record and sets its topic, queue id and queue offset. The record's bytes cannot
+/// confirm these three values, so the caller takes them from a queue entry or from a gap in the
+/// queue offsets.
 pub(super) fn restore_with_queue_fields(
     record: &[u8],
     offset: i64,
@@ -154,8 +159,8 @@ const BODY_CRC_AT: usize = 8;
 const QUEUE_ID_AT: usize = 12;
 const PHYSICAL_OFFSET_AT: usize = 28;
 
-/// Returns true if a stored checksum confirms the body. The stored checksum may differ in one bit, or its leading bytes may have been
-/// zeroed together with the front of the record.
+/// Returns true if a stored checksum confirms the body. The stored checksum may differ in one bit,
+/// or its leading bytes may have been zeroed together with the front of the record.
 fn checksum_confirms_body(stored: u32, computed: u32) -> bool {
     let left = [0x00ff_ffff, 0x0000_ffff, 0x0000_00ff];
     checksums_nearly_match(stored, computed)
@@ -166,8 +171,8 @@ fn read_field<const N: usize>(bytes: &[u8], at: usize) -> Option<[u8; N]> {
     bytes.get(at..)?.first_chunk().copied()
 }
 
-/// Finds the body and the topic of a record. If the stored body length is wrong, it tries every body length for which a valid topic and
-/// properties fill the rest of the record.
+/// Finds the body and the topic of a record. If the stored body length is wrong, it tries every
+/// body length for which a valid topic and properties fill the rest of the record.
 fn find_body_and_topic(
     after_header: &[u8],
     body_len: usize,
@@ -198,8 +203,8 @@ struct TopicField {
 }
 
 impl TopicField {
-    /// Finds the topic length without trusting the stored value. It tries each length until the properties length after the topic exactly
-    /// fills the rest of the record.
+    /// Finds the topic length without trusting the stored value. It tries each length until the
+    /// properties length after the topic exactly fills the rest of the record.
     fn from_properties_length(rest: &[u8]) -> Option<Self> {
         Self::try_each_length_width(rest, |text, _| {
             let longest = text.iter().take_while(|byte| is_topic(&[**byte])).count();
@@ -212,7 +217,8 @@ impl TopicField {
         })
     }
 
-    /// Uses the stored topic length, on the assumption that the properties length is the corrupt one.
+    /// Uses the stored topic length, on the assumption that the properties length is the corrupt
+    /// one.
     fn from_stored_length(rest: &[u8]) -> Option<Self> {
         Self::try_each_length_width(rest, |text, len| {
             text.get(..len).is_some_and(is_topic).then_some(len)
@@ -249,8 +255,8 @@ impl TopicField {
     }
 }
 
-/// Replaces a property value that is not a number or exceeds `max` with `number`, padded to the same width. Does nothing if `number` is too
-/// wide.
+/// Replaces a property value that is not a number or exceeds `max` with `number`, padded to the
+/// same width. Does nothing if `number` is too wide.
 fn repair_numeric_property(properties: &mut [u8], name: &[u8], number: i64, max: i64) {
     let mut pairs = properties.split_mut(|byte| *byte == 2);
     let value = pairs.find_map(|pair| {
@@ -271,7 +277,8 @@ fn repair_numeric_property(properties: &mut [u8], name: &[u8], number: i64, max:
     }
 }
 
-/// Encodes the `__CRC32#` property, whose value is ten decimal digits with the least significant first.
+/// Encodes the `__CRC32#` property, whose value is ten decimal digits with the least significant
+/// first.
 pub(super) fn encode_crc_property(crc: u32) -> Vec<u8> {
     let digits: String = format!("{crc:010}").chars().rev().collect();
     format!("__CRC32#\u{1}{digits}\u{2}").into_bytes()

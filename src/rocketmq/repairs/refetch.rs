@@ -1,4 +1,5 @@
-//! Makes a slave fetch a damaged range again. A slave asks its master only for what follows the end of its own log.
+//! Makes a slave fetch a damaged range again. A slave asks its master only for what follows the end
+//! of its own log.
 
 use crate::decode::num::pos_of;
 use crate::recovery::edit::Edit;
@@ -8,7 +9,8 @@ use crate::rocketmq::analysis::losses::records;
 use crate::rocketmq::ids;
 use crate::store::Store;
 
-/// Returns the repair that truncates the log at the first damaged message. Startup then truncates the queues to match.
+/// Returns the repair that truncates the log at the first damaged message. Startup then truncates
+/// the queues to match.
 pub(super) fn truncate_at_first_damage(store: &Store, damaged: &[Loss]) -> Repair {
     let mut repair = Repair::new(ids::REPAIR_REFETCH, Vec::new());
     let remaining = || damaged.iter().filter(|loss| !loss.refetched);
@@ -21,7 +23,8 @@ pub(super) fn truncate_at_first_damage(store: &Store, damaged: &[Loss]) -> Repai
         if start > first {
             repair.edits.push(Edit::delete(path));
         } else if length < size {
-            // The broker requires files of the full length, so truncate the file and then extend it again with zeros.
+            // The broker requires files of the full length, so truncate the file and then extend it
+            // again with zeros.
             let resize = |length| Edit::Truncate {
                 path: path.clone(),
                 length,

@@ -1,4 +1,5 @@
-//! Chooses the next repair that the broker needs before it can serve at all, mostly from the rule that ended its startup.
+//! Chooses the next repair that the broker needs before it can serve at all, mostly from the rule
+//! that ended its startup.
 
 use super::{bridge, dledger, record, setting_edit};
 use crate::decode::num::usize_of;
@@ -56,11 +57,13 @@ pub fn required_repair(
         return Ok(dledger::required_repair(store, &folder, &outcome.end));
     }
     if [rules::COMPACTION_ALONE.id, rules::COMPACTION_NAME.id].contains(&rule) {
-        // Propose no repair: deleting a compaction file would lose messages that storescope does not count as lost.
+        // Propose no repair: deleting a compaction file would lose messages that storescope does
+        // not count as lost.
         return Ok(None);
     }
     if rule == rules::UNCONFIRMED_MAGIC.id {
-        // Propose no repair: this happens only in controller mode, where another replica of the group can serve instead.
+        // Propose no repair: this happens only in controller mode, where another replica of the
+        // group can serve instead.
         return Ok(None);
     }
     if rule == rules::ROCKSDB_CUT_FAILS.id {
@@ -109,8 +112,8 @@ fn repair_for_file(
         if store.is_dir(&path) {
             return repair(ids::REPAIR_FOLDER_AWAY, vec![Edit::delete(path)]);
         }
-        // The file that stopped startup is not in the input. Recovery must have created it while dispatching a message with an invalid
-        // queue offset.
+        // The file that stopped startup is not in the input. Recovery must have created it while
+        // dispatching a message with an invalid queue offset.
         let edits = correct_negative_queue_offsets(store, settings.force_verify_prop_crc)?;
         return match edits.is_empty() {
             true => Ok(None),
@@ -151,7 +154,8 @@ fn repair_for_file(
         {
             repair(ids::REPAIR_AS_FILES_ARE, vec![setting_edit(name, usual)])
         }
-        // Only the file's size is wrong, so resize it. The recovery scan will find where its data ends.
+        // Only the file's size is wrong, so resize it. The recovery scan will find where its data
+        // ends.
         FileRole::CommitLog { start: Some(start) } if file.size() > 0 && !is_stray(start) => {
             let length = u64::try_from(wanted).unwrap_or(0);
             repair(
@@ -159,7 +163,8 @@ fn repair_for_file(
                 vec![Edit::Truncate { path, length }],
             )
         }
-        // An empty or misnamed file is deleted alone. The queues are then rebuilt only if messages would be lost otherwise.
+        // An empty or misnamed file is deleted alone. The queues are then rebuilt only if messages
+        // would be lost otherwise.
         FileRole::Queue { start: Some(_), .. } if file.size() > 0 => {
             let away = Edit::delete(layout::consume_queue_dir());
             repair(ids::REPAIR_QUEUES_ANEW, vec![away])
@@ -168,8 +173,9 @@ fn repair_for_file(
     }
 }
 
-/// Returns the repair for a bad `ConsumeQueueExt` file. Extension files are deleted only together with the queues, because the old entries
-/// would otherwise point to the extension data of new messages.
+/// Returns the repair for a bad `ConsumeQueueExt` file. Extension files are deleted only together
+/// with the queues, because the old entries would otherwise point to the extension data of new
+/// messages.
 fn extension_file_repair(store: &Store, layout: &Layout, settings: &Settings) -> Repair {
     let is_one = |role: &FileRole| *role == FileRole::Beside(AuxiliaryStore::QueueExtension);
     match options::most_common_file_size(store, layout, is_one) {
@@ -184,7 +190,8 @@ fn extension_file_repair(store: &Store, layout: &Layout, settings: &Settings) ->
     }
 }
 
-/// Returns the edits that give each message with a negative queue offset the next offset of its queue.
+/// Returns the edits that give each message with a negative queue offset the next offset of its
+/// queue.
 fn correct_negative_queue_offsets(
     store: &Store,
     with_property_crc: bool,

@@ -1,4 +1,5 @@
-//! Writes the intact messages of a commit log as JSON Lines, each once and under the topic that its producer sent it to.
+//! Writes the intact messages of a commit log as JSON Lines, each once and under the topic that its
+//! producer sent it to.
 
 use super::progress::ProgressMeter;
 use super::staged::{StagedMessageStatus, StagedMessages};
@@ -66,10 +67,12 @@ struct ExportedMessage<'m> {
     body: String,
 }
 
-/// The intact user messages that a startup loses. They are stored as log ranges, so that a long truncated tail takes little memory.
+/// The intact user messages that a startup loses. They are stored as log ranges, so that a long
+/// truncated tail takes little memory.
 #[derive(Default)]
 struct LostRanges {
-    /// Maps the start offset of each range to its end offset and to whether another replica will send its messages again.
+    /// Maps the start offset of each range to its end offset and to whether another replica will
+    /// send its messages again.
     ranges: BTreeMap<i64, (i64, bool)>,
     destroyed: u64,
 }
@@ -94,7 +97,8 @@ impl LostRanges {
         }
     }
 
-    /// Returns whether another replica will send the lost record at `offset` again, or `None` if that record is not lost.
+    /// Returns whether another replica will send the lost record at `offset` again, or `None` if
+    /// that record is not lost.
     fn is_refetched(&self, offset: i64) -> Option<bool> {
         let (_, (end, is_refetched)) = self.ranges.range(..=offset).next_back()?;
         (offset < *end).then_some(*is_refetched)
@@ -117,9 +121,11 @@ struct Exporter<'e> {
     staged: StagedMessages,
     lost: LostRanges,
     survivors_from: i64,
-    /// The identities of the messages that the log has more than once and that have already been exported.
+    /// The identities of the messages that the log has more than once and that have already been
+    /// exported.
     exported: HashSet<u64>,
-    /// The identities of the messages that the log has more than once and that consumers can still receive.
+    /// The identities of the messages that the log has more than once and that consumers can still
+    /// receive.
     served: HashSet<u64>,
     summary: ExportSummary,
 }
@@ -173,7 +179,8 @@ pub(super) fn export(
         lost,
     };
     let mut meter = ProgressMeter::new(store, progress);
-    // Bytes without a record are damage only if a record follows them. Otherwise they are the unwritten end of the log.
+    // Bytes without a record are damage only if a record follows them. Otherwise they are the
+    // unwritten end of the log.
     let (mut damaged, mut follows_damage) = (0u64, false);
     let mut ends_in_damage = false;
     records::scan_log(store, RecordDetail::Bytes, &mut |piece| match piece {
@@ -203,7 +210,8 @@ pub(super) fn export(
     Ok(exporter.summary)
 }
 
-/// The destination and the delivery state of a record, which may be a delayed, timer or half message in one of the broker's own topics.
+/// The destination and the delivery state of a record, which may be a delayed, timer or half
+/// message in one of the broker's own topics.
 struct RecordDeliveryState<'r> {
     stored_topic: Cow<'r, str>,
     /// The topic to which the broker delivers this record. It may be a retry topic.
@@ -211,7 +219,8 @@ struct RecordDeliveryState<'r> {
     is_staged: bool,
     deliver_at: Option<i64>,
     is_open: bool,
-    /// True if this delayed, timer or half message was delivered to its real topic, and the delivered copy is destroyed.
+    /// True if this delayed, timer or half message was delivered to its real topic, and the
+    /// delivered copy is destroyed.
     has_destroyed_copy: bool,
 }
 
@@ -240,8 +249,8 @@ impl Exporter<'_> {
             self.served.extend(id.filter(|_| !is_retry));
             return Ok(());
         }
-        // A record that a producer sent is never a duplicate. A lost retry is exported even if the original survives, because the consumer
-        // group is still waiting for the retry.
+        // A record that a producer sent is never a duplicate. A lost retry is exported even if the
+        // original survives, because the consumer group is still waiting for the retry.
         let is_redelivery = self.staged.redeliveries.contains(&record.offset);
         let is_duplicate = id.is_some_and(|id| {
             (is_retry || is_redelivery) && self.exported.contains(&id)
@@ -273,8 +282,9 @@ impl Exporter<'_> {
         Ok(())
     }
 
-    /// Returns the destination and delivery state of a record, or `None` if it must not be exported. That applies to the broker's own
-    /// records, and to a delayed, timer or half message that has a later copy or was rolled back.
+    /// Returns the destination and delivery state of a record, or `None` if it must not be
+    /// exported. That applies to the broker's own records, and to a delayed, timer or half message
+    /// that has a later copy or was rolled back.
     fn delivery_state_of<'r>(
         &self,
         record: &Record<'r>,
@@ -328,7 +338,8 @@ impl Exporter<'_> {
             .destroyed
             .iter()
             .any(|range| range.end > record.offset);
-        // Recovery rebuilds the key index. After a restart, only the broker's delivery progress shows that a delivered copy once existed.
+        // Recovery rebuilds the key index. After a restart, only the broker's delivery progress
+        // shows that a delivered copy once existed.
         form.has_destroyed_copy = is_before_damage
             && was_due
             && (was_delivered || self.has_indexed_destroyed_copy(record, &form.real_topic)?);
@@ -336,9 +347,11 @@ impl Exporter<'_> {
         Ok(Some(form))
     }
 
-    /// Returns true if the key index lists a later copy of the message under its real topic, at an offset that is now destroyed.
+    /// Returns true if the key index lists a later copy of the message under its real topic, at an
+    /// offset that is now destroyed.
     ///
-    /// An op record does not distinguish commit from rollback, so this index entry is the only proof that a transaction was committed.
+    /// An op record does not distinguish commit from rollback, so this index entry is the only
+    /// proof that a transaction was committed.
     fn has_indexed_destroyed_copy(
         &self,
         record: &Record<'_>,
@@ -371,8 +384,8 @@ impl Exporter<'_> {
             .any(|entry| is_destroyed(entry.log_offset)))
     }
 
-    /// Returns the topic that the producer sent the message to. For a POP retry, that topic is found only as a suffix of the retry topic's
-    /// name.
+    /// Returns the topic that the producer sent the message to. For a POP retry, that topic is
+    /// found only as a suffix of the retry topic's name.
     fn original_topic<'r>(&'r self, record: &Record<'r>, real_topic: &'r str) -> Cow<'r, str> {
         if !topics::is_retry_or_dead_letter(real_topic) {
             return Cow::Borrowed(real_topic);
@@ -409,8 +422,8 @@ impl Exporter<'_> {
             .is_staged
             .then(|| property(record, "REAL_QID")?.parse().ok())
             .flatten();
-        // Ignore committed offsets for a record that an earlier startup truncated, because its queue offset may now belong to a new
-        // message.
+        // Ignore committed offsets for a record that an earlier startup truncated, because its
+        // queue offset may now belong to a new message.
         let committed = self
             .committed
             .get(&form.stored_topic, header.queue_id)

@@ -1,4 +1,5 @@
-//! Reads a commit log as one of several replicas. Every replica has the same bytes at the same physical offsets.
+//! Reads a commit log as one of several replicas. Every replica has the same bytes at the same
+//! physical offsets.
 
 use super::truncation::EarlierLogTruncation;
 use super::{is_intact, read_start};
@@ -72,7 +73,8 @@ impl ReplicaCommitLog {
         })
     }
 
-    /// Returns where damage begins that follows `entry`. Zeros can begin inside its properties, which no checksum covers.
+    /// Returns where damage begins that follows `entry`. Zeros can begin inside its properties,
+    /// which no checksum covers.
     fn end_of_unharmed_bytes(&self, entry: &LogEntry) -> Result<i64, ReadError> {
         /// A message without properties ends in their length, which is 0.
         const EMPTY_PROPERTIES_BYTES: usize = 2;
@@ -127,8 +129,9 @@ impl LogCopy for ReplicaCommitLog {
         Ok(Box::new(files.flatten()))
     }
 
-    /// Returns the edits that fill a gap in this log from the replica `source`. All bytes between the intact messages on either side are
-    /// copied, so that blank records and DLedger's headers are restored too.
+    /// Returns the edits that fill a gap in this log from the replica `source`. All bytes between
+    /// the intact messages on either side are copied, so that blank records and DLedger's headers
+    /// are restored too.
     fn fill(&self, gap: &LogGap, source: &Store) -> Result<Option<Vec<Edit>>, ReadError> {
         let Some((first, last)) = gap.entries.first().zip(gap.entries.last()) else {
             return Ok(None);
@@ -194,7 +197,8 @@ impl FileReader<'_> {
             if left < 8 || offset >= self.log.survivors_from {
                 return Ok(None);
             }
-            // Move to the end of the file first, so that a read error below ends the iteration instead of repeating forever.
+            // Move to the end of the file first, so that a read error below ends the iteration
+            // instead of repeating forever.
             self.position = size;
             if let Some(record) =
                 records::read_record_at(&mut self.window, self.path, self.start, offset)?

@@ -65,7 +65,8 @@ impl Salvager for RocketMqSalvager {
             let number = |name| facts.get(name).and_then(Fact::as_number);
             let (end, offset) = number("end").zip(number("offset"))?;
             let facts = facts! { offset = offset, bytes = end.saturating_sub(offset), time = facts.get("time")?.clone() };
-            // Report only a real truncation: every healthy startup also logs this line, but with two equal offsets.
+            // Report only a real truncation: every healthy startup also logs this line, but with
+            // two equal offsets.
             (end > offset).then(|| Finding::new(LOGGED, Severity::Warning, None, facts))
         };
         let lines = server_log::values_from_matching_lines(server_log, "truncate dirty", &[LINE]);
@@ -98,7 +99,8 @@ impl Salvager for RocketMqSalvager {
     }
 }
 
-/// Returns true if a record is still what the broker stored, as far as its lengths, checksum and properties show.
+/// Returns true if a record is still what the broker stored, as far as its lengths, checksum and
+/// properties show.
 fn is_intact(record: &Record<'_>) -> bool {
     record.has_valid_lengths
         && record.has_intact_body
@@ -106,7 +108,8 @@ fn is_intact(record: &Record<'_>) -> bool {
         && !record.has_zeroed_key_properties()
 }
 
-/// Returns the names of the broker group and its cluster, from the identity file of controller mode or else from the store's settings file.
+/// Returns the names of the broker group and its cluster, from the identity file of controller mode
+/// or else from the store's settings file.
 fn group_identity(store: &Store) -> Result<GroupIdentity, ReadError> {
     let [name, _] = layout::IDENTITY;
     let stored = read_start(store, name)?;

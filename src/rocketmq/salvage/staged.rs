@@ -1,7 +1,8 @@
 //! Decides which stored form of a delayed, timer, transactional or retried message is exported.
 //!
-//! Such a message is stored several times: first in a staging topic, then under its real topic, and again for
-//! each retry. A staged record is exported only if no intact later form exists and the message was neither rolled back nor recalled.
+//! Such a message is stored several times: first in a staging topic, then under its real topic, and
+//! again for each retry. A staged record is exported only if no intact later form exists and the
+//! message was neither rolled back nor recalled.
 
 use super::is_intact;
 use super::progress::ProgressMeter;
@@ -17,14 +18,17 @@ use foldhash::quality::FixedState;
 use std::collections::{BTreeMap, HashSet};
 use std::ops::Range;
 
-/// What a first pass over the log finds out about delayed, timer, transactional and retried messages, so that each is exported only once.
+/// What a first pass over the log finds out about delayed, timer, transactional and retried
+/// messages, so that each is exported only once.
 #[derive(Default)]
 pub(super) struct StagedMessages {
     /// The delayed, timer and half messages that have no later copy in the log, by log offset.
     pub last_forms: BTreeMap<i64, StagedMessageStatus>,
-    /// The [`MessageForm::id`] of each message that is stored under a real or retry topic more than once.
+    /// The [`MessageForm::id`] of each message that is stored under a real or retry topic more than
+    /// once.
     pub repeated: HashSet<u64, FixedState>,
-    /// The log offsets of the records with which the broker delivered a staged message for a second time.
+    /// The log offsets of the records with which the broker delivered a staged message for a second
+    /// time.
     pub redeliveries: HashSet<i64, FixedState>,
     /// The ranges of the log in which messages are destroyed.
     pub destroyed: Vec<Range<i64>>,
@@ -32,7 +36,8 @@ pub(super) struct StagedMessages {
     pub last_write_ms: i64,
 }
 
-/// Whether a transaction op record has ended a message that waits in one of the broker's own topics.
+/// Whether a transaction op record has ended a message that waits in one of the broker's own
+/// topics.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum StagedMessageStatus {
     /// The message is delayed, or its transaction is open.
@@ -49,12 +54,14 @@ struct StagedMessageScanner {
     waiting: WaitingMessages<i64>,
     /// The log offset of each undecided half message, by its queue offset.
     halves: BTreeMap<i64, i64>,
-    /// The identities of the delayed, timer and half messages that were delivered to their real topic.
+    /// The identities of the delayed, timer and half messages that were delivered to their real
+    /// topic.
     delivered: HashSet<u64, FixedState>,
 }
 
 impl StagedMessages {
-    /// Scans the entire log, without message bodies, to match delayed, timer and half messages with their later copies.
+    /// Scans the entire log, without message bodies, to match delayed, timer and half messages with
+    /// their later copies.
     pub fn scan(
         store: &Store,
         truncation: Option<&EarlierLogTruncation>,
@@ -71,8 +78,9 @@ impl StagedMessages {
                     if is_intact(&record) && !message::is_repair_filler(record.stored.sys_flag) =>
                 {
                     meter.add(&record);
-                    // The records from here on were truncated by an earlier startup. Their op records use the queue offsets from before
-                    // that restart, so forget the half messages that were written after it.
+                    // The records from here on were truncated by an earlier startup. Their op
+                    // records use the queue offsets from before that restart, so forget the half
+                    // messages that were written after it.
                     if let Some(truncation) =
                         truncation.filter(|truncation| truncation.survivors_from == record.offset)
                     {
@@ -111,7 +119,8 @@ impl StagedMessageScanner {
         if let Some(offset) = earlier {
             self.result.last_forms.remove(&offset);
         }
-        // After a crash the broker repeats its last steps, so it can copy a staged message that it has already delivered.
+        // After a crash the broker repeats its last steps, so it can copy a staged message that it
+        // has already delivered.
         let is_repeated_step = form.is_some_and(|form| {
             form.is_broker_copy
                 && earlier.is_none()

@@ -1,6 +1,8 @@
-//! Finds consume queue entries that an earlier truncation left behind, and that now point into new messages.
+//! Finds consume queue entries that an earlier truncation left behind, and that now point into new
+//! messages.
 //!
-//! Such entries remain because the broker does not erase the entries that it truncates, or does not truncate every queue.
+//! Such entries remain because the broker does not erase the entries that it truncates, or does not
+//! truncate every queue.
 
 use super::truncation::{EarlierLogTruncation, for_each_intact_record};
 use crate::decode::Cursor;
@@ -17,7 +19,8 @@ use std::collections::{BTreeMap, VecDeque};
 
 /// The shortest pause between two messages that can be a broker restart.
 const MIN_RESTART_MS: i64 = 2000;
-/// Limits the queue entries that are examined, because a badly damaged queue can have any number of entries out of order.
+/// Limits the queue entries that are examined, because a badly damaged queue can have any number of
+/// entries out of order.
 const MAX_SUSPECTS: usize = 1000;
 
 /// A consume queue entry with its location.
@@ -32,7 +35,8 @@ struct QueueEntry<'s> {
 
 type QueueFile = (StorePath, QueueKey, i64);
 
-/// Reports the queue entries that survived an earlier log truncation and now point into new messages.
+/// Reports the queue entries that survived an earlier log truncation and now point into new
+/// messages.
 pub(super) fn stale_entries_after_truncation(
     store: &Store,
     truncation: &EarlierLogTruncation,
@@ -57,13 +61,15 @@ pub(super) fn stale_entries_after_truncation(
     Ok(first.map(|first| stale_entries_finding(&first, count)))
 }
 
-/// Infers an earlier log truncation from leftover queue entries, for a log in which new messages have overwritten all truncated records.
+/// Infers an earlier log truncation from leftover queue entries, for a log in which new messages
+/// have overwritten all truncated records.
 pub(super) fn infer_truncation(store: &Store) -> Result<Vec<Finding>, ReadError> {
     let files = queue_files(store);
     let mut suspects = find_suspect_entries(store, &files)?;
     suspects.sort_by_key(|entry| entry.log_offset);
     suspects.dedup_by_key(|entry| entry.log_offset);
-    // Require at least two wrong entries, because a single one is more likely to be corruption than a trace of a truncation.
+    // Require at least two wrong entries, because a single one is more likely to be corruption than
+    // a trace of a truncation.
     let [first, _, ..] = suspects.as_slice() else {
         return Ok(Vec::new());
     };
@@ -72,7 +78,8 @@ pub(super) fn infer_truncation(store: &Store) -> Result<Vec<Finding>, ReadError>
         .rfind(|(start, _)| *start <= first.log_offset);
     let mut suspects = VecDeque::from(suspects);
     let mut stale = Vec::new();
-    // The restart is taken to be the longest pause between two messages before the first stale entry.
+    // The restart is taken to be the longest pause between two messages before the first stale
+    // entry.
     let mut previous_ms = None;
     let mut longest = None::<(i64, i64, i64, Location)>;
     for_each_intact_record(
@@ -110,8 +117,8 @@ pub(super) fn infer_truncation(store: &Store) -> Result<Vec<Finding>, ReadError>
     ])
 }
 
-/// Returns queue entries that do not point to their own message. To save reads, it tests only entries that are out of order, and the first
-/// two of the wrong entries at the end of each queue.
+/// Returns queue entries that do not point to their own message. To save reads, it tests only
+/// entries that are out of order, and the first two of the wrong entries at the end of each queue.
 fn find_suspect_entries<'s>(
     store: &Store,
     files: &'s [QueueFile],
@@ -143,7 +150,8 @@ fn find_suspect_entries<'s>(
     Ok(suspects)
 }
 
-/// Returns the index of the first of the trailing entries that point to a wrong message, or `entries.len()` if the last entry is right.
+/// Returns the index of the first of the trailing entries that point to a wrong message, or
+/// `entries.len()` if the last entry is right.
 fn first_trailing_wrong_entry(
     store: &Store,
     log_files: &[(i64, StorePath)],

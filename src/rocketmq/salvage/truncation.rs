@@ -1,14 +1,17 @@
-//! Finds the records that an earlier startup truncated and that new messages have not overwritten yet.
+//! Finds the records that an earlier startup truncated and that new messages have not overwritten
+//! yet.
 //!
-//! RocketMQ truncates a file by moving its write position, and erases nothing. After new traffic the last file therefore looks like this:
+//! RocketMQ truncates a file by moving its write position, and erases nothing. After new traffic
+//! the last file therefore looks like this:
 //!
 //! ```text
 //! | kept messages | new messages | survivors | zeros
 //!                 ^ offset       ^ survivors_from
 //! ```
 //!
-//! Store times only rise within a log, so the survivors are recognised by a step back in time. A corrected clock also steps back, but it
-//! leaves neither invalid bytes nor a break in the queue offsets.
+//! Store times only rise within a log, so the survivors are recognised by a step back in time. A
+//! corrected clock also steps back, but it leaves neither invalid bytes nor a break in the queue
+//! offsets.
 
 use super::is_intact;
 use crate::facts;
@@ -36,7 +39,8 @@ pub(super) struct EarlierLogTruncation {
     queues: PerQueue<QueueOffsetsAroundTruncation>,
 }
 
-/// The queue offsets of one queue's records in three parts of a truncated log file: kept, written after the restart, and truncated.
+/// The queue offsets of one queue's records in three parts of a truncated log file: kept, written
+/// after the restart, and truncated.
 #[derive(Default)]
 struct QueueOffsetsAroundTruncation {
     last_kept: Option<i64>,
@@ -64,18 +68,21 @@ impl<T: Default> PerQueue<T> {
     }
 }
 
-/// The log position at which store times jump backwards, because old truncated records follow newer messages.
+/// The log position at which store times jump backwards, because old truncated records follow newer
+/// messages.
 struct StoreTimeRegression {
     offset: i64,
     /// The store time of the messages just before the backward jump.
     before_ms: i64,
     newest_survivor_ms: i64,
-    /// True if invalid bytes or a break in a queue's offsets show that a truncation caused the jump in time, and not a clock correction.
+    /// True if invalid bytes or a break in a queue's offsets show that a truncation caused the jump
+    /// in time, and not a clock correction.
     is_confirmed: bool,
 }
 
 impl EarlierLogTruncation {
-    /// Returns the latest earlier truncation whose truncated records are not all overwritten yet, if there is one.
+    /// Returns the latest earlier truncation whose truncated records are not all overwritten yet,
+    /// if there is one.
     pub fn find(store: &Store) -> Result<Option<Self>, ReadError> {
         // The broker allocates the next file in advance, so the last one may hold only zeros.
         for (start, _) in records::commit_log_files(store).into_iter().rev().take(2) {
@@ -186,7 +193,8 @@ impl EarlierLogTruncation {
 }
 
 impl QueueOffsetsAroundTruncation {
-    /// Counts this queue's truncated messages that new data has overwritten: those between the last kept and the first still readable one.
+    /// Counts this queue's truncated messages that new data has overwritten: those between the last
+    /// kept and the first still readable one.
     fn overwritten_count(&self) -> Option<i64> {
         let first_truncated = self.last_kept?.saturating_add(1);
         Some(
@@ -198,19 +206,22 @@ impl QueueOffsetsAroundTruncation {
         )
     }
 
-    /// Returns the queue offsets that were assigned twice: first to truncated messages, and then to new ones.
+    /// Returns the queue offsets that were assigned twice: first to truncated messages, and then to
+    /// new ones.
     fn reused_offsets(&self) -> Option<RangeInclusive<i64>> {
         let (new, truncated) = self.new.as_ref().zip(self.truncated.as_ref())?;
         Some(*new.start()..=*new.end().min(truncated.end())).filter(|offsets| !offsets.is_empty())
     }
 }
 
-/// Scans the log from the file at the offset `start`. Returns whether it found any record, and where truncated records follow newer ones.
+/// Scans the log from the file at the offset `start`. Returns whether it found any record, and
+/// where truncated records follow newer ones.
 fn find_store_time_regression(
     store: &Store,
     start: i64,
 ) -> Result<(bool, Option<StoreTimeRegression>), ReadError> {
-    // Store times nearly always rise, and checking that alone is several times faster than following every queue.
+    // Store times nearly always rise, and checking that alone is several times faster than
+    // following every queue.
     let mut newest = None;
     let mut steps_back = false;
     for_each_intact_record(store, start, &mut |_, time, _| {
@@ -221,7 +232,8 @@ fn find_store_time_regression(
     }
     let mut seam: Option<StoreTimeRegression> = None;
     let mut last_offsets = PerQueue::<Option<i64>>::default();
-    // Compare each store time with the two previous ones, because no checksum covers a store time and a single one may be corrupt.
+    // Compare each store time with the two previous ones, because no checksum covers a store time
+    // and a single one may be corrupt.
     let mut last_times = [None, None];
     for_each_intact_record(store, start, &mut |record, time, follows_damage| {
         let offset = record.stored.queue_offset;
@@ -250,8 +262,8 @@ fn find_store_time_regression(
     Ok((true, seam.filter(|seam| seam.is_confirmed)))
 }
 
-/// Visits each intact record that has a correct `physicalOffset`. `visit` also receives the store time, and whether invalid bytes precede
-/// the record.
+/// Visits each intact record that has a correct `physicalOffset`. `visit` also receives the store
+/// time, and whether invalid bytes precede the record.
 pub(super) fn for_each_intact_record(
     store: &Store,
     start: i64,

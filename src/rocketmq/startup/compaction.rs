@@ -1,7 +1,8 @@
 //! Reproduces `CompactionStore#load`, which recovers compacted topics.
 //!
-//! Each queue of a compacted topic has its own log, and each log file has a queue file of the same name. The queue entries determine where
-//! the log ends. No message is validated, not even after a crash.
+//! Each queue of a compacted topic has its own log, and each log file has a queue file of the same
+//! name. The queue entries determine where the log ends. No message is validated, not even after a
+//! crash.
 //!
 //! Later dispatch, compaction itself and a slave's fetch from its master are not simulated.
 
@@ -56,7 +57,8 @@ impl StartupContext<'_> {
 
     /// Loads and recovers one compacted queue (`CompactionLog.TopicPartitionLog#init`).
     fn load_compacted_queue(&mut self, key: QueueKey) -> StartupResult {
-        // Folder names such as `1` and `01` parse to the same queue id, so the queue may already be loaded.
+        // Folder names such as `1` and `01` parse to the same queue id, so the queue may already be
+        // loaded.
         if self.compacted.iter().any(|loaded| loaded.key == key) {
             return Ok(());
         }
@@ -118,7 +120,8 @@ impl StartupContext<'_> {
         self.observations.findings.push(finding);
     }
 
-    /// Loads the files of one directory (`MappedFileQueue#load`). Returns `None` if a file has the wrong size.
+    /// Loads the files of one directory (`MappedFileQueue#load`). Returns `None` if a file has the
+    /// wrong size.
     fn load_compacted_files(
         &mut self,
         key: &QueueKey,
@@ -153,8 +156,9 @@ impl StartupContext<'_> {
         Ok(Some(row))
     }
 
-    /// Reproduces `SparseConsumeQueue#recover` for a compacted queue: each of the last three files ends at its first unwritten entry, and
-    /// no file is deleted. Returns the log offset at which the queue's last message ends, or `None` if the last file is empty.
+    /// Reproduces `SparseConsumeQueue#recover` for a compacted queue: each of the last three files
+    /// ends at its first unwritten entry, and no file is deleted. Returns the log offset at which
+    /// the queue's last message ends, or `None` if the last file is empty.
     fn recover_compacted_queue_entries(
         &self,
         units: &mut MappedFileQueue,

@@ -1,7 +1,9 @@
-//! Dispatches a message to its consume queue and to the index (`doDispatch` and its two dispatchers, as of 4.9).
+//! Dispatches a message to its consume queue and to the index (`doDispatch` and its two
+//! dispatchers, as of 4.9).
 //!
-//! A scan dispatches millions of messages, so the effects are accumulated and attached to the next step. Only rare and important events get
-//! their own step: a new file, front padding, or an out-of-order entry.
+//! A scan dispatches millions of messages, so the effects are accumulated and attached to the next
+//! step. Only rare and important events get their own step: a new file, front padding, or an
+//! out-of-order entry.
 
 use super::common::mapped_file_queue::MappedFile;
 use super::common::store_log::lines::{self, BrokerLogStatement};
@@ -33,8 +35,8 @@ pub(crate) struct DispatchEffectsSinceLastStep {
 }
 
 impl DispatchEffectsSinceLastStep {
-    /// Counts one occurrence of a recovery decision (`rule`) that is too frequent for a trace step of its own. The count is attached to the
-    /// next step.
+    /// Counts one occurrence of a recovery decision (`rule`) that is too frequent for a trace step
+    /// of its own. The count is attached to the next step.
     #[inline]
     pub fn count_rule_application(&mut self, rule: &'static Rule) {
         match self
@@ -47,7 +49,8 @@ impl DispatchEffectsSinceLastStep {
         }
     }
 
-    /// Notes that queue number `no` has grown, so that the next trace step reports its new end. Called once per queue and step.
+    /// Notes that queue number `no` has grown, so that the next trace step reports its new end.
+    /// Called once per queue and step.
     pub fn queue_changed(&mut self, no: usize) {
         self.queues.push(no);
     }
@@ -67,7 +70,8 @@ impl DispatchEffectsSinceLastStep {
 }
 
 impl StartupContext<'_> {
-    /// Records a trace step, including the queue and index entries that dispatch has added since the previous step.
+    /// Records a trace step, including the queue and index entries that dispatch has added since
+    /// the previous step.
     pub(crate) fn record_step_with_dispatch(
         &mut self,
         rule: &'static Rule,
@@ -77,8 +81,8 @@ impl StartupContext<'_> {
         self.record_step_with_changes(rule, place, facts, Vec::new());
     }
 
-    /// Records a trace step, including the queue and index entries that dispatch has added since the previous step. The changes in `more`
-    /// are appended to the step.
+    /// Records a trace step, including the queue and index entries that dispatch has added since
+    /// the previous step. The changes in `more` are appended to the step.
     pub(crate) fn record_step_with_changes(
         &mut self,
         rule: &'static Rule,
@@ -146,8 +150,8 @@ impl StartupContext<'_> {
             .step_with_log(rule, place, facts, changes, tally, log);
     }
 
-    /// Records what the message at log offsets `from..to` changed, so that recovery can be played back message by message. Does nothing
-    /// unless per-message playback was requested.
+    /// Records what the message at log offsets `from..to` changed, so that recovery can be played
+    /// back message by message. Does nothing unless per-message playback was requested.
     pub(crate) fn record_message_playback_step(&mut self, phase: Phase, from: i64, to: i64) {
         let Some(recorder) = &mut self.moments else {
             return;
@@ -234,8 +238,9 @@ impl StartupContext<'_> {
         self.build_index(record)
     }
 
-    /// Reproduces `putMessagePositionInfoWrapper`. If the entry cannot be written, the broker retries for thirty seconds and then marks all
-    /// queues as unwritable, so no further message is queued.
+    /// Reproduces `putMessagePositionInfoWrapper`. If the entry cannot be written, the broker
+    /// retries for thirty seconds and then marks all queues as unwritable, so no further message is
+    /// queued.
     fn put_message_position_info_wrapper(&mut self, record: &DispatchRecord<'_>) -> StartupResult {
         let request = record.request;
         if self.rocksdb.is_some() {
@@ -250,8 +255,9 @@ impl StartupContext<'_> {
         let queue = self.find_or_create_record_queue(record);
         let can_write = self.queues_writable || !self.is_rule_enabled(&rules::DISPATCH_NO_FILE);
         if can_write && self.put_message_position_info(queue, record)? {
-            // Only releases before 5.5 (fewer than six checkpoint fields) update `logicsMsgTimestamp` here. Later ones update it at the
-            // next queue flush, a second after startup.
+            // Only releases before 5.5 (fewer than six checkpoint fields) update
+            // `logicsMsgTimestamp` here. Later ones update it at the next queue flush, a second
+            // after startup.
             if self.settings.release.policy().checkpoint_longs < 6 {
                 self.checkpoint.logics_msg_timestamp = request.store_timestamp;
             }
@@ -274,7 +280,8 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Returns the index of a record's queue, which is created if necessary. The topic is decoded only for a new queue.
+    /// Returns the index of a record's queue, which is created if necessary. The topic is decoded
+    /// only for a new queue.
     #[inline(always)]
     pub(crate) fn find_or_create_record_queue(&mut self, record: &DispatchRecord<'_>) -> usize {
         let id = record.request.queue_id;
@@ -300,7 +307,8 @@ impl StartupContext<'_> {
         );
     }
 
-    /// Appends the queue entry for a message (`putMessagePositionInfo`). Returns false if the write fails.
+    /// Appends the queue entry for a message (`putMessagePositionInfo`). Returns false if the write
+    /// fails.
     fn put_message_position_info(
         &mut self,
         no: usize,
@@ -372,8 +380,8 @@ impl StartupContext<'_> {
         Ok(written)
     }
 
-    /// Creates a queue file if one is needed (`getLastMappedFile`). A queue's first file is named so that it contains byte offset
-    /// `expected`; any later file follows the last one.
+    /// Creates a queue file if one is needed (`getLastMappedFile`). A queue's first file is named
+    /// so that it contains byte offset `expected`; any later file follows the last one.
     fn ensure_queue_file(&mut self, no: usize, expected: i64) -> StartupResult<bool> {
         let Some(queue) = self.queues.get(no) else {
             return Ok(false);
@@ -395,7 +403,8 @@ impl StartupContext<'_> {
                 .print(&lines::FOLDER_MADE, || facts! { path = &folder });
         }
         let size_bytes = pos_of(i64::from(size));
-        // The file may already exist if `load()` skipped it. The broker then reuses it with its old content.
+        // The file may already exist if `load()` skipped it. The broker then reuses it with its old
+        // content.
         let there = self.disk.find(&path);
         let (file, on_map) = match there {
             Some(file) => {
@@ -439,8 +448,8 @@ impl StartupContext<'_> {
         Ok(true)
     }
 
-    /// Records a trace step about a queue file. The step includes the pending changes to the diagram of the store, because they may add the
-    /// row for the file's queue.
+    /// Records a trace step about a queue file. The step includes the pending changes to the
+    /// diagram of the store, because they may add the row for the file's queue.
     fn record_queue_file_step(
         &mut self,
         rule: &'static Rule,
@@ -528,8 +537,8 @@ impl StartupContext<'_> {
         });
     }
 
-    /// Reports a queue entry that the broker appends at the queue's end, although its message has a different queue offset. All later
-    /// entries of the queue get the wrong queue offset too.
+    /// Reports a queue entry that the broker appends at the queue's end, although its message has a
+    /// different queue offset. All later entries of the queue get the wrong queue offset too.
     fn report_out_of_order(&mut self, no: usize, expected: i64, current: i64) {
         let Some(queue) = self.queues.get_mut(no) else {
             return;
@@ -550,8 +559,8 @@ impl StartupContext<'_> {
         self.record_step(&rules::DISPATCH_OUT_OF_ORDER, None, facts, Vec::new());
     }
 
-    /// Appends an entry to a queue's last file (`MappedFile#appendMessage`). Returns false if the entry does not fit, which can happen only
-    /// in a misnamed file.
+    /// Appends an entry to a queue's last file (`MappedFile#appendMessage`). Returns false if the
+    /// entry does not fit, which can happen only in a misnamed file.
     fn append_queue_entry(&mut self, no: usize, unit: Unit) -> StartupResult<bool> {
         let Some(queue) = self.queues.get_mut(no) else {
             return Ok(false);

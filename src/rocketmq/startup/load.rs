@@ -1,7 +1,8 @@
 //! Reproduces `DefaultMessageStore#load`.
 //!
-//! The order is: `abort`, commit log files, consume queue files, checkpoint, index files, recovery and delay levels (which 5.x parses
-//! first). The first failure ends startup, and the recorded steps show everything that was written until then.
+//! The order is: `abort`, commit log files, consume queue files, checkpoint, index files, recovery
+//! and delay levels (which 5.x parses first). The first failure ends startup, and the recorded
+//! steps show everything that was written until then.
 
 use super::FILES_IGNORED;
 use super::common::mapped_file_queue::OFF_MAP;
@@ -64,8 +65,9 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Predicts the first commit log file that recovery will scan, from file names, sizes and first messages only. Returns `None` if the
-    /// choice depends on the consume queues, because entire queue files would have to be read.
+    /// Predicts the first commit log file that recovery will scan, from file names, sizes and first
+    /// messages only. Returns `None` if the choice depends on the consume queues, because entire
+    /// queue files would have to be read.
     pub(crate) fn predict_first_scanned_file(&mut self) -> StartupResult<Option<usize>> {
         self.ensure_log_is_supported()?;
         self.read_config()?;
@@ -140,7 +142,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Recovers the queues, the commit log and the table of queue offsets (`DefaultMessageStore#recover`).
+    /// Recovers the queues, the commit log and the table of queue offsets
+    /// (`DefaultMessageStore#recover`).
     fn recover(&mut self, last_exit_ok: bool) -> StartupResult {
         self.store_log.log_state_transition("RECOVER_BEGIN", true);
         self.store_log.print_without_values(&lines::RECOVER_MODE);
@@ -163,13 +166,14 @@ impl StartupContext<'_> {
         self.report_short_extensions()
     }
 
-    /// Parses the delay levels as 5.x does (`parseDelayLevel`). An invalid level ends the list, and fails startup only after recovery.
+    /// Parses the delay levels as 5.x does (`parseDelayLevel`). An invalid level ends the list, and
+    /// fails startup only after recovery.
     fn read_delay_levels(&mut self) {
         self.delays = DelayLevels::parse_until_error(&self.settings.message_delay_level);
     }
 
-    /// Returns true if `abort` is absent, which means a clean shutdown (`isTempFileExist`). A copy of a running broker's store includes
-    /// `abort`.
+    /// Returns true if `abort` is absent, which means a clean shutdown (`isTempFileExist`). A copy
+    /// of a running broker's store includes `abort`.
     pub(crate) fn last_exit_ok(&mut self) -> bool {
         let path = layout::abort_file();
         let present = self.store.get(&path).is_some() || self.store.is_dir(&path);
@@ -199,7 +203,8 @@ impl StartupContext<'_> {
         true
     }
 
-    /// Loads `commitlog/` (`MappedFileQueue#load`). Every file must have the configured size and a numeric name.
+    /// Loads `commitlog/` (`MappedFileQueue#load`). Every file must have the configured size and a
+    /// numeric name.
     fn load_commit_log(&mut self) -> StartupResult {
         // DLedger loads its files when it recovers.
         if self.settings.dledger_commit_log {
@@ -259,8 +264,8 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Returns true for a directory entry that 5.x skips while loading: a subdirectory, or an empty last file. The empty file, typically
-    /// left by a full disk, is also deleted.
+    /// Returns true for a directory entry that 5.x skips while loading: a subdirectory, or an empty
+    /// last file. The empty file, typically left by a full disk, is also deleted.
     fn skip_directory_or_empty_file(
         &mut self,
         path: &StorePath,
@@ -295,7 +300,8 @@ impl StartupContext<'_> {
         false
     }
 
-    /// Reports gaps between commit log files. The broker starts despite a gap, but consumers cannot read the messages in it.
+    /// Reports gaps between commit log files. The broker starts despite a gap, but consumers cannot
+    /// read the messages in it.
     fn report_missing_log_files(&mut self) {
         let size = i64::from(self.settings.mapped_file_size_commit_log);
         let dir = layout::commit_log_dir();
@@ -306,8 +312,8 @@ impl StartupContext<'_> {
                 self.store_log.print(&lines::HOLE, || {
                     facts! { before = &dir.join(&before.name), path = &dir.join(&after.name) }
                 });
-                // The two commit log files overlap rather than leave a gap. Overlaps are reported by the store's consistency check, not
-                // here.
+                // The two commit log files overlap rather than leave a gap. Overlaps are reported
+                // by the store's consistency check, not here.
                 if after.from < expected {
                     continue;
                 }
@@ -322,14 +328,15 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Returns true if a file's size differs from `expected` and the size check `rule` is enabled. A directory (`None`) always has the
-    /// wrong size.
+    /// Returns true if a file's size differs from `expected` and the size check `rule` is enabled.
+    /// A directory (`None`) always has the wrong size.
     fn has_wrong_size(&self, rule: &'static Rule, size: Option<u64>, expected: i32) -> bool {
         let fits = size.is_some_and(|size| num::long_of(size) == i64::from(expected));
         self.rule_applies(rule, !fits)
     }
 
-    /// Returns true if this file has the wrong size and the broker therefore ignores it and all later files, as 4.4 and 4.9.2 do.
+    /// Returns true if this file has the wrong size and the broker therefore ignores it and all
+    /// later files, as 4.4 and 4.9.2 do.
     fn stop_loading_if_wrong_size(
         &mut self,
         rule: &'static Rule,
@@ -337,8 +344,9 @@ impl StartupContext<'_> {
         size: Option<u64>,
         expected: i32,
     ) -> bool {
-        // The assumed size of a subdirectory; the real size depends on the file system. If the configured file size is the same, the broker
-        // tries to open the directory as a file and fails.
+        // The assumed size of a subdirectory; the real size depends on the file system. If the
+        // configured file size is the same, the broker tries to open the directory as a file and
+        // fails.
         const DIRECTORY_SIZE: u64 = 4096;
         let found = size.unwrap_or(DIRECTORY_SIZE);
         let passes = self.settings.release.policy().passes_wrong_length;
@@ -361,7 +369,8 @@ impl StartupContext<'_> {
         true
     }
 
-    /// Returns true if `first` or a later file of its directory is named after an offset and is not empty.
+    /// Returns true if `first` or a later file of its directory is named after an offset and is not
+    /// empty.
     fn has_data_files_from(&self, first: &StorePath) -> bool {
         let dir = first.parent();
         let entries = self.store.list(&dir).into_iter().flatten();
@@ -387,7 +396,8 @@ impl StartupContext<'_> {
         );
     }
 
-    /// Returns a file's index among the files in the diagram of the store, or [`OFF_MAP`] if it is not shown.
+    /// Returns a file's index among the files in the diagram of the store, or [`OFF_MAP`] if it is
+    /// not shown.
     pub(crate) fn diagram_file_index(&self, path: &StorePath) -> usize {
         self.map
             .before
@@ -397,7 +407,8 @@ impl StartupContext<'_> {
             .unwrap_or(OFF_MAP)
     }
 
-    /// Loads `consumequeue/<topic>/<queue>/<files>` (`loadConsumeQueue`). Queue directories with non-numeric names are skipped.
+    /// Loads `consumequeue/<topic>/<queue>/<files>` (`loadConsumeQueue`). Queue directories with
+    /// non-numeric names are skipped.
     fn load_consume_queues(&mut self) -> StartupResult {
         let root = layout::consume_queue_dir();
         let lanes: std::collections::BTreeMap<String, usize> = self
@@ -537,7 +548,8 @@ impl StartupContext<'_> {
         Ok(entries.len())
     }
 
-    /// Loads the checkpoint (`StoreCheckpoint`). The broker maps one page, which extends a short file and creates a missing one.
+    /// Loads the checkpoint (`StoreCheckpoint`). The broker maps one page, which extends a short
+    /// file and creates a missing one.
     fn load_checkpoint(&mut self) -> StartupResult {
         let path = layout::checkpoint_file();
         if self.rule_applies(&rules::CHECKPOINT_UNREADABLE, self.store.is_dir(&path)) {
@@ -677,8 +689,8 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Picks between two variants of a recovery rule: `first` for releases that load the delay offsets and levels before the commit log (up
-    /// to 4.9.1), and `last` for all others.
+    /// Picks between two variants of a recovery rule: `first` for releases that load the delay
+    /// offsets and levels before the commit log (up to 4.9.1), and `last` for all others.
     fn delay_rule_for_release(&self, first: &'static Rule, last: &'static Rule) -> &'static Rule {
         match self.settings.release.policy().delay_levels {
             DelayLevelsLoadPhase::BeforeLog => first,
@@ -686,8 +698,9 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Reproduces `ScheduleMessageService#load` for the releases that call it after recovery, and that therefore dispatch without knowing
-    /// the delay levels. Also creates an in-memory queue for each level.
+    /// Reproduces `ScheduleMessageService#load` for the releases that call it after recovery, and
+    /// that therefore dispatch without knowing the delay levels. Also creates an in-memory queue
+    /// for each level.
     fn load_delay_config_after_recovery(&mut self) -> StartupResult {
         if let Some(levels) = self.load_delay_service()? {
             self.delays = levels;
@@ -707,8 +720,8 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Loads the delay offsets and then the delay levels; a failure of either prevents startup. Returns `None` for invalid levels only if
-    /// the check of the levels was disabled for a test.
+    /// Loads the delay offsets and then the delay levels; a failure of either prevents startup.
+    /// Returns `None` for invalid levels only if the check of the levels was disabled for a test.
     fn load_delay_service(&mut self) -> StartupResult<Option<DelayLevels>> {
         self.load_delay_offsets()?;
         let rule = self.delay_rule_for_release(&rules::FIRST_DELAY_LEVELS, &rules::DELAY_LEVELS);
@@ -722,8 +735,9 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Loads `delayOffset.json` (`ConfigManager#load`). A corrupt, empty or missing file falls back to its backup, and only a corrupt
-    /// backup fails startup. If both are missing, the broker starts without offsets.
+    /// Loads `delayOffset.json` (`ConfigManager#load`). A corrupt, empty or missing file falls back
+    /// to its backup, and only a corrupt backup fails startup. If both are missing, the broker
+    /// starts without offsets.
     fn load_delay_offsets(&mut self) -> StartupResult {
         let backed_up =
             self.delay_rule_for_release(&rules::FIRST_DELAY_OFFSETS_BAK, &rules::DELAY_OFFSETS_BAK);
@@ -762,8 +776,8 @@ impl StartupContext<'_> {
     }
 }
 
-/// Returns true if loading failed on a non-numeric file name. That failure throws an exception, so the broker skips the remaining log lines
-/// of `load()`.
+/// Returns true if loading failed on a non-numeric file name. That failure throws an exception, so
+/// the broker skips the remaining log lines of `load()`.
 fn is_file_name_exception<T>(loaded: &StartupResult<T>) -> bool {
     matches!(loaded, Err(StartupError::Refused { rule, .. })
         if [rules::LOG_NAME.id, rules::QUEUE_NAME.id].contains(&rule.id))

@@ -1,7 +1,7 @@
 //! Simulates the broker's startup procedures, from `load()` until dispatch has caught up.
 //!
-//! One context holds the state of the simulated broker, as `DefaultMessageStore` does. Each module adds the methods for one part of the
-//! startup, which runs in this order:
+//! One context holds the state of the simulated broker, as `DefaultMessageStore` does. Each module
+//! adds the methods for one part of the startup, which runs in this order:
 //!
 //! | phase | reproduces |
 //! |---|---|
@@ -14,8 +14,8 @@
 //! | compute each queue's offsets | `recoverTopicQueueTable` |
 //! | resume dispatch | `DefaultMessageStore#start`, `ReputMessageService` |
 //!
-//! Every decision is recorded as a step of the trace. Steps also describe changes to the store map, the diagram in which the log, each
-//! queue and each index file have a lane.
+//! Every decision is recorded as a step of the trace. Steps also describe changes to the store map,
+//! the diagram in which the log, each queue and each index file have a lane.
 //!
 //! A module may import only those above it in this table.
 //!
@@ -103,7 +103,8 @@ pub(crate) enum StartupError {
         rule: &'static Rule,
         facts: Facts,
     },
-    /// The store uses a storage format that is not simulated, so there is no verdict. The localized text with key `end.<id>` explains why.
+    /// The store uses a storage format that is not simulated, so there is no verdict. The localized
+    /// text with key `end.<id>` explains why.
     Unsupported {
         id: &'static str,
     },
@@ -119,11 +120,13 @@ impl From<ReadError> for StartupError {
 /// The result of a part of the simulated startup.
 pub(crate) type StartupResult<T = ()> = Result<T, StartupError>;
 
-/// The state of one simulated startup: the broker's memory, the files that it has written, and the steps so far.
+/// The state of one simulated startup: the broker's memory, the files that it has written, and the
+/// steps so far.
 pub(crate) struct StartupContext<'s> {
     pub(crate) store: &'s Store,
     pub(crate) settings: &'s Settings,
-    /// The recovery behaviours that the simulated release has. The set is cached because it is consulted many times per message.
+    /// The recovery behaviours that the simulated release has. The set is cached because it is
+    /// consulted many times per message.
     pub(crate) rules: ActiveRules<'s>,
     pub(crate) disk: Overlay,
     pub(crate) recorder: TraceRecorder,
@@ -144,13 +147,15 @@ pub(crate) struct StartupContext<'s> {
     pub(crate) topic_queue_table: BTreeMap<String, i64>,
     /// The delay levels known so far. There are none until `ScheduleMessageService#load`.
     pub(crate) delays: DelayLevels,
-    /// False once the broker has given up writing a consume queue entry. It then writes no more entries (`RunningFlags#isCQWriteable`).
+    /// False once the broker has given up writing a consume queue entry. It then writes no more
+    /// entries (`RunningFlags#isCQWriteable`).
     pub(crate) queues_writable: bool,
     pub(crate) buffer: BrokerCopyBufferSize,
     /// The effects of dispatch since the last recorded step.
     pub(crate) dispatched: DispatchEffectsSinceLastStep,
     pub(crate) scan: recover::LogScanState,
-    /// The consume queues in RocksDB, once their database is open. `None` for a store with file-based queues.
+    /// The consume queues in RocksDB, once their database is open. `None` for a store with
+    /// file-based queues.
     pub(crate) rocksdb: Option<RocksDbQueues>,
     /// The RocksDB copy of the file-based consume queues (double write), once its database is open.
     pub(crate) copy: Option<RocksDbQueueCopy>,
@@ -162,7 +167,8 @@ pub(crate) struct StartupContext<'s> {
     pub(crate) moments: Option<SubStepRecorder>,
 }
 
-/// Holds the diagram of the store as it is before startup, and numbers the files and rows that startup adds to the diagram.
+/// Holds the diagram of the store as it is before startup, and numbers the files and rows that
+/// startup adds to the diagram.
 pub(crate) struct StoreDiagramBuilder {
     pub(crate) before: StoreMap,
     pub(crate) lanes: usize,
@@ -177,7 +183,8 @@ impl StoreDiagramBuilder {
         no
     }
 
-    /// Allocates the row of a new queue or index file in the diagram of the store, and returns the row's index.
+    /// Allocates the row of a new queue or index file in the diagram of the store, and returns the
+    /// row's index.
     pub(crate) fn allocate_row_index(&mut self) -> usize {
         let no = self.lanes;
         self.lanes = self.lanes.saturating_add(1);
@@ -189,7 +196,8 @@ impl StoreDiagramBuilder {
 pub(crate) const LOG_LANE: usize = 0;
 
 impl<'s> StartupContext<'s> {
-    /// Creates the state for simulating a startup on `store`, including the diagram of the store's files before recovery.
+    /// Creates the state for simulating a startup on `store`, including the diagram of the store's
+    /// files before recovery.
     pub(crate) fn new(
         store: &'s Store,
         settings: &'s Settings,
@@ -281,17 +289,20 @@ impl<'s> StartupContext<'s> {
         }
     }
 
-    /// Returns true if `condition` holds and the simulated release has the recovery behaviour `rule`.
+    /// Returns true if `condition` holds and the simulated release has the recovery behaviour
+    /// `rule`.
     pub(crate) fn rule_applies(&self, rule: &'static Rule, condition: bool) -> bool {
         condition && self.is_rule_enabled(rule)
     }
 
-    /// Returns true if the simulated release has the recovery behaviour `rule`. Tests can disable a behaviour to see its effect.
+    /// Returns true if the simulated release has the recovery behaviour `rule`. Tests can disable a
+    /// behaviour to see its effect.
     pub(crate) fn is_rule_enabled(&self, rule: &'static Rule) -> bool {
         self.rules.has(rule)
     }
 
-    /// Returns the options for validating a record. `crc` and `body` are the broker's `checkCRC` and `readBody`.
+    /// Returns the options for validating a record. `crc` and `body` are the broker's `checkCRC`
+    /// and `readBody`.
     pub(crate) fn record_validation_options(
         &self,
         crc: bool,
@@ -309,7 +320,8 @@ impl<'s> StartupContext<'s> {
         }
     }
 
-    /// Returns record validation options that borrow nothing, so that they can be kept for later reads.
+    /// Returns record validation options that borrow nothing, so that they can be kept for later
+    /// reads.
     pub(crate) fn new_record_validator(&self, crc: bool) -> RecordValidator {
         RecordValidator {
             crc,
@@ -322,7 +334,8 @@ impl<'s> StartupContext<'s> {
         }
     }
 
-    /// Records a step of the trace, together with the broker log lines printed since the previous step.
+    /// Records a step of the trace, together with the broker log lines printed since the previous
+    /// step.
     pub(crate) fn record_step(
         &mut self,
         rule: &'static Rule,
@@ -357,7 +370,8 @@ impl<'s> StartupContext<'s> {
         StartupError::Hangs { rule, facts }
     }
 
-    /// Records a new value of a tracked offset or timestamp, such as `processOffset`, and returns the change for the trace.
+    /// Records a new value of a tracked offset or timestamp, such as `processOffset`, and returns
+    /// the change for the trace.
     pub(crate) fn record_tracked_value_change(
         &mut self,
         mark: &Mark,
@@ -372,8 +386,9 @@ impl<'s> StartupContext<'s> {
         }
     }
 
-    /// Reproduces `getConfirmOffset`. The result is normally the end of the log. The stored offset is returned instead with
-    /// `duplicationEnable`, for a controller-mode node without a role, and in releases that do not maintain the offset.
+    /// Reproduces `getConfirmOffset`. The result is normally the end of the log. The stored offset
+    /// is returned instead with `duplicationEnable`, for a controller-mode node without a role, and
+    /// in releases that do not maintain the offset.
     pub(crate) fn confirm_offset(&self) -> i64 {
         match self.settings.release.policy().confirm_offset {
             ConfirmOffset::NotKept => self.confirm_offset,
@@ -422,7 +437,8 @@ impl StartupError {
 }
 
 impl StartupContext<'_> {
-    /// Fails if the file listing is incomplete or the log is an unsupported DLedger setup, because any verdict would then be wrong.
+    /// Fails if the file listing is incomplete or the log is an unsupported DLedger setup, because
+    /// any verdict would then be wrong.
     pub(crate) fn ensure_log_is_supported(&self) -> StartupResult {
         self.store.is_listed()?;
         if self.settings.dledger_commit_log && self.supported_dledger_dir().is_none() {

@@ -1,7 +1,9 @@
-//! Reproduces `CommitLog#recoverNormally` and `#recoverAbnormally`: scans the commit log, dispatches messages and truncates.
+//! Reproduces `CommitLog#recoverNormally` and `#recoverAbnormally`: scans the commit log,
+//! dispatches messages and truncates.
 //!
-//! After a crash the scan dispatches every message again. After a clean shutdown it dispatches nothing or, since 5.3.2, the messages past
-//! the end of the queues. It stops at the first invalid record, even if valid ones follow. That offset is `processOffset`.
+//! After a crash the scan dispatches every message again. After a clean shutdown it dispatches
+//! nothing or, since 5.3.2, the messages past the end of the queues. It stops at the first invalid
+//! record, even if valid ones follow. That offset is `processOffset`.
 
 mod steps;
 
@@ -39,12 +41,13 @@ pub(crate) struct LogScanState {
     pub mode: Option<RecoveryMode>,
     pub start: usize,
     pub start_matched: bool,
-    /// True once a step has reported that the checkpoint's index timestamp affects where the scan starts, so it is not reported again.
+    /// True once a step has reported that the checkpoint's index timestamp affects where the scan
+    /// starts, so it is not reported again.
     pub reported_index_time: bool,
     /// The start offset of the last valid message.
     last_message: Option<i64>,
-    /// The end (`physicalOffset` plus size) of the last message that crash recovery dispatched. The scan may accept later messages without
-    /// dispatching them, if they are past `confirmOffset`.
+    /// The end (`physicalOffset` plus size) of the last message that crash recovery dispatched. The
+    /// scan may accept later messages without dispatching them, if they are past `confirmOffset`.
     last_confirmed: Option<i64>,
     /// Names of the files that were read, in order.
     pub visited: Vec<String>,
@@ -61,7 +64,8 @@ pub(crate) struct LogScanState {
     pub files: Vec<ScannedFile>,
     /// True if the store has no commit log file.
     pub no_log: bool,
-    /// A digest of the queue entries that the valid messages should have, according to the messages' own offset fields.
+    /// A digest of the queue entries that the valid messages should have, according to the
+    /// messages' own offset fields.
     pub to_be_queued: QueueEntryDigest,
     /// Valid messages whose `physicalOffset` field differs from their actual offset.
     pub misplaced: AffectedMessages,
@@ -94,7 +98,8 @@ impl ScannedFile {
     }
 }
 
-/// The consecutive valid messages that the commit log scan has passed since the last recorded trace step.
+/// The consecutive valid messages that the commit log scan has passed since the last recorded trace
+/// step.
 #[derive(Default)]
 pub(crate) struct ScannedMessagesSinceLastStep {
     pub from: u64,
@@ -156,7 +161,8 @@ impl StartupContext<'_> {
         u64_of(start).saturating_mul(size)
     }
 
-    /// Handles a store without a commit log. The queues are normally deleted, and the index files remain with dangling entries.
+    /// Handles a store without a commit log. The queues are normally deleted, and the index files
+    /// remain with dangling entries.
     fn recover_without_log(&mut self, mode: RecoveryMode) -> StartupResult {
         self.scan.no_log = true;
         if self.rule_applies(&rules::NO_LOG_QUEUES_KEPT, mode == RecoveryMode::Normal) {
@@ -266,8 +272,9 @@ impl StartupContext<'_> {
         Ok((good, end))
     }
 
-    /// Accepts the valid records of the next block, and returns why the scan of the file ends, if it does. This is a separate function
-    /// because browsers switch to optimised WebAssembly code only at a function's next call, never inside a running loop.
+    /// Accepts the valid records of the next block, and returns why the scan of the file ends, if
+    /// it does. This is a separate function because browsers switch to optimised WebAssembly code
+    /// only at a function's next call, never inside a running loop.
     #[inline(never)]
     fn scan_block(&mut self, scan: &mut FileScan<'_>) -> StartupResult<Option<FileScanEnd>> {
         let file = scan.file;
@@ -307,7 +314,8 @@ impl StartupContext<'_> {
             self.dispatch_scanned_message_if_needed(&record, scan.mode)?;
             self.record_valid_message(file, &mut scan.run, &record);
             scan.at = at.saturating_add(record_len(request.msg_size));
-            // Tests disable the rule `SCAN_ACCEPTED` to see its effect. No message then counts towards the valid length of the file.
+            // Tests disable the rule `SCAN_ACCEPTED` to see its effect. No message then counts
+            // towards the valid length of the file.
             if self.is_rule_enabled(&rules::SCAN_ACCEPTED) {
                 scan.scanned.good = scan.at;
             }
@@ -351,9 +359,9 @@ impl StartupContext<'_> {
         self.dispatch(record)
     }
 
-    /// Returns true if a message starts after the highest log offset that any queue reaches, so that recovery after a clean shutdown
-    /// dispatches it. The first undispatched message starts exactly at that offset. The broker compares with `>`, so it skips that message
-    /// permanently.
+    /// Returns true if a message starts after the highest log offset that any queue reaches, so
+    /// that recovery after a clean shutdown dispatches it. The first undispatched message starts
+    /// exactly at that offset. The broker compares with `>`, so it skips that message permanently.
     fn is_past_queue_end(&self, request: &DispatchRequest) -> bool {
         let dispatches_past_queues = self.settings.release.policy().normal_dispatch
             == NormalDispatch::BehindQueues
@@ -361,8 +369,9 @@ impl StartupContext<'_> {
         dispatches_past_queues && request.commit_log_offset > self.observations.dispatch_from
     }
 
-    /// Returns the recovery rule that holds a message back from dispatch because it is past `confirmOffset`, if any. That offset applies
-    /// only with `duplicationEnable`, or in controller mode before a role is assigned.
+    /// Returns the recovery rule that holds a message back from dispatch because it is past
+    /// `confirmOffset`, if any. That offset applies only with `duplicationEnable`, or in controller
+    /// mode before a role is assigned.
     fn rule_blocking_dispatch(
         &self,
         request: &DispatchRequest,
@@ -382,8 +391,8 @@ impl StartupContext<'_> {
             .then_some(&rules::SCAN_UNCONFIRMED)
     }
 
-    /// Returns true if crash recovery rejects a message because its `physicalOffset` field is outside its file. Only 5.5 with
-    /// `checkCommitLogOffsetOnRecover` makes this check.
+    /// Returns true if crash recovery rejects a message because its `physicalOffset` field is
+    /// outside its file. Only 5.5 with `checkCommitLogOffsetOnRecover` makes this check.
     fn has_offset_outside_file(
         &self,
         file: &MappedFile,
@@ -400,7 +409,8 @@ impl StartupContext<'_> {
             )
     }
 
-    /// Truncates the log at `process_offset`, and the queues that point at or after it, in the order that the release uses.
+    /// Truncates the log at `process_offset`, and the queues that point at or after it, in the
+    /// order that the release uses.
     fn truncate_log_and_queues(
         &mut self,
         process_offset: i64,
@@ -451,8 +461,9 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Sets `confirmOffset` to the *start* of the last valid message (`setConfirmOffset`). If the scan found no valid message, the offset
-    /// is the end of the log before truncation. Since 5.1.1, crash recovery uses the start of the first scanned file instead.
+    /// Sets `confirmOffset` to the *start* of the last valid message (`setConfirmOffset`). If the
+    /// scan found no valid message, the offset is the end of the log before truncation. Since
+    /// 5.1.1, crash recovery uses the start of the first scanned file instead.
     fn set_confirm_offset_after_scan(&mut self, mode: RecoveryMode) {
         if !self.is_rule_enabled(&rules::CONFIRM_LAST) {
             return;
@@ -477,8 +488,8 @@ impl StartupContext<'_> {
         );
     }
 
-    /// Clamps the checkpoint's `confirmOffset` to the log, in controller mode. After a crash the upper bound is the end of the last
-    /// dispatched message.
+    /// Clamps the checkpoint's `confirmOffset` to the log, in controller mode. After a crash the
+    /// upper bound is the end of the last dispatched message.
     fn clamp_confirm_offset(&mut self, process_offset: i64, mode: RecoveryMode) {
         let scanned_from = self.log.files.get(self.scan.start);
         let limit = match mode {
@@ -499,7 +510,8 @@ impl StartupContext<'_> {
         self.record_step(&rules::CONFIRM_BOUNDED, None, facts, vec![change]);
     }
 
-    /// Truncates the queues if `ahead`, the highest log offset that any queue reaches, is at or after `process_offset`.
+    /// Truncates the queues if `ahead`, the highest log offset that any queue reaches, is at or
+    /// after `process_offset`.
     pub(super) fn truncate_queues(&mut self, ahead: i64, process_offset: i64) -> StartupResult {
         if !self.rule_applies(&rules::LOGIC_DIRTY, ahead >= process_offset) {
             return Ok(());
@@ -558,7 +570,8 @@ impl StartupContext<'_> {
         self.dispatched.changes.extend(changes);
     }
 
-    /// Fails startup if the record's size causes an `OutOfMemoryError`. The broker catches only exceptions, so the process exits.
+    /// Fails startup if the record's size causes an `OutOfMemoryError`. The broker catches only
+    /// exceptions, so the process exits.
     pub(crate) fn refuse_if_out_of_memory(
         &mut self,
         file: &MappedFile,

@@ -1,10 +1,12 @@
 //! Reproduces `DefaultMessageStore#start`, in which dispatch (`ReputMessageService`) resumes.
 //!
-//! From 4.5 to 4.9, dispatch resumes at the highest log offset that any consume queue reaches, and the broker is ready only when it has
-//! caught up. It skips data that it cannot dispatch, or waits for it forever. Since 5.0 it resumes from `confirmOffset`, normally the end
-//! of the log, so messages that recovery did not dispatch are never dispatched.
+//! From 4.5 to 4.9, dispatch resumes at the highest log offset that any consume queue reaches, and
+//! the broker is ready only when it has caught up. It skips data that it cannot dispatch, or waits
+//! for it forever. Since 5.0 it resumes from `confirmOffset`, normally the end of the log, so
+//! messages that recovery did not dispatch are never dispatched.
 //!
-//! A node in controller mode (since 5.1.1) waits for its role. The simulation assumes that it becomes master with no other replica in sync.
+//! A node in controller mode (since 5.1.1) waits for its role. The simulation assumes that it
+//! becomes master with no other replica in sync.
 
 use super::common::mapped_file_queue::MappedFile;
 use super::common::store_log::lines;
@@ -24,7 +26,8 @@ use crate::store::overlay::FileNo;
 use std::cell::OnceCell;
 use std::collections::HashSet;
 
-/// The consecutive messages that `ReputMessageService` has dispatched since the last recorded trace step.
+/// The consecutive messages that `ReputMessageService` has dispatched since the last recorded trace
+/// step.
 pub(super) struct DispatchedMessagesSinceLastStep {
     pub from: i64,
     pub messages: u64,
@@ -33,7 +36,8 @@ pub(super) struct DispatchedMessagesSinceLastStep {
 const RUN_BYTES: i64 = 64 << 20;
 
 impl StartupContext<'_> {
-    /// Starts the loaded store (`DefaultMessageStore#start`) and, in a replicated setup, makes this node the master.
+    /// Starts the loaded store (`DefaultMessageStore#start`) and, in a replicated setup, makes this
+    /// node the master.
     pub(crate) fn start(&mut self) -> StartupResult {
         self.observations.count_dispatches_under_start();
         self.store_log.set_phase_and_thread("start", "main");
@@ -55,8 +59,8 @@ impl StartupContext<'_> {
         self.write_index()
     }
 
-    /// Resumes dispatch as 4.4 does: at the end of the log, without waiting. With `duplicationEnable`, dispatch stays at `confirmOffset`
-    /// instead, which 4.4 never sets.
+    /// Resumes dispatch as 4.4 does: at the end of the log, without waiting. With
+    /// `duplicationEnable`, dispatch stays at `confirmOffset` instead, which 4.4 never sets.
     fn resume_from_log_end(&mut self) {
         let max = self.log.max_offset();
         let from = match self.settings.duplication_enable {
@@ -101,7 +105,8 @@ impl StartupContext<'_> {
         self.record_caught_up(from, caught_up)
     }
 
-    /// Records that the dispatcher has advanced from `from` to `caught_up`, which startup waits for.
+    /// Records that the dispatcher has advanced from `from` to `caught_up`, which startup waits
+    /// for.
     fn record_caught_up(&mut self, from: i64, caught_up: i64) -> StartupResult {
         let rule = &rules::REPUT_CAUGHT_UP;
         if !self.is_rule_enabled(rule) {
@@ -113,7 +118,8 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Reproduces `AutoSwitchHAService#changeToMaster`: `confirmOffset` moves to the end of the log, and dispatch catches up with it.
+    /// Reproduces `AutoSwitchHAService#changeToMaster`: `confirmOffset` moves to the end of the
+    /// log, and dispatch catches up with it.
     fn become_master(&mut self) -> StartupResult {
         if !self.settings.waits_for_role() || !self.is_rule_enabled(&rules::MADE_MASTER) {
             return Ok(());
@@ -135,11 +141,12 @@ impl StartupContext<'_> {
         self.recover_topic_queue_table()
     }
 
-    /// Truncates a new master's log at the first offset where dispatch finds no valid message, even if intact messages follow
-    /// (`truncateInvalidMsg`).
+    /// Truncates a new master's log at the first offset where dispatch finds no valid message, even
+    /// if intact messages follow (`truncateInvalidMsg`).
     ///
-    /// Dispatch starts at `confirmOffset`, which can be in the middle of a message because slaves replicate raw bytes. In a real broker,
-    /// the dispatch thread may get there before the truncation and skip the rest of the file. Consumers miss the same messages either way.
+    /// Dispatch starts at `confirmOffset`, which can be in the middle of a message because slaves
+    /// replicate raw bytes. In a real broker, the dispatch thread may get there before the
+    /// truncation and skip the rest of the file. Consumers miss the same messages either way.
     fn truncate_invalid_messages(&mut self, from: i64) -> StartupResult {
         self.observations.reput_from = Some(from);
         if !self.is_rule_enabled(&rules::MASTER_CUTS) {
@@ -190,11 +197,11 @@ impl StartupContext<'_> {
         self.recover_topic_queue_table()
     }
 
-    /// Returns the offset at which 4.5 to 4.9 resume dispatch: the highest log offset that any queue reaches, but at least the start of the
-    /// log (`maxPhysicalPosInLogicQueue`).
+    /// Returns the offset at which 4.5 to 4.9 resume dispatch: the highest log offset that any
+    /// queue reaches, but at least the start of the log (`maxPhysicalPosInLogicQueue`).
     ///
-    /// The broker does not check whether this offset is past the log's end or in a missing file. Its second, redundant comparison with the
-    /// log's start is omitted here.
+    /// The broker does not check whether this offset is past the log's end or in a missing file.
+    /// Its second, redundant comparison with the log's start is omitted here.
     pub(super) fn dispatch_resume_offset(&self) -> i64 {
         if !self.is_rule_enabled(&rules::REPUT_FROM) {
             return 0;
@@ -209,8 +216,9 @@ impl StartupContext<'_> {
     fn reput(&mut self, start: i64) -> StartupResult {
         let mut from = start;
         let mut run = DispatchedMessagesSinceLastStep { from, messages: 0 };
-        // Detect an endless loop. Dispatch can jump backwards if file names are not multiples of the file size. Its next move depends only
-        // on the offset, so visiting an offset twice means that it never ends.
+        // Detect an endless loop. Dispatch can jump backwards if file names are not multiples of
+        // the file size. Its next move depends only on the offset, so visiting an offset twice
+        // means that it never ends.
         let mut visited_offsets = HashSet::new();
         while from < self.log.max_offset() {
             if !visited_offsets.insert(from) {
@@ -264,7 +272,8 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Returns the file and position that should hold a commit log offset, for display. The file may be missing.
+    /// Returns the file and position that should hold a commit log offset, for display. The file
+    /// may be missing.
     fn expected_log_location(&self, offset: i64) -> Option<Location> {
         let size = i64::from(self.log.file_size);
         let start = offset.wrapping_sub(crate::decode::num::java_rem(offset, size));
@@ -279,7 +288,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Returns the file and position of a log offset, if data is written there (`CommitLog#getData`).
+    /// Returns the file and position of a log offset, if data is written there
+    /// (`CommitLog#getData`).
     pub(super) fn locate_log_data(&self, offset: i64) -> Option<(MappedFile, u64)> {
         let file = self.log.find(offset, offset == 0)?;
         let position = self.log.position_of(offset);
@@ -287,10 +297,11 @@ impl StartupContext<'_> {
             .then(|| (file.clone(), pos_of(i64::from(position))))
     }
 
-    /// Dispatches from `position` to the file's write position, and returns the offset at which dispatch continues.
+    /// Dispatches from `position` to the file's write position, and returns the offset at which
+    /// dispatch continues.
     ///
-    /// The dispatch offset, the count of bytes read and the buffer position are tracked separately, as in the broker. They diverge after a
-    /// record whose field lengths do not add up to its size.
+    /// The dispatch offset, the count of bytes read and the buffer position are tracked separately,
+    /// as in the broker. They diverge after a record whose field lengths do not add up to its size.
     fn dispatch_rest_of_file(
         &mut self,
         file: &MappedFile,
@@ -383,7 +394,8 @@ impl StartupContext<'_> {
         Ok(from)
     }
 
-    /// Handles an unparsable record: dispatch skips the rest of the file's data, including any valid messages.
+    /// Handles an unparsable record: dispatch skips the rest of the file's data, including any
+    /// valid messages.
     fn skip_rest_of_file(
         &mut self,
         place: Location,
@@ -423,7 +435,8 @@ impl StartupContext<'_> {
         Ok(next)
     }
 
-    /// Records the consecutive dispatched messages in `run` as one trace step, and restarts `run` at log offset `to`.
+    /// Records the consecutive dispatched messages in `run` as one trace step, and restarts `run`
+    /// at log offset `to`.
     pub(super) fn record_dispatched_messages_step(
         &mut self,
         run: &mut DispatchedMessagesSinceLastStep,
@@ -451,8 +464,8 @@ impl StartupContext<'_> {
         run.messages = 0;
     }
 
-    /// Creates `abort`, by which the next startup detects a crash (`createTempFile`).
-    /// Since 5.0 the broker backs up the old content and writes its process id, which cannot be predicted.
+    /// Creates `abort`, by which the next startup detects a crash (`createTempFile`). Since 5.0 the
+    /// broker backs up the old content and writes its process id, which cannot be predicted.
     fn create_abort_file(&mut self) -> StartupResult {
         if !self.is_rule_enabled(&rules::ABORT_MADE) {
             return Ok(());

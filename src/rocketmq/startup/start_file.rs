@@ -1,8 +1,9 @@
-//! Chooses the commit log file at which the recovery scan starts (`CommitLog#recoverNormally`, `#recoverAbnormally`,
-//! `#isMappedFileMatchedRecover`).
+//! Chooses the commit log file at which the recovery scan starts (`CommitLog#recoverNormally`,
+//! `#recoverAbnormally`, `#isMappedFileMatchedRecover`).
 //!
-//! Earlier files are neither validated nor dispatched again. The criterion for the file depends on the release ([`CleanShutdownScanStart`],
-//! [`CrashRecoveryScanStart`]), but the search always goes backwards from the last file.
+//! Earlier files are neither validated nor dispatched again. The criterion for the file depends on
+//! the release ([`CleanShutdownScanStart`], [`CrashRecoveryScanStart`]), but the search always goes
+//! backwards from the last file.
 
 use super::common::store_log::{format_timestamp, lines};
 use super::record::check_message::{RecordCheckOptions, RecordCheckResult};
@@ -24,7 +25,8 @@ struct FirstMessage<'p> {
     path: &'p StorePath,
     physical_offset: i64,
     store_timestamp: i64,
-    /// The position of the store time in the file, which depends on the size of the producer's address.
+    /// The position of the store time in the file, which depends on the size of the producer's
+    /// address.
     store_timestamp_at: u64,
 }
 
@@ -95,7 +97,8 @@ impl StartupContext<'_> {
         start
     }
 
-    /// Chooses the log file that contains the highest offset that any consume queue reaches. Earlier files are trusted without being read.
+    /// Chooses the log file that contains the highest offset that any consume queue reaches.
+    /// Earlier files are trusted without being read.
     fn log_file_containing_queue_end(&mut self) -> usize {
         let end = self.observations.queues_max;
         let mut files = self.log.files.iter().enumerate().rev();
@@ -129,9 +132,10 @@ impl StartupContext<'_> {
         Ok(None)
     }
 
-    /// Returns the last commit log file whose first message is valid and already dispatched (since 5.3.4). The search goes backwards. After
-    /// a clean shutdown, the oldest file is not read, because it is the fallback anyway. Since 5.4 the search stops after
-    /// `commitLogRecoverMaxNum` files, even without a match.
+    /// Returns the last commit log file whose first message is valid and already dispatched (since
+    /// 5.3.4). The search goes backwards. After a clean shutdown, the oldest file is not read,
+    /// because it is the fallback anyway. Since 5.4 the search stops after `commitLogRecoverMaxNum`
+    /// files, even without a match.
     fn last_file_with_dispatched_first_message(
         &mut self,
         mode: RecoveryMode,
@@ -172,8 +176,8 @@ impl StartupContext<'_> {
         Ok(None)
     }
 
-    /// Returns true if a file's first message is valid and, by its store time or physical offset, already in the queues
-    /// (`isMappedFileMatchedRecover`, 5.4).
+    /// Returns true if a file's first message is valid and, by its store time or physical offset,
+    /// already in the queues (`isMappedFileMatchedRecover`, 5.4).
     fn first_message_is_dispatched(
         &mut self,
         at: usize,
@@ -192,7 +196,8 @@ impl StartupContext<'_> {
                 self.record_step(&rules::START_FIRST_BAD, Some(front), facts, Vec::new());
                 return Ok(!self.is_rule_enabled(&rules::START_FIRST_BAD));
             }
-            // The file begins with end-of-file padding, so it has no store time and the scan cannot start there.
+            // The file begins with end-of-file padding, so it has no store time and the scan cannot
+            // start there.
             RecordCheckResult::Blank => {
                 self.record_missing_store_time(&path, 0);
                 return Ok(!self.is_rule_enabled(&rules::START_NO_TIME));
@@ -224,7 +229,8 @@ impl StartupContext<'_> {
         Ok(true)
     }
 
-    /// Validates the record at the front of a log file, and grows the broker's copy buffer as that read would.
+    /// Validates the record at the front of a log file, and grows the broker's copy buffer as that
+    /// read would.
     fn validate_first_record(&mut self, file: FileNo) -> StartupResult<RecordCheckResult> {
         let size = self.disk.size(file);
         let check = RecordCheckOptions {
@@ -247,7 +253,8 @@ impl StartupContext<'_> {
         self.record_step(&rules::START_NO_TIME, Some(place), facts, Vec::new());
     }
 
-    /// Returns true if the queues, their RocksDB copy or the index may lack messages from before `first`.
+    /// Returns true if the queues, their RocksDB copy or the index may lack messages from before
+    /// `first`.
     fn needs_earlier_file(
         &mut self,
         first: &FirstMessage<'_>,
@@ -256,8 +263,9 @@ impl StartupContext<'_> {
         if self.queues_need_earlier_file(first, mode) {
             return Ok(true);
         }
-        // 5.5 checks the RocksDB copy of the queues before the index, and 5.4 after it. The order matters, because each file that the copy
-        // rejects counts towards `combineCQMaxExtraSearchCommitLogFiles`.
+        // 5.5 checks the RocksDB copy of the queues before the index, and 5.4 after it. The order
+        // matters, because each file that the copy rejects counts towards
+        // `combineCQMaxExtraSearchCommitLogFiles`.
         let checks_index_first = self.matches_start_file_by_time();
         if checks_index_first && self.index_needs_earlier_file(first, mode) {
             return Ok(true);
@@ -284,8 +292,9 @@ impl StartupContext<'_> {
                 let limit = self.checkpoint.min_timestamp();
                 return self.is_stored_after(&rules::START_NEWER, first, limit);
             }
-            // The checkpoint has no `logicsPhysicalOffset`, so an older release wrote it. The broker falls back to `logicsMsgTimestamp`,
-            // without the three-second margin that older releases subtract.
+            // The checkpoint has no `logicsPhysicalOffset`, so an older release wrote it. The
+            // broker falls back to `logicsMsgTimestamp`, without the three-second margin that older
+            // releases subtract.
             RecoveryMode::Abnormal if self.checkpoint.logics_physical_offset <= 0 => {
                 let limit = self.checkpoint.logics_msg_timestamp;
                 return self.is_stored_after(&rules::START_LOGICS_NEWER, first, limit);
@@ -323,7 +332,8 @@ impl StartupContext<'_> {
         false
     }
 
-    /// Returns true, and records a step of `rule`, if that rule rejects a file because its first message was stored after `limit`.
+    /// Returns true, and records a step of `rule`, if that rule rejects a file because its first
+    /// message was stored after `limit`.
     fn is_stored_after(
         &mut self,
         rule: &'static Rule,
@@ -340,7 +350,8 @@ impl StartupContext<'_> {
         is_after
     }
 
-    /// Returns true, and records a step of `rule`, if that rule rejects a file because its first message has an offset after `limit`.
+    /// Returns true, and records a step of `rule`, if that rule rejects a file because its first
+    /// message has an offset after `limit`.
     fn starts_after(
         &mut self,
         rule: &'static Rule,
@@ -364,7 +375,8 @@ impl StartupContext<'_> {
         Ok(i64::from_be_bytes(bytes))
     }
 
-    /// Returns true if a file's first message has a physical offset past the end of the RocksDB queues.
+    /// Returns true if a file's first message has a physical offset past the end of the RocksDB
+    /// queues.
     fn starts_after_rocksdb_queues(&mut self, path: &StorePath, offset: i64) -> bool {
         self.starts_after(
             &rules::ROCKSDB_BEHIND,
@@ -374,8 +386,8 @@ impl StartupContext<'_> {
         )
     }
 
-    /// Returns true if a file's first message is old enough that everything before it was flushed (`isMappedFileMatchedRecover`, up to
-    /// 5.3).
+    /// Returns true if a file's first message is old enough that everything before it was flushed
+    /// (`isMappedFileMatchedRecover`, up to 5.3).
     fn first_message_predates_checkpoint(&mut self, at: usize) -> StartupResult<bool> {
         let Some(file) = self.log.files.get(at) else {
             return Ok(false);
@@ -450,7 +462,8 @@ impl StartupContext<'_> {
         Ok(true)
     }
 
-    /// Returns the latest store time that a log file's first message may have for the scan to start at that file.
+    /// Returns the latest store time that a log file's first message may have for the scan to start
+    /// at that file.
     fn start_file_timestamp_limit(&mut self) -> i64 {
         let index_counts = self.settings.message_index_enable && self.settings.message_index_safe;
         if !self.rule_applies(&rules::START_INDEX_SAFE, index_counts) {

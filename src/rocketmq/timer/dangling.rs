@@ -1,9 +1,11 @@
 //! Finds and repairs the wheel slots that point past the end of the timer log.
 //!
-//! `TimerFlushService` flushes the timer log first and the wheel afterwards, while messages keep arriving. After a power failure, the wheel
-//! can therefore refer to records that the log has lost. Recovery corrects a slot only if one of its records has survived. Any other slot
-//! keeps its pointer, and new records are then written at that offset. `TimerMessageStore#dequeue` follows the pointer into the list of
-//! another slot, and delivers those messages at the wrong time. If the links form a cycle, it follows them until the heap is full.
+//! `TimerFlushService` flushes the timer log first and the wheel afterwards, while messages keep
+//! arriving. After a power failure, the wheel can therefore refer to records that the log has lost.
+//! Recovery corrects a slot only if one of its records has survived. Any other slot keeps its
+//! pointer, and new records are then written at that offset. `TimerMessageStore#dequeue` follows
+//! the pointer into the list of another slot, and delivers those messages at the wrong time. If the
+//! links form a cycle, it follows them until the heap is full.
 
 use super::recover::{self, TimerFiles};
 use super::wheel::TimerWheel;
@@ -19,15 +21,17 @@ use crate::store::{ReadError, Store};
 /// The id of the finding that slots still point past the end of the timer log after recovery.
 pub(crate) const DANGLING_SLOTS: &str = ids::HAZARD_TIMER_DANGLING;
 
-/// Returns the slots that are due at or after `from_ms` and whose newest record is not before the timer log offset `end`, with their times.
+/// Returns the slots that are due at or after `from_ms` and whose newest record is not before the
+/// timer log offset `end`, with their times.
 pub(super) fn dangling_slots(wheel: &TimerWheel, from_ms: i64, end: i64) -> Vec<(i64, WheelSlot)> {
     let mut slots = wheel.slots_from(from_ms);
     slots.retain(|(_, slot)| slot.last_pos >= end);
     slots
 }
 
-/// Returns the repair that points each dangling slot at its newest surviving record, or empties it. The timer resumes its queue after the
-/// last record of its log, so it schedules the messages of the lost records again.
+/// Returns the repair that points each dangling slot at its newest surviving record, or empties it.
+/// The timer resumes its queue after the last record of its log, so it schedules the messages of
+/// the lost records again.
 pub(crate) fn dangling_slot_repair(
     store: &Store,
     outcome: &Outcome,
@@ -45,7 +49,8 @@ pub(crate) fn dangling_slot_repair(
         process_offset,
         ..
     } = recover::recover_files(&Overlay::over(store), settings, 0)?;
-    // Without any record, the timer resumes at its checkpoint instead, and emptying the slots would discard their messages.
+    // Without any record, the timer resumes at its checkpoint instead, and emptying the slots would
+    // discard their messages.
     if log.files.files.is_empty() {
         return Ok(None);
     }

@@ -1,8 +1,9 @@
-//! Simulates the timer after recovery: re-enqueuing messages from the timer topic, and draining the wheel's slots.
+//! Simulates the timer after recovery: re-enqueuing messages from the timer topic, and draining the
+//! wheel's slots.
 //!
-//! `BrokerController#start` starts enqueuing at once, but drains slots only when the broker knows that it is a master. Re-enqueued messages
-//! are therefore in the wheel before draining begins. A message whose slot is older than the time at which draining resumes is never
-//! delivered.
+//! `BrokerController#start` starts enqueuing at once, but drains slots only when the broker knows
+//! that it is a master. Re-enqueued messages are therefore in the wheel before draining begins. A
+//! message whose slot is older than the time at which draining resumes is never delivered.
 //!
 //! Source: `TimerMessageStore#enqueue`, `#doEnqueue`, `#dequeue`.
 
@@ -17,7 +18,8 @@ use crate::rocketmq::startup::TIMER_TOPIC;
 use crate::store::ReadError;
 use std::collections::{BTreeSet, BinaryHeap};
 
-/// The maximum number of scheduled messages that are read individually. Any further ones are only counted.
+/// The maximum number of scheduled messages that are read individually. Any further ones are only
+/// counted.
 pub const MAX_MESSAGES_READ: i64 = 200_000;
 
 /// A message's entry in a slot of the timer wheel.
@@ -43,12 +45,14 @@ impl TimerEntry {
         }
     }
 
-    /// Returns true if the message cancels another one and is never delivered itself (`needDelete`).
+    /// Returns true if the message cancels another one and is never delivered itself
+    /// (`needDelete`).
     pub fn is_cancellation(&self) -> bool {
         self.magic & MAGIC_DELETE != 0
     }
 
-    /// Returns true if the message is put into the wheel again instead of being delivered (`needRoll`).
+    /// Returns true if the message is put into the wheel again instead of being delivered
+    /// (`needRoll`).
     pub fn needs_roll(&self) -> bool {
         self.magic & MAGIC_ROLL != 0
     }
@@ -58,7 +62,8 @@ impl TimerEntry {
 #[derive(Debug, Default)]
 pub struct ReenqueuedMessages {
     pub messages: Vec<TimerEntry>,
-    /// How many messages sent after startup the timer will skip, because its read offset is past the end of its topic's queue.
+    /// How many messages sent after startup the timer will skip, because its read offset is past
+    /// the end of its topic's queue.
     pub skipped: i64,
     /// The number of messages that were not read because of [`MAX_MESSAGES_READ`].
     pub more: i64,
@@ -88,7 +93,8 @@ pub fn enqueue_unread_timer_messages(
             continue;
         };
         let Some(due) = message.due else {
-            // The broker never writes a timer message without a due time. The timer would get stuck at one.
+            // The broker never writes a timer message without a due time. The timer would get stuck
+            // at one.
             break;
         };
         let recalls = message.facts.recalls.is_some();
@@ -118,8 +124,9 @@ fn enqueue(
     let mut slot_time = due;
     if wait >= steps(window) {
         magic |= MAGIC_ROLL;
-        // A message due later than the roll window (the longest wait in the wheel) goes into an earlier slot and is enqueued again from
-        // there. That slot is normally one window ahead, but only half a window if the remaining wait would be under a third of a window.
+        // A message due later than the roll window (the longest wait in the wheel) goes into an
+        // earlier slot and is enqueued again from there. That slot is normally one window ahead,
+        // but only half a window if the remaining wait would be under a third of a window.
         let is_short = wait.saturating_sub(steps(window)) < steps(java_div(window, 3));
         let slots = if is_short {
             java_div(window, 2)
@@ -151,14 +158,15 @@ fn enqueue(
 #[derive(Debug, Default)]
 pub struct DequeuedMessages {
     pub messages: Vec<TimerEntry>,
-    /// The time of a slot whose linked list has a cycle. The broker follows the cycle until it runs out of memory.
+    /// The time of a slot whose linked list has a cycle. The broker follows the cycle until it runs
+    /// out of memory.
     pub cycle_at: Option<i64>,
 }
 
 /// Drains all slots from the timer's read time onwards.
 ///
-/// Each record normally links to an older one, so all slots are read together in one backward pass over the timer log. A slot with a link
-/// that does not point backwards is read separately.
+/// Each record normally links to an older one, so all slots are read together in one backward pass
+/// over the timer log. A slot with a link that does not point backwards is read separately.
 pub fn dequeue_all(timer: &TimerStore) -> Result<DequeuedMessages, ReadError> {
     let slots = timer.wheel.slots_from(timer.curr_read_time_ms);
     let mut next: BinaryHeap<(i64, i64)> = slots
@@ -206,8 +214,9 @@ pub fn dequeue_all(timer: &TimerStore) -> Result<DequeuedMessages, ReadError> {
     Ok(out)
 }
 
-/// Follows one wheel slot's linked list of timer log records, and returns `None` if the list has a cycle. Like the broker, this never moves
-/// to a later timer log file: a link into one is read at the same position of the current file.
+/// Follows one wheel slot's linked list of timer log records, and returns `None` if the list has a
+/// cycle. Like the broker, this never moves to a later timer log file: a link into one is read at
+/// the same position of the current file.
 fn dequeue_slot(
     timer: &TimerStore,
     time: i64,

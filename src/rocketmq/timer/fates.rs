@@ -1,10 +1,10 @@
 //! Classifies scheduled messages as lost, delivered twice, late or still waiting.
 //!
-//! A message that does not come out of the wheel was either delivered earlier, recalled or lost. A delivered message has a copy in the
-//! commit log, under its real topic and with its dequeue time.
+//! A message that does not come out of the wheel was either delivered earlier, recalled or lost. A
+//! delivered message has a copy in the commit log, under its real topic and with its dequeue time.
 //!
-//! The commit log is searched for these copies only from the due time of the earliest message that may have been delivered. After a crash,
-//! that is about the last second of the log.
+//! The commit log is searched for these copies only from the due time of the earliest message that
+//! may have been delivered. After a crash, that is about the last second of the log.
 
 use super::deliver::{DequeuedMessages, MAX_MESSAGES_READ, ReenqueuedMessages, TimerEntry};
 use super::log::scan_file;
@@ -63,12 +63,13 @@ pub struct TimerLogContents {
     waiting: Vec<TimerEntry>,
     /// Records of messages that cancel others.
     recalls: Vec<TimerEntry>,
-    /// The commit log ranges that the timer log covers. Within these ranges, every scheduled message that had to wait has a timer log
-    /// record.
+    /// The commit log ranges that the timer log covers. Within these ranges, every scheduled
+    /// message that had to wait has a timer log record.
     covered: Vec<Range<i64>>,
 }
 
-/// Collects the records of the timer log. Messages due before `since` are assumed to be delivered, with their copies in the commit log.
+/// Collects the records of the timer log. Messages due before `since` are assumed to be delivered,
+/// with their copies in the commit log.
 pub fn scan_timer_log(timer: &TimerStore, since: i64) -> Result<TimerLogContents, ReadError> {
     let mut timer_log = TimerLogContents::default();
     let mut end = None;
@@ -93,8 +94,8 @@ pub fn scan_timer_log(timer: &TimerStore, since: i64) -> Result<TimerLogContents
     Ok(timer_log)
 }
 
-/// A scheduled message that may have been delivered before the restart. Delivery writes a copy to the commit log, so the log is searched
-/// for that copy.
+/// A scheduled message that may have been delivered before the restart. Delivery writes a copy to
+/// the commit log, so the log is searched for that copy.
 struct PossiblyDeliveredMessage {
     doubtful: AffectedMessage,
     /// The number of times that the timer dequeues the message after startup.
@@ -140,7 +141,8 @@ pub fn predict_message_deliveries(
     for (entry, count) in dequeues.values() {
         predictor.add_dequeued(entry, *count)?;
     }
-    // A record of the timer log takes precedence over an entry that was derived from the message, so it comes later.
+    // A record of the timer log takes precedence over an entry that was derived from the message,
+    // so it comes later.
     let scheduled = unrecorded
         .iter()
         .rev()
@@ -170,7 +172,8 @@ fn count_dequeues_by_offset(dequeued: &DequeuedMessages) -> BTreeMap<i64, (Timer
     dequeues
 }
 
-/// Classifies the scheduled messages. Those that may have been delivered are set aside, so that one search of the log serves them all.
+/// Classifies the scheduled messages. Those that may have been delivered are set aside, so that one
+/// search of the log serves them all.
 struct DeliveryPredictor<'r> {
     messages: MessageReader<'r>,
     cancelled: CancelledMessageKeys,
@@ -207,7 +210,8 @@ impl DeliveryPredictor<'_> {
         Ok(())
     }
 
-    /// Classifies a message that the timer never dequeues. It was delivered earlier, was recalled, or is lost.
+    /// Classifies a message that the timer never dequeues. It was delivered earlier, was recalled,
+    /// or is lost.
     fn add_never_dequeued(&mut self, entry: &TimerEntry) -> Result<(), ReadError> {
         if let Some(message) = self.messages.read(entry.unit)?
             && message.facts.recalls.is_none()
@@ -231,7 +235,8 @@ impl DeliveryPredictor<'_> {
         }
     }
 
-    /// Searches the log for delivered copies of the messages that were set aside, and classifies those messages.
+    /// Searches the log for delivered copies of the messages that were set aside, and classifies
+    /// those messages.
     fn finish(
         mut self,
         original: &Store,
@@ -270,8 +275,8 @@ impl DeliveryPredictor<'_> {
 #[derive(Default)]
 struct CancelledMessageKeys {
     all: BTreeSet<String>,
-    /// The keys of cancelled messages, grouped by the time of the cancelling message's wheel slot. A cancellation affects only messages in
-    /// its own slot.
+    /// The keys of cancelled messages, grouped by the time of the cancelling message's wheel slot.
+    /// A cancellation affects only messages in its own slot.
     by_slot: BTreeMap<i64, BTreeSet<String>>,
 }
 
@@ -311,8 +316,9 @@ fn collect_cancelled_keys(
     Ok(recalls)
 }
 
-/// Finds scheduled messages that the timer has already read from its queue but that have no timer log record. Only messages due at or after
-/// `since` count. There are none unless the timer log is damaged or missing.
+/// Finds scheduled messages that the timer has already read from its queue but that have no timer
+/// log record. Only messages due at or after `since` count. There are none unless the timer log is
+/// damaged or missing.
 fn find_messages_without_timer_record(
     timer: &TimerStore,
     running: &RunningBroker<'_>,
@@ -359,7 +365,8 @@ fn find_messages_without_timer_record(
     Ok(unrecorded)
 }
 
-/// Searches the commit log for the copies that the timer wrote when it delivered these messages. Returns their offsets by unique key.
+/// Searches the commit log for the copies that the timer wrote when it delivered these messages.
+/// Returns their offsets by unique key.
 fn find_delivered_copies(
     original: &Store,
     checks: &[PossiblyDeliveredMessage],
@@ -374,7 +381,8 @@ fn find_delivered_copies(
     let first = due.clone().map(|message| message.offset).min();
     let keys = due.filter_map(|message| message.facts.uniq_key.clone());
     copies.extend(keys.map(|key| (key, Vec::new())));
-    // Skip the log files that cannot hold a delivered copy: a copy follows its original and is stored no earlier than the due time.
+    // Skip the log files that cannot hold a delivered copy: a copy follows its original and is
+    // stored no earlier than the due time.
     let mut from = i64::MIN;
     for (start, path) in records::commit_log_files(original) {
         let Some(file) = original.get(&path) else {

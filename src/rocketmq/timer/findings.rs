@@ -45,9 +45,11 @@ fn timer_delivery_risk_finding(
     finding
 }
 
-/// Builds a finding for a list of affected messages, with their count, their due times and the one that is due first.
+/// Builds a finding for a list of affected messages, with their count, their due times and the one
+/// that is due first.
 fn affected_messages_finding(id: &str, messages: &[AffectedMessage]) -> Option<Finding> {
-    // Leave out internal topics: the broker also uses the timer for the bookkeeping records of POP consumers.
+    // Leave out internal topics: the broker also uses the timer for the bookkeeping records of POP
+    // consumers.
     let of_users = messages
         .iter()
         .filter(|message| !topics::is_internal(&message.facts.topic));
@@ -74,7 +76,8 @@ fn affected_messages_finding(id: &str, messages: &[AffectedMessage]) -> Option<F
     ))
 }
 
-/// Builds the finding for a timer log file of the wrong size, which fails startup after the store has loaded.
+/// Builds the finding for a timer log file of the wrong size, which fails startup after the store
+/// has loaded.
 pub fn wrong_log_size_finding(disk: &Overlay, path: &StorePath, size: i32) -> Finding {
     let found = disk.find(path).map_or(0, |file| disk.size(file));
     let facts = facts! { path = path, found = found, expected = size };
@@ -85,7 +88,8 @@ pub fn wrong_log_size_finding(disk: &Overlay, path: &StorePath, size: i32) -> Fi
     }
 }
 
-/// Reports the slots that point past the end of the timer log. `timer` must not have enqueued any message since its recovery.
+/// Reports the slots that point past the end of the timer log. `timer` must not have enqueued any
+/// message since its recovery.
 pub fn dangling_slots_finding(timer: &TimerStore) -> Option<Finding> {
     let slots = dangling_slots(&timer.wheel, timer.curr_read_time_ms, timer.process_offset);
     let (first, _) = slots.first()?;
@@ -164,7 +168,8 @@ pub fn findings(
         first: Some(first),
     } = fates.waiting
     {
-        // `until` is the latest startup time that still delivers the first message, because the timer skips slots that are too old.
+        // `until` is the latest startup time that still delivers the first message, because the
+        // timer skips slots that are too old.
         let until = first.saturating_add(timer.wheel.max_lookback_ms());
         let facts = facts! {
             messages = messages,

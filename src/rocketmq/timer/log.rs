@@ -1,4 +1,5 @@
-//! The timer log (`TimerLog`), which has a record for each scheduled message. The records of a slot form a linked list, newest first.
+//! The timer log (`TimerLog`), which has a record for each scheduled message. The records of a slot
+//! form a linked list, newest first.
 
 use crate::decode::num::{java_int, java_rem, pos_of, u64_of, usize_of};
 use crate::decode::{Cursor, java};
@@ -19,7 +20,8 @@ pub fn timer_log_dir() -> StorePath {
 /// The timer log's files and their write positions.
 pub struct TimerLog {
     pub files: MappedFileQueue,
-    /// A private copy-on-write view of the store's files, which receives the timer log records that the simulated broker writes.
+    /// A private copy-on-write view of the store's files, which receives the timer log records that
+    /// the simulated broker writes.
     disk: Overlay,
     /// The first file of the wrong size. Loading stops there, and the broker fails to start.
     pub stopped_at: Option<StorePath>,
@@ -158,8 +160,8 @@ impl<'l> TimerLogReader<'l> {
             return Ok(None);
         }
         let window = self.window.of(&self.log.disk, file.file);
-        // A slot's records are read newest first. Read from the start of the block, so that the older records before this one are buffered
-        // too.
+        // A slot's records are read newest first. Read from the start of the block, so that the
+        // older records before this one are buffered too.
         const BLOCK: u64 = 32 << 10;
         let start = position.saturating_sub(position % BLOCK);
         let skip = usize_of(position.saturating_sub(start));
@@ -177,14 +179,15 @@ impl<'l> TimerLogReader<'l> {
 /// The reason why the scan of a timer log file ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ScanEnd {
-    /// The scan reached the end-of-file padding or the end of the file, and continues in the next file.
+    /// The scan reached the end-of-file padding or the end of the file, and continues in the next
+    /// file.
     Full,
     /// The scan reached an invalid record.
     Bad,
 }
 
-/// Visits the valid records of one file up to position `to`, and returns where and why the scan ended.
-/// An invalid record ends the scan if `checked` is set, and is skipped otherwise.
+/// Visits the valid records of one file up to position `to`, and returns where and why the scan
+/// ended. An invalid record ends the scan if `checked` is set, and is skipped otherwise.
 pub fn scan_file(
     log: &TimerLog,
     file: &MappedFile,

@@ -28,7 +28,8 @@ pub struct TimerProperties {
     pub keys: Option<String>,
     /// `TIMER_DEL_UNIQKEY`: the key of the message that this one cancels.
     pub recalls: Option<String>,
-    /// True if `TIMER_DEQUEUE_MS` is set, which means that the timer wrote this message after dequeuing it from the wheel.
+    /// True if `TIMER_DEQUEUE_MS` is set, which means that the timer wrote this message after
+    /// dequeuing it from the wheel.
     pub came_out: bool,
 }
 
@@ -53,7 +54,8 @@ impl TimerProperties {
         parsed
     }
 
-    /// Returns true if one of `recalls` names this message, either by its key or by its topic and key.
+    /// Returns true if one of `recalls` names this message, either by its key or by its topic and
+    /// key.
     pub fn is_recalled_by(&self, recalls: &std::collections::BTreeSet<String>) -> bool {
         self.uniq_key.as_ref().is_some_and(|key| {
             recalls.contains(key) || recalls.contains(&format!("{}+{key}", self.topic))
@@ -68,7 +70,8 @@ fn parse_due_time(properties: &[u8]) -> Option<i64> {
     crate::decode::java::parse_long(std::str::from_utf8(value).ok()?)
 }
 
-/// Reads scheduled messages through a buffer, which is efficient if they are requested roughly in log order.
+/// Reads scheduled messages through a buffer, which is efficient if they are requested roughly in
+/// log order.
 pub struct MessageReader<'r> {
     running: RunningBroker<'r>,
     window: LastUsedFileReadBuffer<'r>,
@@ -83,7 +86,8 @@ impl<'r> MessageReader<'r> {
         }
     }
 
-    /// Reads the message that a queue entry points to (`getMessageByCommitOffset`). Returns `None` if it is missing or cannot be decoded.
+    /// Reads the message that a queue entry points to (`getMessageByCommitOffset`). Returns `None`
+    /// if it is missing or cannot be decoded.
     pub fn read(&mut self, unit: Unit) -> Result<Option<ScheduledMessage>, ReadError> {
         if unit.size <= 0 {
             return Ok(None);

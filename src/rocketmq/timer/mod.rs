@@ -1,10 +1,12 @@
-//! Simulates the recovery of the timer wheel (since 5.0), which holds messages scheduled for arbitrary times, and predicts their delivery.
+//! Simulates the recovery of the timer wheel (since 5.0), which holds messages scheduled for
+//! arbitrary times, and predicts their delivery.
 //!
-//! The wheel (`TimerWheel`) and its log (`TimerLog`) are recovered after the store has loaded. The simulation then re-enqueues the unread
-//! part of the timer topic, drains the slots, and reports the messages that are lost, delivered twice or late.
+//! The wheel (`TimerWheel`) and its log (`TimerLog`) are recovered after the store has loaded. The
+//! simulation then re-enqueues the unread part of the timer topic, drains the slots, and reports
+//! the messages that are lost, delivered twice or late.
 //!
-//! Delay levels use separate queues and are not handled here. Timers in RocksDB and snapshot wheels (5.5) are not simulated;
-//! [`crate::rocketmq::open::auxiliary`] reports them.
+//! Delay levels use separate queues and are not handled here. Timers in RocksDB and snapshot wheels
+//! (5.5) are not simulated; [`crate::rocketmq::open::auxiliary`] reports them.
 
 mod dangling;
 mod deliver;
@@ -47,7 +49,8 @@ struct TimerOutcome {
     undelivered: BTreeSet<i64>,
 }
 
-/// Simulates the timer's startup after the store has recovered, and adds the results to the outcome.
+/// Simulates the timer's startup after the store has recovered, and adds the results to the
+/// outcome.
 pub fn simulate_recovery(
     original: &Store,
     started: &mut RecoveryResult,
@@ -68,8 +71,8 @@ pub fn simulate_recovery(
     };
     let wheel = running.disk.find(&recover::wheel_file());
     let wheel = wheel.map_or(0, |wheel| running.disk.size(wheel));
-    // A timer wheel file of the wrong size stops the broker, so there is nothing to simulate. The wrong size was reported when the store
-    // was opened.
+    // A timer wheel file of the wrong size stops the broker, so there is nothing to simulate. The
+    // wrong size was reported when the store was opened.
     let is_loaded = wheel == 0 || wheel == WHEEL_LENGTH;
     let waits = running.offset_range(TIMER_TOPIC, 0).max_offset > 0;
     if !is_loaded || !(waits || recover::has_timer_files(running.disk)) {
@@ -93,7 +96,8 @@ pub fn simulate_recovery(
     Ok(())
 }
 
-/// Recovers the timer and predicts its deliveries. `written` is the last store time, and `at` the startup time, if given.
+/// Recovers the timer and predicts its deliveries. `written` is the last store time, and `at` the
+/// startup time, if given.
 fn recover_and_predict_deliveries(
     original: &Store,
     running: &RunningBroker<'_>,
@@ -122,7 +126,8 @@ fn recover_and_predict_deliveries(
         "flushedWhere": timer.process_offset,
         "slots": slots.collect::<Vec<_>>(),
     });
-    // The timer's progress is in `config/timercheck`. Without it, every delivered message would seem to be delivered again.
+    // The timer's progress is in `config/timercheck`. Without it, every delivered message would
+    // seem to be delivered again.
     if !original.is_dir(&layout::config_dir()) {
         return Ok(TimerOutcome {
             state,
@@ -130,8 +135,8 @@ fn recover_and_predict_deliveries(
             ..TimerOutcome::default()
         });
     }
-    // Also check the messages that were due in the minute before the last write: recovery may have truncated their delivered copies, and
-    // the timer may have been running some seconds late.
+    // Also check the messages that were due in the minute before the last write: recovery may have
+    // truncated their delivered copies, and the timer may have been running some seconds late.
     const DELIVERY_MARGIN_MS: i64 = 60_000;
     let since = timer
         .curr_read_time_ms
@@ -163,7 +168,8 @@ fn recover_and_predict_deliveries(
     })
 }
 
-/// Records what recovery does to the timer's files. `ends` holds the write position of each timer log file.
+/// Records what recovery does to the timer's files. `ends` holds the write position of each timer
+/// log file.
 fn record_timer_file_changes(files: &mut [FileFate], ends: &BTreeMap<StorePath, u64>) {
     for file in files {
         if file.role == AuxiliaryStore::TimerLog.id() {

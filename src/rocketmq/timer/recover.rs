@@ -1,7 +1,9 @@
-//! Reproduces `TimerMessageStore#load` and `#recover`, which run after the store's `load()` and before its `start()`.
+//! Reproduces `TimerMessageStore#load` and `#recover`, which run after the store's `load()` and
+//! before its `start()`.
 //!
-//! The timer log is scanned from one file before its last flush position and truncated at the first invalid record, and the slots are
-//! updated to match. The last record shows how far the timer topic was read.
+//! The timer log is scanned from one file before its last flush position and truncated at the first
+//! invalid record, and the slots are updated to match. The last record shows how far the timer
+//! topic was read.
 
 use super::log::{ScanEnd, TimerLog, scan_file};
 use super::messages::MessageReader;
@@ -49,7 +51,8 @@ pub struct TimerFiles {
     pub process_offset: i64,
 }
 
-/// Recovers the timer store. `queue` holds the bounds of the timer topic's queue after `load()`, if it exists. `at` is the startup time.
+/// Recovers the timer store. `queue` holds the bounds of the timer topic's queue after `load()`, if
+/// it exists. `at` is the startup time.
 pub fn recover_timer(
     disk: &Overlay,
     running: &RunningBroker<'_>,
@@ -86,7 +89,8 @@ pub fn recover_timer(
     })
 }
 
-/// Truncates the timer log at its first invalid record and revises the wheel. `at` is the startup time.
+/// Truncates the timer log at its first invalid record and revises the wheel. `at` is the startup
+/// time.
 pub fn recover_files(
     disk: &Overlay,
     settings: &Settings,
@@ -137,12 +141,14 @@ pub(crate) fn read_checkpoint(disk: &Overlay) -> Result<TimerCheckpoint, ReadErr
             reader.read_exact_at(0, there)?;
         }
     }
-    // The bytes that a short file lacks stay zero, because the broker extends the file with zeros when it maps it.
+    // The bytes that a short file lacks stay zero, because the broker extends the file with zeros
+    // when it maps it.
     Ok(timer::parse_checkpoint(&mut Cursor::whole(&bytes), &mut ()).unwrap_or_default())
 }
 
-/// Scans the timer log from the file that contains `begin`, updates the slots and returns the end of the log.
-/// With `check`, the log is truncated at the first invalid record; without it, invalid records are skipped.
+/// Scans the timer log from the file that contains `begin`, updates the slots and returns the end
+/// of the log. With `check`, the log is truncated at the first invalid record; without it, invalid
+/// records are skipped.
 pub fn recover_and_revise(
     log: &mut TimerLog,
     wheel: &mut TimerWheel,
@@ -171,8 +177,8 @@ pub fn recover_and_revise(
     Ok(offset)
 }
 
-/// Returns the queue offset of the message that the last timer log record points to. The message is looked up in the consume queue; its own
-/// `queueOffset` field is only the fallback.
+/// Returns the queue offset of the message that the last timer log record points to. The message is
+/// looked up in the consume queue; its own `queueOffset` field is only the fallback.
 fn revise_queue_offset(
     log: &TimerLog,
     running: &RunningBroker<'_>,

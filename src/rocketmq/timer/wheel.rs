@@ -1,5 +1,5 @@
-//! The timer wheel (`TimerWheel`), with one slot per tick (a second by default) for two weeks. Only slots that are in use are kept in
-//! memory.
+//! The timer wheel (`TimerWheel`), with one slot per tick (a second by default) for two weeks. Only
+//! slots that are in use are kept in memory.
 
 use crate::decode::Cursor;
 use crate::decode::num::{java_div, java_rem, long_of, pos_of, u64_of, usize_of};
@@ -58,7 +58,8 @@ impl TimerWheel {
         ms.saturating_sub(java_rem(ms, self.precision_ms))
     }
 
-    /// Returns how far before the current time the timer can resume. Older slots have been overwritten.
+    /// Returns how far before the current time the timer can resume. Older slots have been
+    /// overwritten.
     pub fn max_lookback_ms(&self) -> i64 {
         const BLANK_SLOTS: i64 = 60;
         let slots = long_of(SLOTS / 2).saturating_sub(BLANK_SLOTS);
@@ -101,7 +102,8 @@ impl TimerWheel {
         self.put(ms, first, pos);
     }
 
-    /// Returns the slots that are due at or after `ms`, each with its time in milliseconds, in time order.
+    /// Returns the slots that are due at or after `ms`, each with its time in milliseconds, in time
+    /// order.
     pub fn slots_from(&self, ms: i64) -> Vec<(i64, WheelSlot)> {
         let mut slots: Vec<(i64, WheelSlot)> = self
             .slots
@@ -117,8 +119,8 @@ impl TimerWheel {
         slots
     }
 
-    /// Finds the wheel slots whose last record is past timer log offset `end`, and returns the lowest offset of their first records
-    /// (`checkPhyPos`).
+    /// Finds the wheel slots whose last record is past timer log offset `end`, and returns the
+    /// lowest offset of their first records (`checkPhyPos`).
     pub fn first_pos_of_dangling_slots(&self, from_ms: i64, end: i64) -> i64 {
         let slots = self.slots_from(from_ms);
         let beyond = slots.iter().filter(|(_, slot)| slot.last_pos > end);

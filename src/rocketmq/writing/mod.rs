@@ -1,4 +1,5 @@
-//! Simulates what a running broker does to its files between two startups: appending messages, stopping, and losing power.
+//! Simulates what a running broker does to its files between two startups: appending messages,
+//! stopping, and losing power.
 
 pub mod power_failure;
 pub mod record;

@@ -1,15 +1,17 @@
 //! Determines which written bytes a power failure could lose.
 //!
-//! The commit log is flushed every 500 ms or before each acknowledgement, queues every second, and an index file when it is full
-//! (`CommitLog.FlushRealTimeService`, `FlushConsumeQueueService`, `IndexService`). The checkpoint is always flushed and records the store
-//! times up to which log and queues are safe. A clean shutdown flushes everything.
+//! The commit log is flushed every 500 ms or before each acknowledgement, queues every second, and
+//! an index file when it is full (`CommitLog.FlushRealTimeService`, `FlushConsumeQueueService`,
+//! `IndexService`). The checkpoint is always flushed and records the store times up to which log
+//! and queues are safe. A clean shutdown flushes everything.
 //!
-//! In two cases the checkpoint can claim data that is not yet flushed: the filler at the end of a log file carries the time of the next
-//! file's first message, and in 4.9 and 5.1 a full index file checkpoints queue entries that were only dispatched. The simulation treats
-//! that data as flushed, which is one of the possible outcomes of a real failure.
+//! In two cases the checkpoint can claim data that is not yet flushed: the filler at the end of a
+//! log file carries the time of the next file's first message, and in 4.9 and 5.1 a full index file
+//! checkpoints queue entries that were only dispatched. The simulation treats that data as flushed,
+//! which is one of the possible outcomes of a real failure.
 //!
-//! [`crate::recovery::lab_action::SurvivingPages`] decides which unflushed pages survive. The index is treated as flushed, so it can be
-//! ahead of the log, as it can after a real failure.
+//! [`crate::recovery::lab_action::SurvivingPages`] decides which unflushed pages survive. The index
+//! is treated as flushed, so it can be ahead of the log, as it can after a real failure.
 
 use crate::decode::num::{long_of, pos_of};
 use crate::decode::{Cursor, Value};
@@ -88,7 +90,8 @@ fn read_checkpoint(store: &Store) -> Result<Checkpoint, ReadError> {
     Ok(parse_checkpoint(&mut Cursor::whole(&bytes), &mut ()).unwrap_or_default())
 }
 
-/// Returns the file position of the first queue entry that points at or after log offset `from`. Entries are in log order.
+/// Returns the file position of the first queue entry that points at or after log offset `from`.
+/// Entries are in log order.
 fn first_entry_position_from_offset(file: &dyn ReadAt, from: i64) -> Result<u64, ReadError> {
     let (mut low, mut high) = (0, end_of_data(file, 0)?.div_ceil(UNIT_U64));
     while low < high {

@@ -1,4 +1,5 @@
-//! Encodes commit log records as the broker does. [`crate::rocketmq::format::message`] describes the layout.
+//! Encodes commit log records as the broker does. [`crate::rocketmq::format::message`] describes
+//! the layout.
 
 use crate::decode::crc::rocketmq_crc32;
 use crate::decode::num::long_len;
@@ -6,8 +7,8 @@ use crate::rocketmq::format::message::{
     BLANK_MAGIC, MESSAGE_MAGIC, MESSAGE_MAGIC_V2, RecordHeaderAndBody,
 };
 
-/// Encodes a message (`MessageExtEncoder#encode`). The lengths and the body CRC are computed, so those fields of `head` are ignored.
-/// Returns `None` if a part is too long for the format.
+/// Encodes a message (`MessageExtEncoder#encode`). The lengths and the body CRC are computed, so
+/// those fields of `head` are ignored. Returns `None` if a part is too long for the format.
 pub fn encode_message(
     head: &RecordHeaderAndBody<'_>,
     topic: &[u8],
@@ -50,7 +51,8 @@ pub fn encode_message(
     Some(record)
 }
 
-/// The space that must remain after a message for the end-of-file filler (`CommitLog.END_FILE_MIN_BLANK_LENGTH`).
+/// The space that must remain after a message for the end-of-file filler
+/// (`CommitLog.END_FILE_MIN_BLANK_LENGTH`).
 pub const MIN_BLANK_LEN: i64 = 8;
 
 /// Encodes the end-of-file filler: the remaining length, followed by the blank magic code.

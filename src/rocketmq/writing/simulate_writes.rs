@@ -1,11 +1,14 @@
-//! Simulates a broker that starts, appends messages, and then shuts down or crashes at a chosen stage.
+//! Simulates a broker that starts, appends messages, and then shuts down or crashes at a chosen
+//! stage.
 //!
-//! A message is first appended to the commit log. `ReputMessageService` then adds it to its queue and the index, the checkpoint records the
-//! flush about a second later, and a clean shutdown finally deletes `abort`. A crash therefore leaves log, queues and checkpoint
-//! inconsistent, which the next startup repairs.
+//! A message is first appended to the commit log. `ReputMessageService` then adds it to its queue
+//! and the index, the checkpoint records the flush about a second later, and a clean shutdown
+//! finally deletes `abort`. A crash therefore leaves log, queues and checkpoint inconsistent, which
+//! the next startup repairs.
 //!
-//! Queue and index entries are produced by simulating a 4.9 startup after a clean shutdown, which dispatches the missing messages and
-//! changes nothing else. Client-added properties other than the message id (host names, trace data) are omitted.
+//! Queue and index entries are produced by simulating a 4.9 startup after a clean shutdown, which
+//! dispatches the missing messages and changes nothing else. Client-added properties other than the
+//! message id (host names, trace data) are omitted.
 
 use super::record;
 use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult};
@@ -24,8 +27,8 @@ use crate::rocketmq::release::Release;
 use crate::store::find::end_of_data;
 use crate::store::{ReadError, Store, StorePath};
 
-/// Returns the edits that reset a store to its state before the first message: one preallocated log file, no queues and a zeroed
-/// checkpoint.
+/// Returns the edits that reset a store to its state before the first message: one preallocated log
+/// file, no queues and a zeroed checkpoint.
 pub fn empty_store_edits(store: &Store) -> Vec<Edit> {
     let layout = Layout::of(store);
     let is_log = |role: &FileRole| matches!(role, FileRole::CommitLog { .. });
@@ -58,7 +61,8 @@ pub fn empty_store_edits(store: &Store) -> Vec<Edit> {
     edits
 }
 
-/// Returns the store after the broker appends messages and stops at the write stage `until`. `started` must be a successful startup.
+/// Returns the store after the broker appends messages and stops at the write stage `until`.
+/// `started` must be a successful startup.
 pub fn simulate_writes(
     started: &RecoveryResult,
     options: &RecoveryOptions,
@@ -87,7 +91,8 @@ pub fn simulate_writes(
     let Some(dispatched) = dispatched.stages.last().map(|stage| stage.after.to_store()) else {
         return Ok(None);
     };
-    // The startup above ran only to dispatch the messages. Set the checkpoint and `abort` to their state at stage `until`.
+    // The startup above ran only to dispatch the messages. Set the checkpoint and `abort` to their
+    // state at stage `until`.
     let mut edits = Vec::new();
     edits.extend(checkpoint_edit(&ready, until, last_time).ok().flatten());
     if until == WriteStage::Stopped {
@@ -96,7 +101,8 @@ pub fn simulate_writes(
     Ok(edit::apply(&dispatched, &edits).ok())
 }
 
-/// Appends the messages to the commit log and returns the new store and the last store time. Returns `None` if they cannot be appended.
+/// Appends the messages to the commit log and returns the new store and the last store time.
+/// Returns `None` if they cannot be appended.
 fn append_messages(
     ready: &Store,
     started: &RecoveryResult,
@@ -177,13 +183,15 @@ fn append_messages(
         let length = long_len(bytes.len());
         edits.push(log_write_edit(at, size, bytes));
         at = at.saturating_add(length);
-        // Transactional half messages advance the queue offset too, because they get entries in the queue of `RMQ_SYS_TRANS_HALF_TOPIC`.
+        // Transactional half messages advance the queue offset too, because they get entries in the
+        // queue of `RMQ_SYS_TRANS_HALF_TOPIC`.
         queue_offset = queue_offset.saturating_add(1);
     }
     Ok(Some((edit::apply(ready, &edits)?, time)))
 }
 
-/// The maximum number of messages that one simulated write appends. The feature is meant for small stores.
+/// The maximum number of messages that one simulated write appends. The feature is meant for small
+/// stores.
 const MAX_MESSAGES: u32 = 1000;
 /// The time from which store timestamps count if the store has no messages yet: 2026-01-01.
 const FIRST_STORE_TIME_MS: i64 = 1_767_225_600_000;
@@ -205,8 +213,9 @@ fn log_write_edit(at: i64, size: i64, bytes: Vec<u8>) -> Edit {
     }
 }
 
-/// Returns the topic and queue under which the broker stores a message. A delayed message goes to the queue of its level
-/// (`ScheduleMessageService`), and a half message to the shared transaction queue (`TransactionalMessageBridge`).
+/// Returns the topic and queue under which the broker stores a message. A delayed message goes to
+/// the queue of its level (`ScheduleMessageService`), and a half message to the shared transaction
+/// queue (`TransactionalMessageBridge`).
 fn storage_topic_and_queue(message: &SimulatedMessageSpec) -> (String, i32) {
     if message.half {
         ("RMQ_SYS_TRANS_HALF_TOPIC".to_owned(), 0)
@@ -259,13 +268,15 @@ fn next_queue_offset(store: &Store, layout: &Layout, queue: &QueueKey) -> Result
             }
         }
     }
-    // Round up to an entire entry: `end` excludes trailing zeros, and the last entry ends with a tag hash that may be zero.
+    // Round up to an entire entry: `end` excludes trailing zeros, and the last entry ends with a
+    // tag hash that may be zero.
     let unit = i64::from(UNIT);
     let units = end.saturating_add(unit.saturating_sub(1));
     Ok(units.checked_div(unit).unwrap_or(0))
 }
 
-/// Returns the edit that writes the checkpoint: unchanged if the broker stopped before the flush, otherwise advanced to `last`.
+/// Returns the edit that writes the checkpoint: unchanged if the broker stopped before the flush,
+/// otherwise advanced to `last`.
 fn checkpoint_edit(ready: &Store, until: WriteStage, last: i64) -> Result<Option<Edit>, ReadError> {
     let path = layout::checkpoint_file();
     let Some(file) = ready.get(&path) else {

@@ -1,8 +1,9 @@
 //! Random access to deflated data: a .gz file, or an entry of a .zip file.
 //!
-//! Deflate can only be decoded forwards. The output is therefore divided into spans of 2 MiB, and a read decodes from the nearest earlier
-//! span for which a decoder state was saved. [`SeekIndex`] limits the number of saved states per archive, so the states are further apart
-//! in a larger archive. Stores contain many spans of zeros, and each of those is decoded only once.
+//! Deflate can only be decoded forwards. The output is therefore divided into spans of 2 MiB, and a
+//! read decodes from the nearest earlier span for which a decoder state was saved. [`SeekIndex`]
+//! limits the number of saved states per archive, so the states are further apart in a larger
+//! archive. Stores contain many spans of zeros, and each of those is decoded only once.
 
 use super::sequential::BufferedReader;
 use super::{ArchiveDamage, past_end_error, read_by_blocks};
@@ -16,13 +17,15 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::rc::Rc;
 
-/// The size of a span, the chunk in which decompressed data is decoded and cached. Decoder states are saved only at the start of a span.
+/// The size of a span, the chunk in which decompressed data is decoded and cached. Decoder states
+/// are saved only at the start of a span.
 const SPAN_BYTES: usize = 2 << 20;
 /// The maximum number of saved decoder states. Each takes 43 KiB.
 const MAX_SAVED_DECODERS: usize = 2048;
 /// The maximum number of decompressed 2 MiB chunks that are cached.
 const MAX_CACHED_SPANS: usize = 48;
-/// The number of decoders that are kept at the end of a recent read, so that sequential reads can resume.
+/// The number of decoders that are kept at the end of a recent read, so that sequential reads can
+/// resume.
 const MAX_PARKED_DECODERS: usize = 8;
 
 /// The container format around the deflated data.
@@ -34,14 +37,17 @@ pub(super) enum DeflateContainer {
     Gzip,
 }
 
-/// Identifies a span (2 MiB of decompressed data) by the number of its file and its index within that file.
+/// Identifies a span (2 MiB of decompressed data) by the number of its file and its index within
+/// that file.
 type SpanKey = (u64, usize);
 
-/// The saved decoder states and the cache of decompressed data that give random access to all deflated files of one archive.
+/// The saved decoder states and the cache of decompressed data that give random access to all
+/// deflated files of one archive.
 pub(super) struct SeekIndex {
     compressed: BufferedReader,
     file_count: Cell<u64>,
-    /// The decoder states from which decompression can resume. One is saved every `save_interval` spans (2 MiB chunks of output).
+    /// The decoder states from which decompression can resume. One is saved every `save_interval`
+    /// spans (2 MiB chunks of output).
     saved_decoders: RefCell<BTreeMap<SpanKey, Rc<ResumableInflater>>>,
     save_interval: Cell<usize>,
     parked_decoders: RefCell<Vec<(SpanKey, ResumableInflater)>>,
@@ -61,8 +67,8 @@ impl SeekIndex {
         })
     }
 
-    /// Returns the closest decoder state from which decompression can reach a span (2 MiB of output), with the index of the span at which
-    /// that decoder resumes.
+    /// Returns the closest decoder state from which decompression can reach a span (2 MiB of
+    /// output), with the index of the span at which that decoder resumes.
     fn nearest_decoder(&self, (file, number): SpanKey) -> Option<(usize, ResumableInflater)> {
         let saved_decoders = self.saved_decoders.borrow();
         let start = saved_decoders.range((file, 0)..=(file, number)).next_back();
@@ -79,7 +85,8 @@ impl SeekIndex {
         }
     }
 
-    /// Saves the decoder state at the start of a span (2 MiB of output). When too many states are saved, every second one is discarded.
+    /// Saves the decoder state at the start of a span (2 MiB of output). When too many states are
+    /// saved, every second one is discarded.
     fn save_decoder(&self, key: SpanKey, decoder: &ResumableInflater) {
         let mut saved_decoders = self.saved_decoders.borrow_mut();
         let is_saved_span = |save_interval: usize, number: usize| {
@@ -136,7 +143,8 @@ struct DecodedSpan {
     /// The decompressed bytes, or `None` if they are all zeros.
     bytes: Option<Rc<Vec<u8>>>,
     len: usize,
-    /// The error that stopped decompression within this chunk, or a checksum mismatch at the end of the data.
+    /// The error that stopped decompression within this chunk, or a checksum mismatch at the end of
+    /// the data.
     damage: Option<ArchiveDamage>,
 }
 
@@ -157,7 +165,8 @@ pub(super) struct DeflatedFile {
     zeros: RefCell<Vec<bool>>,
 }
 
-/// Opens a .gz file. It decodes the file once, up to any damage, to find its length and verify its checksums.
+/// Opens a .gz file. It decodes the file once, up to any damage, to find its length and verify its
+/// checksums.
 pub(super) fn gunzip(
     source: Rc<dyn ReadAt>,
     progress: &mut dyn FnMut(u64, u64),
@@ -210,7 +219,8 @@ impl DeflatedFile {
         Ok((size, None))
     }
 
-    /// Returns the decompressed 2 MiB chunk with index `number`, from the cache if possible. The chunk is empty past the end of the data.
+    /// Returns the decompressed 2 MiB chunk with index `number`, from the cache if possible. The
+    /// chunk is empty past the end of the data.
     fn get_or_decode_span(&self, number: usize) -> Result<DecodedSpan, ReadError> {
         if self.zeros.borrow().get(number) == Some(&true) {
             return Ok(ZEROS);
@@ -257,7 +267,8 @@ impl DeflatedFile {
         }
     }
 
-    /// Decompresses the 2 MiB chunk with index `number`. `decoder` must be positioned at the start of that chunk.
+    /// Decompresses the 2 MiB chunk with index `number`. `decoder` must be positioned at the start
+    /// of that chunk.
     fn decode_span(
         &self,
         number: usize,
@@ -265,7 +276,8 @@ impl DeflatedFile {
     ) -> Result<DecodedSpan, ReadError> {
         let start = u64_of(number).saturating_mul(u64_of(SPAN_BYTES));
         let left = usize_of(self.size.saturating_sub(start));
-        // The buffer has one spare byte, which makes the decoder continue to the end of the data and verify the checksum there.
+        // The buffer has one spare byte, which makes the decoder continue to the end of the data
+        // and verify the checksum there.
         let mut bytes = vec![0; SPAN_BYTES.min(left.saturating_add(1))];
         let mut filled = 0usize;
         let mut damage = None;
@@ -318,7 +330,8 @@ impl ReadAt for DeflatedFile {
         read_by_blocks(offset, buf, u64_of(SPAN_BYTES), |number, skip, into| {
             let span = self.get_or_decode_span(number)?;
             let end = skip.saturating_add(into.len());
-            // Damage in a .gz file was reported when it was opened, so the bytes before the damage can be read.
+            // Damage in a .gz file was reported when it was opened, so the bytes before the damage
+            // can be read.
             let is_reported = matches!(self.container, DeflateContainer::Gzip);
             match (&span.damage, &span.bytes) {
                 (Some(damage), _) if !is_reported || end > span.len => {
@@ -412,7 +425,8 @@ impl ResumableInflater {
         }
     }
 
-    /// Returns the compressed bytes at the current position: at least `want` of them, unless the data ends first.
+    /// Returns the compressed bytes at the current position: at least `want` of them, unless the
+    /// data ends first.
     fn peek_compressed_bytes<'s>(
         &self,
         source: &'s BufferedReader,
@@ -448,7 +462,8 @@ impl ResumableInflater {
             match done.status {
                 Ok(MZStatus::StreamEnd) => self.stage = DecoderStage::Trailer,
                 Ok(_) if done.bytes_consumed > 0 || done.bytes_written > 0 => {}
-                // The decoder has used up the buffered input. The next call reads more, unless the file has ended.
+                // The decoder has used up the buffered input. The next call reads more, unless the
+                // file has ended.
                 _ if left.is_empty() => break,
                 _ => {
                     self.at = self.at.saturating_add(u64_of(used));
@@ -555,7 +570,8 @@ impl ResumableInflater {
 mod tests {
     use super::*;
 
-    /// Saved decoder states must be limited: one 43 KiB state for every 2 MiB of output would be half a million states per terabyte.
+    /// Saved decoder states must be limited: one 43 KiB state for every 2 MiB of output would be
+    /// half a million states per terabyte.
     #[test]
     fn saved_decoder_states_are_thinned_out_at_the_limit() {
         let seek_index = SeekIndex::new(Rc::new(Vec::new()));

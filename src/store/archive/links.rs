@@ -1,9 +1,11 @@
-//! Resolves the symbolic links of an archive against its own entries. No link ever leads to a file of the host.
+//! Resolves the symbolic links of an archive against its own entries. No link ever leads to a file
+//! of the host.
 
 use super::{ArchiveError, ArchiveListing};
 use crate::store::StorePath;
 
-/// The maximum length of a chain of symbolic links. Linux allows 40, but real stores need far fewer.
+/// The maximum length of a chain of symbolic links. Linux allows 40, but real stores need far
+/// fewer.
 const MAX_ROUNDS: usize = 8;
 
 /// A symbolic link in an archive.
@@ -14,7 +16,8 @@ pub(super) struct Symlink {
 }
 
 impl Symlink {
-    /// Resolves `target` relative to the link. An absolute target starts at the archive's root, because archivers strip the leading slash.
+    /// Resolves `target` relative to the link. An absolute target starts at the archive's root,
+    /// because archivers strip the leading slash.
     pub fn new(path: StorePath, target: &str) -> Self {
         let folder = if target.starts_with('/') {
             StorePath::new("")
@@ -32,7 +35,8 @@ impl Symlink {
 }
 
 impl ArchiveListing {
-    /// Replaces each symbolic link with the entries that it points to, and reports the links that cannot be resolved.
+    /// Replaces each symbolic link with the entries that it points to, and reports the links that
+    /// cannot be resolved.
     pub(super) fn resolve_links(&mut self) -> Result<(), ArchiveError> {
         let mut pending = std::mem::take(&mut self.links);
         for _ in 0..MAX_ROUNDS {
@@ -40,7 +44,8 @@ impl ArchiveListing {
                 pending.iter().map(|link| link.path.clone()).collect();
             let mut later = Vec::new();
             for link in pending {
-                // A link to a folder is resolved by copying the folder, so the links inside that folder must be resolved first.
+                // A link to a folder is resolved by copying the folder, so the links inside that
+                // folder must be resolved first.
                 let is_ready = |target: &&StorePath| {
                     let first = unresolved.range(target.join("")..).next();
                     link.path.below(target).is_some()
@@ -59,7 +64,8 @@ impl ArchiveListing {
         Ok(())
     }
 
-    /// Makes the file or folder `from` also available under the path `to`. Returns false if `from` is not in the archive.
+    /// Makes the file or folder `from` also available under the path `to`. Returns false if `from`
+    /// is not in the archive.
     fn copy_link_target(&mut self, from: &StorePath, to: &StorePath) -> Result<bool, ArchiveError> {
         if let Some(file) = self.store.get(from).cloned() {
             self.insert(to.clone(), file);
@@ -70,7 +76,8 @@ impl ArchiveListing {
             return Ok(false);
         }
         self.insert_dir(to.clone());
-        // A link to one of its own ancestors is not expanded, because the ancestor's contents are already listed.
+        // A link to one of its own ancestors is not expanded, because the ancestor's contents are
+        // already listed.
         if to.below(from).is_none() {
             self.store.link_targets.insert(from.clone());
             let inside = self.store.rooted_at(from);
@@ -85,8 +92,8 @@ impl ArchiveListing {
                 self.insert(path, file.clone());
             }
         }
-        // Listing the folder's contents iterated over all entries. Count that work against the memory limit, so that the limit also bounds
-        // the running time.
+        // Listing the folder's contents iterated over all entries. Count that work against the
+        // memory limit, so that the limit also bounds the running time.
         self.charge_memory(self.store.len())?;
         Ok(true)
     }

@@ -6,8 +6,9 @@
 //! | deflated .zip entries, .tar.gz | decompressed on demand, from the nearest saved decoder state (`inflate`) |
 //! | .tar.zst, .tar.xz, Deflate64 entries | decompressed once (`streams`) and kept without their zeros (`spool`) |
 //!
-//! An archive is untrusted input. [`Limits`] bound the resources that it can claim, entries whose names escape it are skipped, and
-//! symbolic links resolve only to its own entries. Damage is reported, and the files before it are listed.
+//! An archive is untrusted input. [`Limits`] bound the resources that it can claim, entries whose
+//! names escape it are skipped, and symbolic links resolve only to its own entries. Damage is
+//! reported, and the files before it are listed.
 //!
 //! The caller opens any nested archives.
 
@@ -31,18 +32,21 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::rc::Rc;
 
-/// The resource limits for opening an archive. The size of the archive file is not limited, because unread data costs nothing.
+/// The resource limits for opening an archive. The size of the archive file is not limited, because
+/// unread data costs nothing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
-    /// The maximum bytes to keep in memory for entry names, sparse file maps, and decompressed data of formats that cannot seek.
+    /// The maximum bytes to keep in memory for entry names, sparse file maps, and decompressed data
+    /// of formats that cannot seek.
     pub held: u64,
-    /// The maximum bytes to decompress in advance, in addition to 200 times the archive's size. More indicates a decompression bomb.
+    /// The maximum bytes to decompress in advance, in addition to 200 times the archive's size.
+    /// More indicates a decompression bomb.
     pub unpacked: u64,
 }
 
 impl Default for Limits {
-    /// The defaults allow for large stores: the names of a hundred thousand queues take 100 MiB of memory, and ten thousand preallocated
-    /// queue files decompress to 56 GiB.
+    /// The defaults allow for large stores: the names of a hundred thousand queues take 100 MiB of
+    /// memory, and ten thousand preallocated queue files decompress to 56 GiB.
     fn default() -> Self {
         Self {
             held: 512 << 20,
@@ -94,7 +98,8 @@ impl ArchiveFormat {
         })
     }
 
-    /// Detects the format from the first bytes. It does not check that a compressed file contains a tar archive.
+    /// Detects the format from the first bytes. It does not check that a compressed file contains a
+    /// tar archive.
     pub fn by_content(file: &dyn ReadAt) -> Result<Option<Self>, ReadError> {
         let mut head = vec![0; usize_of(file.size()).min(512)];
         file.read_exact_at(0, &mut head)?;
@@ -120,7 +125,8 @@ impl ArchiveFormat {
 pub enum SkipReason {
     /// The entry's name escapes the archive (`../x`), is empty or is too long.
     Name,
-    /// A later entry has the same name and replaces this one, as it would when the archive is extracted.
+    /// A later entry has the same name and replaces this one, as it would when the archive is
+    /// extracted.
     Earlier,
     /// The entry is a link whose target is not in the archive.
     Link,
@@ -162,7 +168,8 @@ pub struct SkippedEntries {
 pub struct OpenedArchive {
     pub store: Store,
     pub left_out: BTreeMap<SkipReason, SkippedEntries>,
-    /// The damage that ended the listing early. `store` contains only the files that precede the damage in the archive.
+    /// The damage that ended the listing early. `store` contains only the files that precede the
+    /// damage in the archive.
     pub damage: Option<ArchiveDamage>,
 }
 
@@ -227,7 +234,8 @@ impl From<ReadError> for ArchiveError {
     }
 }
 
-/// Opens the archive `file`, whose file name is `name`. `progress` reports progress for formats that must be read in full.
+/// Opens the archive `file`, whose file name is `name`. `progress` reports progress for formats
+/// that must be read in full.
 pub fn open(
     name: &str,
     file: Rc<dyn ReadAt>,
@@ -237,7 +245,8 @@ pub fn open(
     detect_format_and_open(name, file, limits, None, progress)
 }
 
-/// Like [`open`] with the default limits. Decompressed data beyond the memory limit goes to a temporary file, if the platform has one.
+/// Like [`open`] with the default limits. Decompressed data beyond the memory limit goes to a
+/// temporary file, if the platform has one.
 pub(crate) fn open_with_disk_spill(
     name: &str,
     file: Rc<dyn ReadAt>,
@@ -246,7 +255,8 @@ pub(crate) fn open_with_disk_spill(
     detect_format_and_open(name, file, Limits::default(), TEMP_FILE, progress)
 }
 
-/// Reads a stream, such as an archive on standard input, as a store of one file. A large stream is buffered in a temporary file.
+/// Reads a stream, such as an archive on standard input, as a store of one file. A large stream is
+/// buffered in a temporary file.
 #[cfg(not(target_arch = "wasm32"))]
 pub fn open_stream(name: &str, mut stream: impl std::io::Read) -> std::io::Result<Store> {
     let limits = Limits {
@@ -304,8 +314,8 @@ fn detect_format_and_open(
     Ok(listing.finish(damage))
 }
 
-/// Lists decompressed data, which is a tar archive or a single file. If both the compression and the tar layer are damaged, the compression
-/// damage is reported, because it is the cause.
+/// Lists decompressed data, which is a tar archive or a single file. If both the compression and
+/// the tar layer are damaged, the compression damage is reported, because it is the cause.
 fn list_decompressed(
     name: &str,
     plain: Rc<dyn ReadAt>,
@@ -332,7 +342,8 @@ struct ArchiveListing {
     limits: Limits,
     memory_bytes: u64,
     left_out: BTreeMap<SkipReason, SkippedEntries>,
-    /// The symbolic links. They are resolved last, because their targets may come later in the archive.
+    /// The symbolic links. They are resolved last, because their targets may come later in the
+    /// archive.
     links: Vec<Symlink>,
 }
 
@@ -347,9 +358,11 @@ impl ArchiveListing {
         }
     }
 
-    /// Counts the overhead of one archive entry plus `bytes` against the memory limit, and fails if the limit is exceeded.
+    /// Counts the overhead of one archive entry plus `bytes` against the memory limit, and fails if
+    /// the limit is exceeded.
     fn charge_memory(&mut self, bytes: usize) -> Result<(), ArchiveError> {
-        // The estimated memory per entry: its path is stored in several lists, and the recovery result has a row for each file.
+        // The estimated memory per entry: its path is stored in several lists, and the recovery
+        // result has a row for each file.
         const ENTRY_BYTES: u64 = 2048;
         let more = u64_of(bytes).saturating_add(ENTRY_BYTES);
         self.memory_bytes = self.memory_bytes.saturating_add(more);
@@ -431,7 +444,8 @@ impl ArchiveListing {
         self.store.note_unlisted(path, why);
     }
 
-    /// Adds a file that exists but whose reads all fail. A recovery that needs the file then reports an error instead of a wrong result.
+    /// Adds a file that exists but whose reads all fail. A recovery that needs the file then
+    /// reports an error instead of a wrong result.
     fn insert_unreadable(&mut self, path: StorePath, size: u64, why: SkipReason) {
         self.record_skipped(why, path.as_str());
         let why = match why {
@@ -443,7 +457,8 @@ impl ArchiveListing {
         self.insert(path, Rc::new(stored::UnreadableFile { size, why }));
     }
 
-    /// Adds a file with a checksum mismatch. None of it can be read, because it is unknown which bytes are wrong.
+    /// Adds a file with a checksum mismatch. None of it can be read, because it is unknown which
+    /// bytes are wrong.
     fn insert_damaged(&mut self, path: StorePath, size: u64, damage: &ArchiveDamage) {
         self.record_skipped(SkipReason::Damaged, path.as_str());
         let why = damage.describe();
@@ -462,7 +477,8 @@ impl ArchiveListing {
     }
 
     fn finish(mut self, damage: Option<ArchiveDamage>) -> OpenedArchive {
-        // Archivers often overwrite all owners and modes with one value. Trust them only if the files have several different owners.
+        // Archivers often overwrite all owners and modes with one value. Trust them only if the
+        // files have several different owners.
         self.store.accesses.may_be_replaced = !self.store.accesses.has_several_owners();
         OpenedArchive {
             store: self.store,
@@ -472,7 +488,8 @@ impl ArchiveListing {
     }
 }
 
-/// Returns the path for an entry's name, or `None` if it is unsafe. `./` is the empty path. A leading `/` is removed, as in extraction.
+/// Returns the path for an entry's name, or `None` if it is unsafe. `./` is the empty path. A
+/// leading `/` is removed, as in extraction.
 fn sanitize_name(name: &str) -> Option<StorePath> {
     let drive = matches!(name.as_bytes(), [letter, b':', ..] if letter.is_ascii_alphabetic());
     let leads_out = drive || name.split('/').any(|part| part == "..");
@@ -495,7 +512,8 @@ fn shorten_name(name: &str) -> String {
     }
 }
 
-/// Splits a read into blocks of `piece` bytes. `fill` receives each block's number, the offset within it, and the buffer to fill.
+/// Splits a read into blocks of `piece` bytes. `fill` receives each block's number, the offset
+/// within it, and the buffer to fill.
 fn read_by_blocks<E>(
     offset: u64,
     buf: &mut [u8],

@@ -1,4 +1,5 @@
-//! Adapts a [`ReadAt`] to the traits that the archive crates need: `Read`, `Seek` and `rawzip::ReaderAt`.
+//! Adapts a [`ReadAt`] to the traits that the archive crates need: `Read`, `Seek` and
+//! `rawzip::ReaderAt`.
 
 use crate::decode::num::{u64_of, usize_of};
 use crate::store::{ReadAt, ReadError};
@@ -6,12 +7,14 @@ use std::cell::{Ref, RefCell};
 use std::io::{self, Read, Seek, SeekFrom};
 use std::rc::Rc;
 
-/// A reader that buffers one block, because a read in a browser costs about the same whatever its length.
+/// A reader that buffers one block, because a read in a browser costs about the same whatever its
+/// length.
 pub(super) struct BufferedReader {
     file: Rc<dyn ReadAt>,
     at: u64,
     buffer: RefCell<(u64, Vec<u8>)>,
-    /// The last read error. The decompression and zip crates do not preserve a `ReadError`, so callers retrieve it from this field.
+    /// The last read error. The decompression and zip crates do not preserve a `ReadError`, so
+    /// callers retrieve it from this field.
     pub failed: Rc<RefCell<Option<ReadError>>>,
 }
 

@@ -1,4 +1,5 @@
-//! Joins the parts that `split` or 7-Zip made of an archive: `store.tar.gz.aa`, `store.tar.gz.00`, `store.zip.001`.
+//! Joins the parts that `split` or 7-Zip made of an archive: `store.tar.gz.aa`, `store.tar.gz.00`,
+//! `store.zip.001`.
 
 use super::{ArchiveFormat, past_end_error};
 use crate::decode::num::{u64_of, usize_of};
@@ -8,8 +9,9 @@ use std::rc::Rc;
 /// The file name suffixes that identify the first part of a split archive, as in `store.tar.gz.aa`.
 const FIRST_SUFFIXES: [&str; 7] = ["aaa", "aa", "0000", "000", "001", "00", "01"];
 
-/// Replaces the parts of each split archive with one file. A missing part is reported as damage when the archive is read. Parts whose
-/// names do not show an archive, such as `xaa`, are recognised by their content, but only if the input `lacks_store`.
+/// Replaces the parts of each split archive with one file. A missing part is reported as damage
+/// when the archive is read. Parts whose names do not show an archive, such as `xaa`, are
+/// recognised by their content, but only if the input `lacks_store`.
 pub(crate) fn join_split_archives(store: &mut Store, lacks_store: &dyn Fn(&Store) -> bool) {
     let mut firsts: Vec<_> = store
         .files()
@@ -24,7 +26,8 @@ pub(crate) fn join_split_archives(store: &mut Store, lacks_store: &dyn Fn(&Store
         firsts.extend(store.files().filter_map(|(path, file)| {
             let (prefix, suffix_len) = unnamed_part_prefix(path)?;
             let is_archive = matches!(ArchiveFormat::by_content(&**file), Ok(Some(_)));
-            // The extension only marks the file as an archive. Its format is detected from the content.
+            // The extension only marks the file as an archive. Its format is detected from the
+            // content.
             is_archive.then(|| {
                 (
                     StorePath::new(&format!("{path}.tar")),
@@ -53,7 +56,8 @@ pub(crate) fn join_split_archives(store: &mut Store, lacks_store: &dyn Fn(&Store
     }
 }
 
-/// If `path` is the first part of a split archive, returns the archive's path, the common prefix of its parts and their suffix length.
+/// If `path` is the first part of a split archive, returns the archive's path, the common prefix of
+/// its parts and their suffix length.
 fn parse_first_part_name(path: &StorePath) -> Option<(StorePath, String, usize)> {
     FIRST_SUFFIXES.iter().find_map(|suffix| {
         let prefix = path.as_str().strip_suffix(suffix)?;
@@ -65,7 +69,8 @@ fn parse_first_part_name(path: &StorePath) -> Option<(StorePath, String, usize)>
     })
 }
 
-/// If `path` could be the first part of any split file, returns the common prefix of the parts and their suffix length.
+/// If `path` could be the first part of any split file, returns the common prefix of the parts and
+/// their suffix length.
 fn unnamed_part_prefix(path: &StorePath) -> Option<(&str, usize)> {
     FIRST_SUFFIXES.iter().find_map(|suffix| {
         let prefix = path.as_str().strip_suffix(suffix)?;

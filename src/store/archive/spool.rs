@@ -1,7 +1,8 @@
 //! Turns a forward-only stream into a file with random access.
 //!
-//! The stream is kept in pages. A page of zeros takes no space, and the others are compressed with lz4, which decodes about as fast as a
-//! disk reads. Pages beyond the memory limit go to a temporary file, where the host has one.
+//! The stream is kept in pages. A page of zeros takes no space, and the others are compressed with
+//! lz4, which decodes about as fast as a disk reads. Pages beyond the memory limit go to a
+//! temporary file, where the host has one.
 
 use super::{ArchiveError, Limits, past_end_error, read_by_blocks};
 use crate::decode::num::{u64_of, usize_of};
@@ -13,10 +14,12 @@ use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::rc::Rc;
 
 const PAGE: usize = 64 << 10;
-/// The maximum memory for buffered decompressed data. Further data goes to a temporary file, if the platform has one.
+/// The maximum memory for buffered decompressed data. Further data goes to a temporary file, if the
+/// platform has one.
 const MEMORY_BEFORE_SPILL: u64 = 128 << 20;
 
-/// Holds the decompressed data of all streams of one archive, in 64 KiB pages in memory or in a temporary file.
+/// Holds the decompressed data of all streams of one archive, in 64 KiB pages in memory or in a
+/// temporary file.
 pub(super) struct PageStorage {
     limits: Limits,
     temp_file: Option<TempFileFactory>,
@@ -32,7 +35,8 @@ enum Page {
 }
 
 impl PageStorage {
-    /// Creates empty storage. `limits.unpacked` limits the decompressed size of all streams together.
+    /// Creates empty storage. `limits.unpacked` limits the decompressed size of all streams
+    /// together.
     pub fn new(limits: Limits, temp_file: Option<TempFileFactory>) -> Rc<Self> {
         Rc::new(Self {
             limits,
@@ -48,7 +52,8 @@ impl PageStorage {
         self.temp_file.is_some()
     }
 
-    /// Fails if `bytes` more decompressed bytes would exceed the limit. Data with a declared size can thus be refused before decompression.
+    /// Fails if `bytes` more decompressed bytes would exceed the limit. Data with a declared size
+    /// can thus be refused before decompression.
     pub fn check_decompressed_size_limit(&self, bytes: u64) -> Result<(), ArchiveError> {
         let limit = self.limits.unpacked;
         if self.unpacked.get().saturating_add(bytes) > limit {
@@ -142,8 +147,8 @@ impl RandomAccessStreamBuffer {
         }
     }
 
-    /// Appends a stream up to its end, and calls `on_page` after each page. The inner `Result` holds a read error of the stream; the bytes
-    /// read before that error are kept.
+    /// Appends a stream up to its end, and calls `on_page` after each page. The inner `Result`
+    /// holds a read error of the stream; the bytes read before that error are kept.
     pub fn append<R: Read>(
         &mut self,
         stream: &mut R,

@@ -1,4 +1,5 @@
-//! Archive entries that are stored uncompressed, as one range of the archive or as several ranges with holes between them.
+//! Archive entries that are stored uncompressed, as one range of the archive or as several ranges
+//! with holes between them.
 
 use super::past_end_error;
 use crate::decode::num::{u64_of, usize_of};
@@ -59,13 +60,15 @@ impl ReadAt for FileSlice {
     }
 }
 
-/// An archive entry with its modification time, which the broker's retention uses to decide whether to delete the file.
+/// An archive entry with its modification time, which the broker's retention uses to decide whether
+/// to delete the file.
 struct TimestampedFile {
     body: Rc<dyn ReadAt>,
     modified_ms: i64,
 }
 
-/// Adds a modification time in Unix seconds. Times up to 1980 are ignored, because reproducible archives use them as placeholders.
+/// Adds a modification time in Unix seconds. Times up to 1980 are ignored, because reproducible
+/// archives use them as placeholders.
 pub(super) fn with_modified_time(body: Rc<dyn ReadAt>, seconds: Option<i64>) -> Rc<dyn ReadAt> {
     const YEAR_1981: i64 = 347_155_200;
     match seconds.filter(|seconds| *seconds >= YEAR_1981) {
@@ -135,7 +138,8 @@ pub(super) struct SparseFile {
     pub size: u64,
 }
 
-/// A stored extent of a sparse file: `len` bytes, at offset `at` in the file and at offset `from` in the archive.
+/// A stored extent of a sparse file: `len` bytes, at offset `at` in the file and at offset `from`
+/// in the archive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct SparseExtent {
     pub at: u64,

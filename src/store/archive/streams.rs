@@ -1,5 +1,5 @@
-//! Decodes Zstandard, xz and Deflate64. Their decoders cannot be cloned to resume later, so each stream is decoded once into a
-//! [`RandomAccessStreamBuffer`].
+//! Decodes Zstandard, xz and Deflate64. Their decoders cannot be cloned to resume later, so each
+//! stream is decoded once into a [`RandomAccessStreamBuffer`].
 
 use super::sequential::BufferedReader;
 use super::spool::{PageStorage, RandomAccessStreamBuffer};
@@ -19,9 +19,11 @@ const BAD_CHECKSUM: &str = "the unpacked data does not match its checksum";
 /// The size of a decoder's window that every host can afford.
 const SMALL_WINDOW_BYTES: u64 = 128 << 20;
 
-/// Returns the most memory that a decoder may take for its window. `zstd --long=31` needs 2 GiB, which a browser does not have.
+/// Returns the most memory that a decoder may take for its window. `zstd --long=31` needs 2 GiB,
+/// which a browser does not have.
 fn max_window_bytes(storage: &PageStorage) -> u64 {
-    // A decoder aborts if an allocation fails, so the memory is tried first. While a window doubles, its old half is still in use.
+    // A decoder aborts if an allocation fails, so the memory is tried first. While a window
+    // doubles, its old half is still in use.
     let is_available = |bytes: &u64| {
         let mut probe = Vec::<u8>::new();
         let needed = bytes
@@ -35,7 +37,8 @@ fn max_window_bytes(storage: &PageStorage) -> u64 {
     large.find(is_available).unwrap_or(SMALL_WINDOW_BYTES)
 }
 
-/// Decompresses all frames of a Zstandard file. `progress` receives the compressed bytes read and their total.
+/// Decompresses all frames of a Zstandard file. `progress` receives the compressed bytes read and
+/// their total.
 pub(super) fn decompress_zstd(
     source: Rc<dyn ReadAt>,
     storage: Rc<PageStorage>,
@@ -114,8 +117,8 @@ pub(super) fn decompress_xz(
     ))
 }
 
-/// Converts a decoder error into archive damage at the current input offset. If the cause was a failed read of the input, returns the read
-/// error instead.
+/// Converts a decoder error into archive damage at the current input offset. If the cause was a
+/// failed read of the input, returns the read error instead.
 fn damage_from_decoder_error(
     input: &mut BufferedReader,
     size: u64,
@@ -164,7 +167,8 @@ impl Deflate64File {
         self.storage.check_decompressed_size_limit(self.size)?;
         let mut input = BufferedReader::new(self.packed.clone());
         let decoder = deflate64::Deflate64Decoder::with_buffer(BufReader::new(&mut input));
-        // Allow one byte more than the declared size, to detect an entry that is longer than it claims.
+        // Allow one byte more than the declared size, to detect an entry that is longer than it
+        // claims.
         let mut stream = decoder.take(self.size.saturating_add(1));
         let mut spool = RandomAccessStreamBuffer::new(self.storage.clone());
         let mut crc = crc32fast::Hasher::new();

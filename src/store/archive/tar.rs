@@ -1,7 +1,8 @@
 //! Lists the entries of a tar archive, including GNU long names, PAX headers and sparse files.
 //!
-//! An archive is a sequence of 512-byte blocks. Each entry is a header block and its data, padded to a block, and zero blocks mark the end.
-//! The `tar` crate's iterator is not used, because it loads names and sparse maps of any claimed length into memory.
+//! An archive is a sequence of 512-byte blocks. Each entry is a header block and its data, padded
+//! to a block, and zero blocks mark the end. The `tar` crate's iterator is not used, because it
+//! loads names and sparse maps of any claimed length into memory.
 
 use super::sequential::BufferedReader;
 use super::stored::{FileSlice, SparseExtent, SparseFile, with_modified_time};
@@ -34,7 +35,8 @@ pub(super) fn is_header(head: &[u8]) -> bool {
     header.cksum().is_ok_and(|stored| stored == sum)
 }
 
-/// Adds the entries of a tar archive to `listing`, and returns the damage that ended it early, if any.
+/// Adds the entries of a tar archive to `listing`, and returns the damage that ended it early, if
+/// any.
 pub(super) fn list_entries(
     file: Rc<dyn ReadAt>,
     listing: &mut ArchiveListing,
@@ -51,7 +53,8 @@ pub(super) fn list_entries(
         };
         let block = headers.bytes_from(at, usize_of(BLOCK))?;
         let Some(block) = block.get(..usize_of(BLOCK)) else {
-            // The closing zero blocks are missing. That is the only sign of a copy that was interrupted exactly between two entries.
+            // The closing zero blocks are missing. That is the only sign of a copy that was
+            // interrupted exactly between two entries.
             return damage(file.size(), "the archive's end is missing");
         };
         if is_zeros(block) {
@@ -94,14 +97,17 @@ pub(super) fn list_entries(
     }
 }
 
-/// Returns true for the volume label that `tar -V` writes. The size field of such a header is empty.
+/// Returns true for the volume label that `tar -V` writes. The size field of such a header is
+/// empty.
 fn is_volume_label(kind: EntryType) -> bool {
     kind.as_byte() == b'V'
 }
 
-/// Returns the start of another archive after the end of this one, in case two were joined with `cat`.
+/// Returns the start of another archive after the end of this one, in case two were joined with
+/// `cat`.
 fn next_concatenated_archive(headers: &BufferedReader, end: u64) -> Result<Option<u64>, ReadError> {
-    // An archive is padded with zeros to a record of 20 blocks, so the next header is within 21 blocks.
+    // An archive is padded with zeros to a record of 20 blocks, so the next header is within 21
+    // blocks.
     const SEARCH_BYTES: usize = 21 * 512;
     let following = headers.bytes_from(end, SEARCH_BYTES)?;
     let mut blocks = (end..)
@@ -162,8 +168,8 @@ struct ExtendedHeader {
     sparse: Option<PaxSparse>,
 }
 
-/// The `GNU.sparse` PAX records of a sparse file. Version 1.0 puts the list of extents before the data. Versions 0.0 and 0.1 put the list
-/// in the header.
+/// The `GNU.sparse` PAX records of a sparse file. Version 1.0 puts the list of extents before the
+/// data. Versions 0.0 and 0.1 put the list in the header.
 #[derive(Default)]
 struct PaxSparse {
     has_map_before_data: bool,
@@ -174,7 +180,8 @@ struct PaxSparse {
 
 impl ExtendedHeader {
     fn read(&mut self, file: &Rc<dyn ReadAt>, entry: &TarEntry) -> Result<(), ReadError> {
-        // Extended attributes can make a PAX header long. A GNU long name is read only up to one byte past the limit, enough to reject it.
+        // Extended attributes can make a PAX header long. A GNU long name is read only up to one
+        // byte past the limit, enough to reject it.
         const MAX_PAX_BYTES: usize = 1 << 20;
         let limit = match entry.kind {
             EntryType::XHeader => MAX_PAX_BYTES,
@@ -205,7 +212,8 @@ impl ExtendedHeader {
                         }
                         "GNU.sparse.map" | "GNU.sparse.offset" | "GNU.sparse.numbytes" => {
                             let numbers = extension.value().unwrap_or_default().split(',');
-                            // An unparsable number becomes `u64::MAX`, so that the sparse file's list of extents is rejected later.
+                            // An unparsable number becomes `u64::MAX`, so that the sparse file's
+                            // list of extents is rejected later.
                             let numbers = numbers.map(|number| number.parse().unwrap_or(u64::MAX));
                             self.sparse_mut().map.extend(numbers);
                         }
@@ -298,7 +306,8 @@ fn add_entry(
         entry.kind.is_symlink(),
     ) {
         let accesses = &mut listing.store.accesses;
-        // An archive often has no entry for its top folder, so the top folder takes the ownership of the first entry.
+        // An archive often has no entry for its top folder, so the top folder takes the ownership
+        // of the first entry.
         if accesses.get(&path).is_none() {
             accesses.insert(&StorePath::new(""), (uid, gid), mode, entry.kind.is_dir());
         }
@@ -329,8 +338,9 @@ fn add_entry(
     Ok(end)
 }
 
-/// Reads a sparse file in the old GNU format. The header lists four extents, and any others are in extra blocks after the header. Also
-/// returns the size of those blocks, because the entry's size does not include them.
+/// Reads a sparse file in the old GNU format. The header lists four extents, and any others are in
+/// extra blocks after the header. Also returns the size of those blocks, because the entry's size
+/// does not include them.
 fn read_gnu_sparse(
     file: &Rc<dyn ReadAt>,
     entry: &TarEntry,
@@ -368,8 +378,8 @@ fn read_gnu_sparse(
     Ok((sparse, map_bytes))
 }
 
-/// Reads a PAX 1.0 sparse file. Its data starts with a list of decimal numbers, one per line and padded to a block: the extent count, then
-/// each extent's offset and length.
+/// Reads a PAX 1.0 sparse file. Its data starts with a list of decimal numbers, one per line and
+/// padded to a block: the extent count, then each extent's offset and length.
 fn read_pax_sparse(
     file: &Rc<dyn ReadAt>,
     entry: &TarEntry,
@@ -399,7 +409,8 @@ fn read_pax_sparse(
     build_sparse_file(file, data..end, &map, real_size)
 }
 
-/// Builds a sparse file from the offset and length of each extent. The extents are stored consecutively in the archive range `data`.
+/// Builds a sparse file from the offset and length of each extent. The extents are stored
+/// consecutively in the archive range `data`.
 fn build_sparse_file(
     file: &Rc<dyn ReadAt>,
     data: Range<u64>,

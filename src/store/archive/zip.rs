@@ -15,8 +15,9 @@ use rawzip::time::{UtcDateTime, ZipDateTimeKind};
 use rawzip::{CompressionMethod, ZipArchive, ZipLocator};
 use std::rc::Rc;
 
-/// The maximum total size of the entries whose checksums are verified on opening. Verifying keeps a flipped bit in the archive from being
-/// mistaken for damage in the store. Further entries are verified only if they are deflated and are read to their end.
+/// The maximum total size of the entries whose checksums are verified on opening. Verifying keeps a
+/// flipped bit in the archive from being mistaken for damage in the store. Further entries are
+/// verified only if they are deflated and are read to their end.
 const MAX_VERIFIED_BYTES: u64 = 64 << 20;
 
 /// The maximum expansion ratio of Deflate.
@@ -41,8 +42,8 @@ impl DirectoryEntry {
     }
 }
 
-/// Reports the archive as damaged if `file` is the first or the last volume of a split zip file (`zip -s`). One volume cannot be read
-/// alone.
+/// Reports the archive as damaged if `file` is the first or the last volume of a split zip file
+/// (`zip -s`). One volume cannot be read alone.
 pub(super) fn detect_split_volume(file: &dyn ReadAt) -> Result<Option<ArchiveDamage>, ReadError> {
     const END_RECORD_BYTES: u64 = 22;
     let is_first = read_up_to(file, 0, 4)? == b"PK\x07\x08";
@@ -55,8 +56,8 @@ pub(super) fn detect_split_volume(file: &dyn ReadAt) -> Result<Option<ArchiveDam
     }))
 }
 
-/// Converts an entry's time to Unix seconds. Without an extended timestamp, a zip file has only a local time in an unknown zone, which is
-/// treated as UTC.
+/// Converts an entry's time to Unix seconds. Without an extended timestamp, a zip file has only a
+/// local time in an unknown zone, which is treated as UTC.
 fn unix_seconds(time: &ZipDateTimeKind) -> Option<i64> {
     let year = time.year();
     let month = time.month();
@@ -195,7 +196,8 @@ fn open_entry(
                 start,
                 size,
             };
-            // Only a checksum mismatch fails here. A read error is ignored for now, and is reported when the entry is read.
+            // Only a checksum mismatch fails here. A read error is ignored for now, and is reported
+            // when the entry is read.
             if is_checked && part.crc().is_ok_and(|crc| crc != record.crc) {
                 return Err(EntryError::CorruptData(ArchiveDamage {
                     offset: start,

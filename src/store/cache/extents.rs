@@ -1,4 +1,5 @@
-//! The cached ranges of one file: runs of zeros, which take almost no memory, and data for as long as the memory budget allows.
+//! The cached ranges of one file: runs of zeros, which take almost no memory, and data for as long
+//! as the memory budget allows.
 
 use super::MemoryBudget;
 use crate::decode::num::{u64_of, usize_of};
@@ -28,7 +29,8 @@ impl Extent {
 #[derive(Default)]
 pub(super) struct CachedExtents(BTreeMap<u64, Extent>);
 
-/// Returns the part of `buf` that corresponds to the file range `range`. `buf` starts at file offset `offset`.
+/// Returns the part of `buf` that corresponds to the file range `range`. `buf` starts at file
+/// offset `offset`.
 pub(super) fn slice_for_range<'b>(
     buf: &'b mut [u8],
     offset: u64,
@@ -39,7 +41,8 @@ pub(super) fn slice_for_range<'b>(
 }
 
 impl CachedExtents {
-    /// Copies the cached bytes at file offset `offset` into `buf`, and returns the file ranges that are not cached.
+    /// Copies the cached bytes at file offset `offset` into `buf`, and returns the file ranges that
+    /// are not cached.
     pub fn fill(&self, offset: u64, buf: &mut [u8]) -> Vec<Range<u64>> {
         let end = offset.saturating_add(u64_of(buf.len()));
         let before = self.0.range(..offset).next_back();
@@ -90,7 +93,8 @@ impl CachedExtents {
     }
 
     fn insert_zeros(&mut self, offset: u64, len: u64, budget: &MemoryBudget) {
-        /// A range of zeros this long is cached even when the memory budget is used up, because a small entry then saves a large read.
+        /// A range of zeros this long is cached even when the memory budget is used up, because a
+        /// small entry then saves a large read.
         const LONG_RUN_BYTES: u64 = 128 << 10;
         if let Some((start, Extent::Zeros(before))) = self.0.range_mut(..offset).next_back()
             && start.saturating_add(*before) == offset
@@ -101,7 +105,8 @@ impl CachedExtents {
         }
     }
 
-    /// If `offset` is in a cached range of zeros, returns the end of that range. Otherwise returns `offset`.
+    /// If `offset` is in a cached range of zeros, returns the end of that range. Otherwise returns
+    /// `offset`.
     pub fn skip_zeros(&self, offset: u64) -> u64 {
         match self.0.range(..=offset).next_back() {
             Some((start, Extent::Zeros(len))) => start.saturating_add(*len).max(offset),

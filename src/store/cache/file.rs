@@ -11,12 +11,15 @@ use crate::store::{ReadAt, ReadError};
 use std::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
 
-/// The minimum length of a preallocated file's unused end for the cache to assume that it is zeros. A shorter end is simply read.
+/// The minimum length of a preallocated file's unused end for the cache to assume that it is zeros.
+/// A shorter end is simply read.
 const MIN_TAIL_BYTES: u64 = 2 << 20;
-/// A file below this size that starts with zeros is probably a table with scattered slots, such as a timer wheel. Sample reads would miss
-/// the slots, so the cache never assumes that such a file ends in zeros.
+/// A file below this size that starts with zeros is probably a table with scattered slots, such as
+/// a timer wheel. Sample reads would miss the slots, so the cache never assumes that such a file
+/// ends in zeros.
 const MAX_TABLE_BYTES: u64 = 64 << 20;
-/// The minimum free cache memory for considering a large file. With less, the cache does not even estimate whether the file's data fits.
+/// The minimum free cache memory for considering a large file. With less, the cache does not even
+/// estimate whether the file's data fits.
 const MIN_FREE_BYTES: u64 = 8 << 20;
 
 /// A file whose reads, scans and searches for the end of data go through the cache.
@@ -26,7 +29,8 @@ pub(super) struct CachedFile {
     shared: Rc<SharedCacheState>,
     extents: RefCell<CachedExtents>,
     scans: ScanRecordings,
-    /// Whether the file's data fits in the cache's memory budget. It is `None` until the first scan of the file.
+    /// Whether the file's data fits in the cache's memory budget. It is `None` until the first scan
+    /// of the file.
     fits: Cell<Option<bool>>,
     this: Weak<Self>,
 }
@@ -74,7 +78,8 @@ impl CachedFile {
                 return start;
             }
         }
-        // After a read error, assume no trailing zeros. The caller then reads the range itself and gets the same error.
+        // After a read error, assume no trailing zeros. The caller then reads the range itself and
+        // gets the same error.
         let start = end_of_data(&*self.inner, 0).unwrap_or(size);
         self.tail.set_verified(start);
         start
@@ -87,8 +92,8 @@ impl ReadAt for CachedFile {
     }
 
     fn block(&self) -> usize {
-        /// The maximum read size for a file that is cached in memory. Larger reads would make a browser read far ahead, into the
-        /// preallocated zeros.
+        /// The maximum read size for a file that is cached in memory. Larger reads would make a
+        /// browser read far ahead, into the preallocated zeros.
         const IN_MEMORY: usize = 256 << 10;
         match self.fits.get() {
             Some(true) => self.inner.block().min(IN_MEMORY),
@@ -96,7 +101,8 @@ impl ReadAt for CachedFile {
         }
     }
 
-    /// Starts or replays a scan. In a file that fits in memory, only a scan of records is worth recording.
+    /// Starts or replays a scan. In a file that fits in memory, only a scan of records is worth
+    /// recording.
     fn crew(&self, task: ScanTask) -> Option<StripeResults> {
         let source = if !self.fits_in_memory() {
             ScanSource::Host(self.inner.clone())
@@ -150,7 +156,8 @@ impl ReadAt for CachedFile {
         let (Some(first), Some(last)) = (gaps.first(), gaps.last()) else {
             return Ok(());
         };
-        // Read all uncached ranges in one call, because in a browser each call has a high fixed cost.
+        // Read all uncached ranges in one call, because in a browser each call has a high fixed
+        // cost.
         let missing = slice_for_range(buf, offset, &(first.start..last.end));
         self.inner.read_exact_at(first.start, missing)?;
         let budget = match self.fits.get() {

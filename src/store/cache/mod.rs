@@ -1,7 +1,9 @@
-//! Keeps what is known about the files of one opened store, so that later passes do not read them again.
+//! Keeps what is known about the files of one opened store, so that later passes do not read them
+//! again.
 //!
-//! Assessing a store runs about ten recoveries, and each one scans the log and searches for the end of the data in each file. The cache
-//! sits below every overlay, so all simulated versions and repair plans share it, and an edit hides only the pages that it writes.
+//! Assessing a store runs about ten recoveries, and each one scans the log and searches for the end
+//! of the data in each file. The cache sits below every overlay, so all simulated versions and
+//! repair plans share it, and an edit hides only the pages that it writes.
 //!
 //! | module | what it keeps |
 //! |---|---|
@@ -23,15 +25,18 @@ use scan_memory::ScanMemory;
 use std::cell::Cell;
 use std::rc::Rc;
 
-/// The size threshold for caching a file. A smaller file costs only one short read, which the operating system's cache serves.
+/// The size threshold for caching a file. A smaller file costs only one short read, which the
+/// operating system's cache serves.
 const MIN_FILE_BYTES: u64 = 64 << 10;
 const DATA_CAPACITY_BYTES: u64 = 64 << 20;
-/// The capacity for the bytes of files whose data does not fit. Every trial reads the same few ranges of these: the damage and the edits.
+/// The capacity for the bytes of files whose data does not fit. Every trial reads the same few
+/// ranges of these: the damage and the edits.
 const EXCERPT_CAPACITY_BYTES: u64 = 16 << 20;
 const SCAN_CAPACITY_BYTES: u64 = 128 << 20;
 
-/// The remaining cache memory, in bytes, that the files of one store share. Nothing is evicted: every recovery reads the files in the same
-/// order, so eviction would drop each byte before its next use.
+/// The remaining cache memory, in bytes, that the files of one store share. Nothing is evicted:
+/// every recovery reads the files in the same order, so eviction would drop each byte before its
+/// next use.
 struct MemoryBudget(Cell<u64>);
 
 impl MemoryBudget {
@@ -54,7 +59,8 @@ struct SharedCacheState {
     data: MemoryBudget,
     excerpts: MemoryBudget,
     scans: Rc<ScanMemory>,
-    /// Whether a preallocated file's unused end may be assumed to be zeros without reading it; see [`Cache::set_assume_trailing_zeros`].
+    /// Whether a preallocated file's unused end may be assumed to be zeros without reading it; see
+    /// [`Cache::set_assume_trailing_zeros`].
     may_assume: Cell<bool>,
 }
 
@@ -93,8 +99,9 @@ impl Cache {
         cache
     }
 
-    /// While this is on, the unused space at the end of a file is located with a few sample reads and assumed to be zeros. Every recovery
-    /// result is then provisional until [`Self::verify_zero_tails`] has read that space.
+    /// While this is on, the unused space at the end of a file is located with a few sample reads
+    /// and assumed to be zeros. Every recovery result is then provisional until
+    /// [`Self::verify_zero_tails`] has read that space.
     pub fn set_assume_trailing_zeros(&self, on: bool) {
         self.shared.may_assume.set(on);
     }
@@ -105,8 +112,8 @@ impl Cache {
         files.map(|(_, file)| file.tail.unverified_bytes()).sum()
     }
 
-    /// Reads up to `limit` bytes of the file ends that are assumed to be zeros. Returns false on finding data, in which case recovery must
-    /// be simulated again.
+    /// Reads up to `limit` bytes of the file ends that are assumed to be zeros. Returns false on
+    /// finding data, in which case recovery must be simulated again.
     pub fn verify_zero_tails(&self, mut limit: u64) -> bool {
         let mut holds = true;
         for (_, file) in &self.files {
@@ -119,7 +126,8 @@ impl Cache {
         holds
     }
 
-    /// Returns each file's verified offset at which the trailing zeros start. With `with_assumed`, unverified estimates are included too.
+    /// Returns each file's verified offset at which the trailing zeros start. With `with_assumed`,
+    /// unverified estimates are included too.
     pub fn trailing_zero_offsets(&self, with_assumed: bool) -> Vec<(StorePath, u64)> {
         let start = |file: &CachedFile| {
             if with_assumed {
@@ -134,8 +142,8 @@ impl Cache {
             .collect()
     }
 
-    /// Imports the start offsets of trailing zeros that another cache found for the same files ([`Self::trailing_zero_offsets`]). The
-    /// offsets are trusted without reading the files.
+    /// Imports the start offsets of trailing zeros that another cache found for the same files
+    /// ([`Self::trailing_zero_offsets`]). The offsets are trusted without reading the files.
     pub fn import_trailing_zero_offsets(&self, tails: &[(StorePath, u64)]) {
         for (path, start) in tails {
             let found = self.files.binary_search_by(|(other, _)| other.cmp(path));

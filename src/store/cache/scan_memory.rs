@@ -1,8 +1,9 @@
 //! Keeps the output of recorded scans within a memory budget.
 //!
-//! Output is kept as it is while there is room, because every trial reads it again. After that the oldest output is compressed, which saves
-//! about three quarters, because topics and properties repeat from record to record. When that is not enough, further output goes to a
-//! temporary file. Output that cannot be kept or read back costs only time, because the log is then scanned again.
+//! Output is kept as it is while there is room, because every trial reads it again. After that the
+//! oldest output is compressed, which saves about three quarters, because topics and properties
+//! repeat from record to record. When that is not enough, further output goes to a temporary file.
+//! Output that cannot be kept or read back costs only time, because the log is then scanned again.
 
 use super::MemoryBudget;
 use crate::decode::num::u64_of;
@@ -149,7 +150,8 @@ impl RecordedNotes {
 mod tests {
     use super::*;
 
-    /// Returns how many of a thousand outputs are kept, after checking that each is read back unchanged.
+    /// Returns how many of a thousand outputs are kept, after checking that each is read back
+    /// unchanged.
     fn count_kept(temp_file: Option<TempFileFactory>) -> usize {
         let memory = ScanMemory::new(25_000, temp_file);
         let notes = |no: usize| vec![no as u8; 10_000];

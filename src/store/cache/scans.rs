@@ -1,7 +1,8 @@
-//! Records the results of parallel scans of a file, and replays them to later scans of the same kind.
+//! Records the results of parallel scans of a file, and replays them to later scans of the same
+//! kind.
 //!
-//! A recording is a map from file positions to the next result. A scan that starts anywhere replays what is recorded there, and reads only
-//! the ranges that no earlier scan has reached.
+//! A recording is a map from file positions to the next result. A scan that starts anywhere replays
+//! what is recorded there, and reads only the ranges that no earlier scan has reached.
 
 use super::scan_memory::{RecordedNotes, ScanMemory};
 use crate::decode::num::usize_of;
@@ -14,7 +15,8 @@ use std::rc::Rc;
 
 /// One result of a scan. Its offsets are file offsets.
 struct RecordedResult {
-    /// The position that the scan had reached before this result. Nothing valid was found between it and `records`.
+    /// The position that the scan had reached before this result. Nothing valid was found between
+    /// it and `records`.
     from: u64,
     records: Range<u64>,
     notes: RecordedNotes,
@@ -34,12 +36,14 @@ pub(super) struct ScanRecordings(RefCell<HashMap<ScanKey, ScanRecording>>);
 pub(super) enum ScanSource {
     /// The host's file, which its workers may read.
     Host(Rc<dyn ReadAt>),
-    /// A file that is cached in memory. It is scanned on this thread, because workers would bypass the cache.
+    /// A file that is cached in memory. It is scanned on this thread, because workers would bypass
+    /// the cache.
     Memory(Rc<dyn ReadAt>),
 }
 
 impl ScanRecordings {
-    /// Returns the results of a scan, from the recording where there is one and otherwise from the file.
+    /// Returns the results of a scan, from the recording where there is one and otherwise from the
+    /// file.
     pub fn replay_or_scan(
         &self,
         source: ScanSource,
@@ -56,7 +60,8 @@ impl ScanRecordings {
             recording: self.0.borrow_mut().entry(key).or_default().clone(),
             live: None,
         };
-        // Callers start scans early so that they run in the background, so do not wait for the first result to be requested.
+        // Callers start scans early so that they run in the background, so do not wait for the
+        // first result to be requested.
         if replay.next_recorded().is_none() {
             replay.live = Some(replay.start_scan());
         }
@@ -91,7 +96,8 @@ impl Iterator for ScanReplay {
             None => self.scan_and_record_next()?,
         };
         self.at = self.at.max(result.stop);
-        // A scan of another range may have recorded records that lie partly outside this one. The caller reads those itself.
+        // A scan of another range may have recorded records that lie partly outside this one. The
+        // caller reads those itself.
         if result.start < start || result.stop > end {
             result = VerifiedRecordRange::empty_at(result.stop.min(end));
         }
@@ -131,7 +137,8 @@ impl ScanReplay {
         Some(result)
     }
 
-    /// Starts scanning the rest of the task's range. Without workers the calling thread scans, so that there are still results to record.
+    /// Starts scanning the rest of the task's range. Without workers the calling thread scans, so
+    /// that there are still results to record.
     fn start_scan(&self) -> StripeResults {
         let from = self.at;
         let rest = ScanTask {
@@ -152,7 +159,8 @@ impl ScanReplay {
     }
 }
 
-/// Scans the task's range sequentially. Reads start small, because most queue files hold little data.
+/// Scans the task's range sequentially. Reads start small, because most queue files hold little
+/// data.
 fn scan_on_this_thread(file: Rc<dyn ReadAt>, task: ScanTask) -> StripeResults {
     /// How far the scan jumps after it has lost track of the records.
     const RESUME_DISTANCE_BYTES: u64 = 4 << 20;
@@ -168,7 +176,8 @@ fn scan_on_this_thread(file: Rc<dyn ReadAt>, task: ScanTask) -> StripeResults {
         while let Some(from) = walk.wants() {
             let len = block.min(usize_of(size.saturating_sub(from)));
             block = block.saturating_mul(2).min(file.block().max(block));
-            // A read error only interrupts this scan. The caller's own sequential scan then reads the same range, and reports the error.
+            // A read error only interrupts this scan. The caller's own sequential scan then reads
+            // the same range, and reports the error.
             let offset = task.part.start.saturating_add(from);
             if file.read_exact_at(offset, walk.input_buffer(len)).is_err() {
                 break;

@@ -1,8 +1,8 @@
 //! The unused space at the end of a preallocated file.
 //!
-//! A host that reports no holes, such as a browser, must read up to a gigabyte of zeros to prove where the data of a file ends. A few
-//! sample reads (probes) almost always find the same offset. A first result relies on the probes, and the zeros are verified afterwards,
-//! one slice at a time.
+//! A host that reports no holes, such as a browser, must read up to a gigabyte of zeros to prove
+//! where the data of a file ends. A few sample reads (probes) almost always find the same offset. A
+//! first result relies on the probes, and the zeros are verified afterwards, one slice at a time.
 
 use crate::decode::num::usize_of;
 use crate::store::ReadAt;
@@ -15,7 +15,8 @@ const PROBE_BYTES: u64 = 16 << 10;
 enum TailState {
     #[default]
     Unknown,
-    /// The bytes in `start..verified_from` are assumed to be zeros but have not been read. All later bytes are known to be zeros.
+    /// The bytes in `start..verified_from` are assumed to be zeros but have not been read. All
+    /// later bytes are known to be zeros.
     Assumed {
         start: u64,
         verified_from: u64,
@@ -65,7 +66,8 @@ impl TrailingZerosTracker {
         });
     }
 
-    /// Reads the last `bytes` bytes of the range that is only assumed to be zeros. Returns false if they are not all zeros.
+    /// Reads the last `bytes` bytes of the range that is only assumed to be zeros. Returns false if
+    /// they are not all zeros.
     pub fn verify_assumed_zeros(&self, file: &dyn ReadAt, bytes: u64) -> bool {
         let TailState::Assumed {
             start,
@@ -97,8 +99,8 @@ pub(super) fn has_data_at(file: &dyn ReadAt, offset: u64) -> bool {
 
 /// Estimates where the data of an append-only file ends, given that it reaches `known_end`.
 ///
-/// The probes (sample reads) continue to the end of the file at growing distances, so a zeroed range inside the data is rarely mistaken for
-/// the end.
+/// The probes (sample reads) continue to the end of the file at growing distances, so a zeroed
+/// range inside the data is rarely mistaken for the end.
 pub(super) fn estimate_data_end(file: &dyn ReadAt, known_end: u64) -> u64 {
     let last = file.size().saturating_sub(PROBE_BYTES);
     if has_data_at(file, last) {

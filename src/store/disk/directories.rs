@@ -15,10 +15,12 @@ use std::{fs, io};
 const MAX_LEVELS: usize = 3;
 /// A folder with more entries than this is not one broker's own.
 const MAX_OWN_ENTRIES: usize = 64;
-/// The listing of a folder above the input stops after this many entries, so that a huge one costs little.
+/// The listing of a folder above the input stops after this many entries, so that a huge one costs
+/// little.
 const MAX_LISTED_ENTRIES: usize = 4096;
 
-/// Returns the deepest folder that holds all `directories`. The paths in the result of [`open_directories`] are relative to it.
+/// Returns the deepest folder that holds all `directories`. The paths in the result of
+/// [`open_directories`] are relative to it.
 pub fn common_folder(directories: &[PathBuf]) -> io::Result<PathBuf> {
     let directories = absolute_paths(directories)?;
     let holds_all = |folder: &&Path| directories.iter().all(|path| path.starts_with(folder));
@@ -29,8 +31,9 @@ pub fn common_folder(directories: &[PathBuf]) -> io::Result<PathBuf> {
     common.map(Path::to_owned)
 }
 
-/// Lists the files of `directories` as [`super::open`] would list their [`common_folder`] if it held nothing else. It also notes the
-/// `nearby` files in the folders above them. `listed` receives the number of files found so far.
+/// Lists the files of `directories` as [`super::open`] would list their [`common_folder`] if it
+/// held nothing else. It also notes the `nearby` files in the folders above them. `listed` receives
+/// the number of files found so far.
 pub fn open_directories(
     directories: &[PathBuf],
     nearby: NearbyFiles,
@@ -56,7 +59,8 @@ pub fn open_directories(
     Ok(store)
 }
 
-/// Lists the names in a directory two levels deep, like [`list_two_levels_of_names`]. Only the files at its top can be read.
+/// Lists the names in a directory two levels deep, like [`list_two_levels_of_names`]. Only the
+/// files at its top can be read.
 pub fn open_top_level(directory: &Path) -> io::Result<Store> {
     let mut store = list_two_levels_of_names(directory);
     let handles = Arc::default();
@@ -105,7 +109,8 @@ fn list_folder_above(folder: &Path, is_parent: bool, nearby: NearbyFiles) -> Fol
     let handles = Arc::<FileHandleCache>::default();
     let mut count = 0usize;
     for inner in [""].iter().chain(nearby.subfolders) {
-        // These folders are not part of the input. Most do not exist, and the user need not be allowed to list the others.
+        // These folders are not part of the input. Most do not exist, and the user need not be
+        // allowed to list the others.
         let listing = fs::read_dir(folder.join(inner)).into_iter().flatten();
         for entry in listing.flatten().take(MAX_LISTED_ENTRIES) {
             let name = escape_name(&entry.file_name());
@@ -130,7 +135,8 @@ fn list_folder_above(folder: &Path, is_parent: bool, nearby: NearbyFiles) -> Fol
     }
 }
 
-/// Returns true for a folder like `/tmp`. Without the sticky bit, the same permissions are usual on a container's own volume.
+/// Returns true for a folder like `/tmp`. Without the sticky bit, the same permissions are usual on
+/// a container's own volume.
 #[cfg(unix)]
 fn is_writable_by_all(folder: &Path) -> bool {
     use std::os::unix::fs::MetadataExt;
@@ -142,7 +148,8 @@ fn is_writable_by_all(folder: &Path) -> bool {
     folder == std::env::temp_dir()
 }
 
-/// Makes the paths absolute. Symbolic links are kept where possible, because settings files name the paths that operators use.
+/// Makes the paths absolute. Symbolic links are kept where possible, because settings files name
+/// the paths that operators use.
 fn absolute_paths(paths: &[PathBuf]) -> io::Result<Vec<PathBuf>> {
     let absolute = |path: &PathBuf| {
         if path.components().any(|part| part == Component::ParentDir) {

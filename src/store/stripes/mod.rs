@@ -1,16 +1,19 @@
-//! Scans a file in parallel. The file is divided into stripes, which threads or web workers validate, and the results are returned in
-//! file order.
+//! Scans a file in parallel. The file is divided into stripes, which threads or web workers
+//! validate, and the results are returned in file order.
 //!
-//! A stripe can start anywhere, so a worker must guess where its first record is, and a message body may look like a record. The main scan
-//! (the caller's own sequential scan) therefore accepts a [`VerifiedRecordRange`] only if it starts exactly at its current position. The
-//! main scan reads everything else itself, including every invalid record. The result is the same with any number of workers, or with none.
+//! A stripe can start anywhere, so a worker must guess where its first record is, and a message
+//! body may look like a record. The main scan (the caller's own sequential scan) therefore accepts
+//! a [`VerifiedRecordRange`] only if it starts exactly at its current position. The main scan reads
+//! everything else itself, including every invalid record. The result is the same with any number
+//! of workers, or with none.
 //!
 //! | module | responsibility |
 //! |---|---|
 //! | `walk` | Scans one stripe, from bytes that arrive in chunks of any size. |
 //! | `threads` | Distributes stripes to native threads. |
 //!
-//! Each broker implements [`StripeScanner`] for its record format. The browser's workers are in `src/bin/reader`.
+//! Each broker implements [`StripeScanner`] for its record format. The browser's workers are in
+//! `src/bin/reader`.
 
 mod threads;
 mod walk;
@@ -23,21 +26,23 @@ use std::iter::Peekable;
 use std::ops::Range;
 use std::sync::Arc;
 
-/// Validates the records in one stripe (a range of a file) on a worker. Its output is plain bytes, so that it can be passed between web
-/// workers unchanged.
+/// Validates the records in one stripe (a range of a file) on a worker. Its output is plain bytes,
+/// so that it can be passed between web workers unchanged.
 pub trait StripeScanner: Send + Sync {
-    /// Guesses where the first record starts in `bytes`, which are at file offset `at`. It may examine up to [`HEADER_BYTES`] bytes of a
-    /// record.
+    /// Guesses where the first record starts in `bytes`, which are at file offset `at`. It may
+    /// examine up to [`HEADER_BYTES`] bytes of a record.
     fn first_in(&self, bytes: &[u8], at: u64) -> Option<usize>;
 
-    /// Scans the valid records at the start of the buffer `sight`, and appends a summary of them to the output `notes`.
+    /// Scans the valid records at the start of the buffer `sight`, and appends a summary of them to
+    /// the output `notes`.
     fn note(&self, sight: ScanBuffer<'_>, notes: &mut Vec<u8>) -> ScanProgress;
 
-    /// Serializes the scanner, so that a web worker can rebuild it with [`crate::brokers::deserialize_scanner`].
+    /// Serializes the scanner, so that a web worker can rebuild it with
+    /// [`crate::brokers::deserialize_scanner`].
     fn in_words(&self) -> String;
 
-    /// Returns true if the output for a record depends only on that record's bytes. The scan then continues after damage, and its results
-    /// also serve scans of other ranges of the file.
+    /// Returns true if the output for a record depends only on that record's bytes. The scan then
+    /// continues after damage, and its results also serve scans of other ranges of the file.
     fn has_independent_records(&self) -> bool {
         false
     }
@@ -45,8 +50,8 @@ pub trait StripeScanner: Send + Sync {
 
 /// The number of bytes of a record that [`StripeScanner::first_in`] may examine.
 pub const HEADER_BYTES: usize = 64;
-/// The longest record that a worker scans. A worker guesses where records start, so a larger length may be garbage. The caller's sequential
-/// scan handles longer records.
+/// The longest record that a worker scans. A worker guesses where records start, so a larger length
+/// may be garbage. The caller's sequential scan handles longer records.
 pub const MAX_RECORD_BYTES: usize = 8 << 20;
 
 /// The buffered bytes that a scanner receives. They begin at the start of a record.
@@ -55,7 +60,8 @@ pub struct ScanBuffer<'b> {
     pub bytes: &'b [u8],
     /// The number of bytes from the start of the buffer to the end of the file.
     pub left: u64,
-    /// Records that start at or after this index are outside this worker's part of the file, and must not be scanned.
+    /// Records that start at or after this index are outside this worker's part of the file, and
+    /// must not be scanned.
     pub until: usize,
 }
 
@@ -63,7 +69,8 @@ pub struct ScanBuffer<'b> {
 pub struct ScanProgress {
     /// The total length of the valid records.
     pub good: usize,
-    /// The number of bytes of the next record that must be buffered to continue, or `None` if this part of the file is finished.
+    /// The number of bytes of the next record that must be buffered to continue, or `None` if this
+    /// part of the file is finished.
     pub needs: Option<usize>,
 }
 
@@ -76,7 +83,8 @@ pub struct VerifiedRecordRange {
 }
 
 impl VerifiedRecordRange {
-    /// Returns a result without records at offset `at`. Such a result marks the end of a worker's part of the file.
+    /// Returns a result without records at offset `at`. Such a result marks the end of a worker's
+    /// part of the file.
     pub fn empty_at(at: u64) -> Self {
         Self {
             start: at,
@@ -106,18 +114,20 @@ impl ScanTask {
     }
 }
 
-/// The results of a parallel scan, in file order. Each worker's part of the file yields its ranges of valid records, then an empty range as
-/// an end marker. Dropping the iterator stops the workers.
+/// The results of a parallel scan, in file order. Each worker's part of the file yields its ranges
+/// of valid records, then an empty range as an end marker. Dropping the iterator stops the workers.
 pub type StripeResults = Box<dyn Iterator<Item = VerifiedRecordRange>>;
 
-/// The result of looking up an offset in a parallel scan: the verified records that start there, or the offset of the next result.
+/// The result of looking up an offset in a parallel scan: the verified records that start there, or
+/// the offset of the next result.
 #[derive(Debug, PartialEq, Eq)]
 pub enum ParallelScanLookup {
     Stretch(VerifiedRecordRange),
     NothingBefore(u64),
 }
 
-/// A running parallel scan. The caller scans the file sequentially, and skips the ranges of records that workers have already verified.
+/// A running parallel scan. The caller scans the file sequentially, and skips the ranges of records
+/// that workers have already verified.
 pub struct ParallelScan(Peekable<StripeResults>);
 
 impl ParallelScan {
@@ -152,8 +162,8 @@ impl ParallelScan {
         Some(Self(results.peekable()))
     }
 
-    /// Returns the verified records that start exactly at `at`, or else the offset of the next result. `at` must not decrease between
-    /// calls.
+    /// Returns the verified records that start exactly at `at`, or else the offset of the next
+    /// result. `at` must not decrease between calls.
     pub fn offer_at(&mut self, at: u64) -> ParallelScanLookup {
         let is_passed = |stretch: &VerifiedRecordRange| stretch.start < at || stretch.stop == at;
         while self.0.next_if(is_passed).is_some() {}
@@ -165,8 +175,8 @@ impl ParallelScan {
         }
     }
 
-    /// Returns the verified records whose range includes `at`, which need not be the start of one of them. `at` must not decrease between
-    /// calls.
+    /// Returns the verified records whose range includes `at`, which need not be the start of one
+    /// of them. `at` must not decrease between calls.
     pub(crate) fn range_around(&mut self, at: u64) -> Option<VerifiedRecordRange> {
         while self.0.next_if(|stretch| stretch.stop <= at).is_some() {}
         self.0.next_if(|stretch| stretch.start <= at)
@@ -212,7 +222,8 @@ pub(crate) mod tests {
             stop,
             ..VerifiedRecordRange::empty_at(start)
         };
-        // Each worker scans 100 bytes. The second worker wrongly guessed a record start at 105, inside the record that ends at 130.
+        // Each worker scans 100 bytes. The second worker wrongly guessed a record start at 105,
+        // inside the record that ends at 130.
         let noted = [(0, 130), (100, 100), (105, 120), (200, 200), (210, 250)];
         let results: StripeResults =
             Box::new(noted.map(|(start, stop)| stretch(start, stop)).into_iter());

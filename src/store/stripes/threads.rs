@@ -1,5 +1,5 @@
-//! Scans stripes on native threads. Each stripe goes to the next free thread, which both reads and validates it, so that its bytes stay in
-//! one core's cache.
+//! Scans stripes on native threads. Each stripe goes to the next free thread, which both reads and
+//! validates it, so that its bytes stay in one core's cache.
 
 use super::{ScanTask, StripeResults, StripeScanState, VerifiedRecordRange};
 use crate::decode::num::{u64_of, usize_of};
@@ -9,28 +9,35 @@ use std::ops::Range;
 use std::sync::mpsc::{Receiver, Sender, SyncSender, channel, sync_channel};
 use std::sync::{Arc, Mutex, Weak};
 
-/// A pool of threads that scan one file in parallel, one stripe (a fixed-size byte range) at a time.
+/// A pool of threads that scan one file in parallel, one stripe (a fixed-size byte range) at a
+/// time.
 pub struct ScanThreadPool {
-    /// The scan state of the calling thread, which also scans parts of the file while it waits for results.
+    /// The scan state of the calling thread, which also scans parts of the file while it waits for
+    /// results.
     own_worker: ScanWorker,
     jobs: Arc<Mutex<Receiver<StripeJob>>>,
     job_sender: Sender<StripeJob>,
-    /// One result channel for each queued part of the file, in file order. The last queued part ends at `queued_to`.
+    /// One result channel for each queued part of the file, in file order. The last queued part
+    /// ends at `queued_to`.
     pending_results: VecDeque<Receiver<Vec<VerifiedRecordRange>>>,
     queued_to: u64,
 }
 
 type StripeJob = (Range<u64>, SyncSender<Vec<VerifiedRecordRange>>);
 
-/// The size of a thread's part of the file, in read blocks. With this many, searching for the part's first record is a small overhead.
+/// The size of a thread's part of the file, in read blocks. With this many, searching for the
+/// part's first record is a small overhead.
 const READS_PER_STRIPE: u64 = 16;
-/// The number of file parts queued per thread, so that no thread sleeps. Waking a thread costs as much as scanning a hundred messages.
+/// The number of file parts queued per thread, so that no thread sleeps. Waking a thread costs as
+/// much as scanning a hundred messages.
 const STRIPES_PER_THREAD: usize = 4;
-/// How far a thread first reads past the end of its part of the file, to complete the last record. Most records are shorter than this.
+/// How far a thread first reads past the end of its part of the file, to complete the last record.
+/// Most records are shorter than this.
 const OVERRUN_BYTES: u64 = 4 << 10;
 
 impl ScanThreadPool {
-    /// Starts a scan with `threads` threads in addition to the calling one. Returns `None` if `threads` is zero.
+    /// Starts a scan with `threads` threads in addition to the calling one. Returns `None` if
+    /// `threads` is zero.
     pub fn start_scan<F>(file: &F, task: ScanTask, threads: usize) -> Option<StripeResults>
     where
         F: ReadAt + Clone + Send + 'static,
@@ -77,8 +84,8 @@ impl ScanThreadPool {
         }
     }
 
-    /// Returns the scan results for the next part of the file. The calling thread scans queued parts instead of waiting, so one thread per
-    /// core is enough.
+    /// Returns the scan results for the next part of the file. The calling thread scans queued
+    /// parts instead of waiting, so one thread per core is enough.
     fn next_stripe(&mut self) -> Option<Vec<VerifiedRecordRange>> {
         self.queue_stripe();
         let receiver = self.pending_results.pop_front()?;
@@ -121,14 +128,14 @@ impl ScanWorker {
             };
             let left = self.task.size().saturating_sub(from);
             let buffer = self.walk.input_buffer(usize_of(len.min(left)));
-            // A read error only ends this part of the parallel scan. The caller's sequential scan then reads the same range, and reports
-            // the error.
+            // A read error only ends this part of the parallel scan. The caller's sequential scan
+            // then reads the same range, and reports the error.
             let from = self.task.part.start.saturating_add(from);
             if self.file.read_exact_at(from, buffer).is_err() {
                 break;
             }
-            // Clone the finished output from a reused buffer. Many small writes to newly allocated memory would stall on cache lines that
-            // another core read last.
+            // Clone the finished output from a reused buffer. Many small writes to newly allocated
+            // memory would stall on cache lines that another core read last.
             runs.extend(self.walk.scan_buffered_bytes().cloned());
         }
         runs.push(self.walk.end());

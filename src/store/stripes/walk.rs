@@ -1,12 +1,13 @@
-//! Scans one stripe without doing any I/O. The caller supplies the bytes: fixed-size blocks on a thread, or stream chunks of any size in a
-//! web worker.
+//! Scans one stripe without doing any I/O. The caller supplies the bytes: fixed-size blocks on a
+//! thread, or stream chunks of any size in a web worker.
 
 use super::{HEADER_BYTES, MAX_RECORD_BYTES, ScanBuffer, ScanTask, VerifiedRecordRange};
 use crate::decode::num::{u64_of, usize_of};
 use crate::store::PAGE;
 use std::ops::Range;
 
-/// The state of scanning one stripe (a worker's part of a file). The state and its buffer can be reused for further stripes.
+/// The state of scanning one stripe (a worker's part of a file). The state and its buffer can be
+/// reused for further stripes.
 pub struct StripeScanState {
     task: ScanTask,
     stripe: Range<u64>,
@@ -21,9 +22,11 @@ pub struct StripeScanState {
     resumptions_left: u8,
 }
 
-/// How often the scan of one stripe continues after an invalid record. The limit stops it early in a file that it cannot parse.
+/// How often the scan of one stripe continues after an invalid record. The limit stops it early in
+/// a file that it cannot parse.
 const MAX_RESUMPTIONS: u8 = 3;
-/// How far the scan searches for a record after an invalid one. This much is also read after the last record of a log.
+/// How far the scan searches for a record after an invalid one. This much is also read after the
+/// last record of a log.
 const MAX_GAP_BYTES: u64 = 512 << 10;
 
 #[derive(Clone, Copy, PartialEq)]
@@ -64,7 +67,8 @@ impl StripeScanState {
         (self.at, self.pending, self.stripe) = (stripe.start, 0..0, stripe);
     }
 
-    /// Returns the offset from which more bytes are needed, or `None` if this part of the file is finished.
+    /// Returns the offset from which more bytes are needed, or `None` if this part of the file is
+    /// finished.
     pub fn wants(&self) -> Option<u64> {
         let from = self.at.saturating_add(u64_of(self.pending.len()));
         let end = match self.next {
@@ -75,16 +79,17 @@ impl StripeScanState {
         (self.at < end.min(self.stripe.end) && from < self.task.size()).then_some(from)
     }
 
-    /// Returns the buffer for the next `len` bytes, which the caller fills before [`Self::scan_buffered_bytes`]. The buffer is
-    /// page-aligned, because some CPUs copy several times more slowly to an address just after a page boundary.
+    /// Returns the buffer for the next `len` bytes, which the caller fills before
+    /// [`Self::scan_buffered_bytes`]. The buffer is page-aligned, because some CPUs copy several
+    /// times more slowly to an address just after a page boundary.
     pub fn input_buffer(&mut self, len: usize) -> &mut [u8] {
         let kept = self.pending.len();
         let capacity = kept.saturating_add(PAGE).saturating_add(len);
         if self.buffer.len() < capacity {
             self.buffer.resize(capacity, 0);
         }
-        // Move the unconsumed bytes to the front of the buffer only if they are not there yet. A long record is then moved once, and later
-        // reads append to it.
+        // Move the unconsumed bytes to the front of the buffer only if they are not there yet. A
+        // long record is then moved once, and later reads append to it.
         if kept == 0 || self.pending.start >= PAGE {
             let to = self.buffer.as_ptr().wrapping_add(kept).align_offset(PAGE);
             self.buffer.copy_within(self.pending.clone(), to);

@@ -1,4 +1,5 @@
-//! The rows of a hex dump. Each byte is linked to its field, so that a click on either one selects the other.
+//! The rows of a hex dump. Each byte is linked to its field, so that a click on either one selects
+//! the other.
 
 use crate::decode::num::{u64_of, usize_of};
 use crate::decode::{FieldRow, FieldTree, Value};
@@ -29,8 +30,8 @@ pub struct ByteRun {
     pub zero: bool,
 }
 
-/// Splits `bytes`, which begin at file offset `start`, into rows. The rows are aligned to `start`, so that a record's fields are in the
-/// same columns wherever the record is in its file.
+/// Splits `bytes`, which begin at file offset `start`, into rows. The rows are aligned to `start`,
+/// so that a record's fields are in the same columns wherever the record is in its file.
 pub fn rows(start: u64, bytes: &[u8], tree: Option<&FieldTree>) -> Vec<ByteRow> {
     rows_of_width(BYTES_PER_ROW, start, bytes, tree)
 }
@@ -67,7 +68,8 @@ pub fn hex(bytes: &[u8]) -> String {
     hex.join(" ")
 }
 
-/// Formats bytes as a Java array literal: `new byte[] {0x00, 0x0c, (byte) 0xff}`. The casts are needed because Java's bytes are signed.
+/// Formats bytes as a Java array literal: `new byte[] {0x00, 0x0c, (byte) 0xff}`. The casts are
+/// needed because Java's bytes are signed.
 pub fn java_array_literal(bytes: &[u8]) -> String {
     let literal = |byte: &u8| {
         if *byte < 0x80 {
@@ -145,7 +147,8 @@ pub fn tone(value: &Value) -> Tone {
     }
 }
 
-/// Formats a field's value. For a checksum mismatch, calls `differs` with the stored and the computed checksum.
+/// Formats a field's value. For a checksum mismatch, calls `differs` with the stored and the
+/// computed checksum.
 pub fn format_value(value: &Value, differs: &impl Fn(&str, &str) -> String) -> String {
     match value {
         Value::Int(number) => numbers::offset(*number),

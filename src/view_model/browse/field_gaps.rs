@@ -1,4 +1,5 @@
-//! Lists the fields of a record together with the bytes that belong to no field, so that every byte of the record is shown.
+//! Lists the fields of a record together with the bytes that belong to no field, so that every byte
+//! of the record is shown.
 
 use crate::decode::FieldTree;
 
@@ -13,7 +14,8 @@ pub enum FieldOrGap {
     },
 }
 
-/// Returns the fields and gaps in file order. If the record's size field claims bytes after the last field, those are a gap too.
+/// Returns the fields and gaps in file order. If the record's size field claims bytes after the
+/// last field, those are a gap too.
 pub fn fields_and_gaps(tree: &FieldTree) -> Vec<FieldOrGap> {
     let mut lines = Vec::new();
     let mut at = tree.start;

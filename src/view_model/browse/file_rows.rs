@@ -1,5 +1,6 @@
-//! The data for the file browser: each file's role, its length before and after recovery, the steps that affect it, and the cost of
-//! deleting it. The broker names the roles, and the texts `file.<role>` in [`crate::language`] explain them.
+//! The data for the file browser: each file's role, its length before and after recovery, the steps
+//! that affect it, and the cost of deleting it. The broker names the roles, and the texts
+//! `file.<role>` in [`crate::language`] explain them.
 
 use crate::decode::num::long_of;
 use crate::facts;
@@ -18,9 +19,11 @@ use crate::view_model::common::broker_terms::broker_specific_text_key;
 pub struct FileDetail<'o> {
     pub fate: &'o FileFate,
     pub tone: Tone,
-    /// The key (`file.delete.<…>`) of the text that explains, in general, what is lost if a file of this kind is deleted.
+    /// The key (`file.delete.<…>`) of the text that explains, in general, what is lost if a file of
+    /// this kind is deleted.
     pub delete: Option<String>,
-    /// The sets of files whose deletion can be simulated: this file, and all files of the same kind, such as all consume queue files.
+    /// The sets of files whose deletion can be simulated: this file, and all files of the same
+    /// kind, such as all consume queue files.
     pub without: Vec<Vec<StorePath>>,
 }
 
@@ -55,8 +58,8 @@ pub fn input_paths(outcome: &Outcome) -> Vec<&StorePath> {
     there.map(|file| &file.path).collect()
 }
 
-/// Returns up to 400 files around the selected one, for the file menu. The list is limited, because a browser needs a second to lay out
-/// 30,000 entries.
+/// Returns up to 400 files around the selected one, for the file menu. The list is limited, because
+/// a browser needs a second to lay out 30,000 entries.
 pub fn files_listed_in_menu<'f, 'p>(
     files: &'f [&'p StorePath],
     chosen: Option<&StorePath>,
@@ -105,8 +108,8 @@ pub fn steps_affecting(outcome: &Outcome, path: &StorePath) -> Vec<Step> {
     matching.into_iter().take(MAX_ITEMS).cloned().collect()
 }
 
-/// Returns the index by which recovery steps refer to a file. Input files come first, followed by created files in the order of their
-/// steps.
+/// Returns the index by which recovery steps refer to a file. Input files come first, followed by
+/// created files in the order of their steps.
 fn file_index_in_store_map(outcome: &Outcome, path: &StorePath) -> Option<usize> {
     let there = outcome.map.files.iter().position(|file| file.path == *path);
     there.or_else(|| {
@@ -131,7 +134,8 @@ pub fn detail<'o>(outcome: &'o Outcome, path: &StorePath) -> Option<FileDetail<'
     })
 }
 
-/// Returns the key of the text about deleting a file. A text for the file's name takes precedence over one for its role (kind of file).
+/// Returns the key of the text about deleting a file. A text for the file's name takes precedence
+/// over one for its role (kind of file).
 fn deletion_text_key(outcome: &Outcome, fate: &FileFate) -> Option<String> {
     let case = match fate.fate {
         _ if fate.before.is_none() => "made",
@@ -147,8 +151,8 @@ fn deletion_text_key(outcome: &Outcome, fate: &FileFate) -> Option<String> {
     keys.into_iter().find(is_there)
 }
 
-/// Returns the sets of files whose deletion can be simulated. There are none for a file that recovery does not read, because the effect of
-/// deleting that file is unknown.
+/// Returns the sets of files whose deletion can be simulated. There are none for a file that
+/// recovery does not read, because the effect of deleting that file is unknown.
 fn file_sets_for_simulated_deletion(outcome: &Outcome, fate: &FileFate) -> Vec<Vec<StorePath>> {
     if fate.before.is_none() || matches!(fate.fate, Fate::Ignored | Fate::NotFollowed) {
         return Vec::new();
@@ -165,8 +169,9 @@ fn file_sets_for_simulated_deletion(outcome: &Outcome, fate: &FileFate) -> Vec<V
     sets
 }
 
-/// Returns whether a file belongs to the log, a queue or an index. The page uses this to choose a view for the file. A file that recovery
-/// creates is classified like an input file with the same `role`, such as `consumeQueue`.
+/// Returns whether a file belongs to the log, a queue or an index. The page uses this to choose a
+/// view for the file. A file that recovery creates is classified like an input file with the same
+/// `role`, such as `consumeQueue`.
 pub fn lane_kind(outcome: &Outcome, path: &StorePath) -> Option<LaneKind> {
     let on_map = |path: &StorePath| {
         let file = outcome.map.files.iter().find(|file| file.path == *path)?;
@@ -189,13 +194,14 @@ pub fn lane_kind(outcome: &Outcome, path: &StorePath) -> Option<LaneKind> {
     })
 }
 
-/// Returns [`LaneKind::Index`] if `role`, a file's type, names one of Kafka's index files. `Outcome::map` does not list those files, so
-/// their kind cannot be looked up there.
+/// Returns [`LaneKind::Index`] if `role`, a file's type, names one of Kafka's index files.
+/// `Outcome::map` does not list those files, so their kind cannot be looked up there.
 pub fn lane_of_role(role: &str) -> Option<LaneKind> {
     matches!(role, "index" | "timeIndex" | "txnIndex").then_some(LaneKind::Index)
 }
 
-/// Returns by how many bytes recovery changes a file's length, or `None` if the length stays or the file is created or deleted.
+/// Returns by how many bytes recovery changes a file's length, or `None` if the length stays or the
+/// file is created or deleted.
 pub fn length_change(fate: &FileFate) -> Option<i64> {
     let (before, after) = (fate.before?, fate.after?);
     (before != after).then(|| long_of(after).saturating_sub(long_of(before)))

@@ -1,9 +1,11 @@
-//! The inventory of an input: which kinds of file were provided, which are missing, and which files were not recognised.
+//! The inventory of an input: which kinds of file were provided, which are missing, and which files
+//! were not recognised.
 
 use crate::recovery::{Finding, Outcome, ids};
 use crate::store::StorePath;
 
-/// The roles of the files that a recovery depends on, as in [`crate::recovery::result::outcome::FileFate::role`].
+/// The roles of the files that a recovery depends on, as in
+/// [`crate::recovery::result::outcome::FileFate::role`].
 const COMMIT_LOG_KINDS: [&str; 6] = [
     "commitLog",
     "consumeQueue",
@@ -27,7 +29,8 @@ pub struct Inventory {
 /// One kind of file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FileKind {
-    /// The role of the files. The texts `inventory.<id>` and `inventory.<id>.adds` name the kind and say what it adds to the result.
+    /// The role of the files. The texts `inventory.<id>` and `inventory.<id>.adds` name the kind
+    /// and say what it adds to the result.
     pub id: &'static str,
     pub state: KindState,
 }
@@ -73,7 +76,8 @@ impl Inventory {
         }
     }
 
-    /// Returns true if a store was assembled from single files, or lacks parts that the broker always has.
+    /// Returns true if a store was assembled from single files, or lacks parts that the broker
+    /// always has.
     pub fn is_partial(outcome: &Outcome) -> bool {
         let signs = [
             ids::PARTS_MISSING,
@@ -85,7 +89,8 @@ impl Inventory {
         findings.any(|finding| signs.contains(&finding.id.as_str()))
     }
 
-    /// Returns the inventory of an input that is not a store yet, from the findings of opening it. Returns `None` if no file was recognised.
+    /// Returns the inventory of an input that is not a store yet, from the findings of opening it.
+    /// Returns `None` if no file was recognised.
     pub fn without_log(findings: &[Finding]) -> Option<Self> {
         let placed = findings
             .iter()

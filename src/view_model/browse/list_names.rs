@@ -13,8 +13,9 @@ pub struct QueueOrIndexSummary<'o> {
     pub rebuilt: i64,
 }
 
-/// Returns the queues or the index files, depending on `kind`. They come from `last`, the state after recovery. If `last` has none of that
-/// kind, as with Kafka's indexes, they come from the outcome's list of files.
+/// Returns the queues or the index files, depending on `kind`. They come from `last`, the state
+/// after recovery. If `last` has none of that kind, as with Kafka's indexes, they come from the
+/// outcome's list of files.
 pub fn queue_or_index_summaries<'o>(
     outcome: &'o Outcome,
     last: &'o StoreStateAtStep,

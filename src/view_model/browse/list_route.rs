@@ -1,4 +1,5 @@
-//! The state of the queue and index views as it is written in a URL: `list:TopicA/0 image:reput offset:17 tags:"A || B"`.
+//! The state of the queue and index views as it is written in a URL:
+//! `list:TopicA/0 image:reput offset:17 tags:"A || B"`.
 
 use super::message_filter::{format_term, split_terms};
 use crate::recovery::replay::trace::StoreSnapshotPoint;
@@ -20,8 +21,8 @@ pub struct ListRoute {
     pub time: String,
 }
 
-/// The ID in URLs of each snapshot, which is the store's contents at one stage of recovery. A snapshot's label is the text with the key
-/// `image.<id>`.
+/// The ID in URLs of each snapshot, which is the store's contents at one stage of recovery. A
+/// snapshot's label is the text with the key `image.<id>`.
 pub const SNAPSHOT_IDS: [(&str, StoreSnapshotPoint); 3] = [
     ("before", StoreSnapshotPoint::Before),
     ("load", StoreSnapshotPoint::AfterLoad),

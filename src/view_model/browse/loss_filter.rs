@@ -1,4 +1,5 @@
-//! Parses and edits the filter that the user types above the lost messages: `topic:Order* fate:cut is:readable time:2026-03-02`.
+//! Parses and edits the filter that the user types above the lost messages:
+//! `topic:Order* fate:cut is:readable time:2026-03-02`.
 
 use super::message_filter::{self, FilterFields};
 use crate::contents::loss_table::LossFilter;
@@ -40,8 +41,8 @@ pub fn parse(text: &str) -> ParsedLossFilter {
     parsed
 }
 
-/// Parses the filter of the Losses view. If user messages and other records are both lost, the view lists the user messages until the
-/// filter asks for the others.
+/// Parses the filter of the Losses view. If user messages and other records are both lost, the view
+/// lists the user messages until the filter asks for the others.
 pub fn parse_for_view(text: &str, count: &LossCount) -> ParsedLossFilter {
     let mut parsed = parse(text);
     let is_mixed = (1..count.lost()).contains(&count.lost_user_messages());
@@ -71,8 +72,8 @@ pub fn has_terms(text: &str, terms: &[String]) -> bool {
     })
 }
 
-/// Adds terms to the filter `text`, or removes them if `text` already contains them all. An added term replaces any other term for the same
-/// field, except that `is:` terms combine.
+/// Adds terms to the filter `text`, or removes them if `text` already contains them all. An added
+/// term replaces any other term for the same field, except that `is:` terms combine.
 pub fn toggle_terms(text: &str, terms: &[String]) -> String {
     let name = |word: &str| match word.split_once(':')? {
         ("is", _) => Some(word.to_owned()),

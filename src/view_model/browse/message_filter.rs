@@ -1,7 +1,9 @@
-//! Parses the filter that the user types above a table of messages: `topic:Order tag:A time:2026-03-02T14:00..15:00 is:cut`.
+//! Parses the filter that the user types above a table of messages:
+//! `topic:Order tag:A time:2026-03-02T14:00..15:00 is:cut`.
 //!
-//! A term is either `field:value` or a plain search word, and quotes keep `"two words"` together. Terms that cannot be parsed are
-//! reported. The available fields depend on the broker: see [`FilterFields`].
+//! A term is either `field:value` or a plain search word, and quotes keep `"two words"` together.
+//! Terms that cannot be parsed are reported. The available fields depend on the broker: see
+//! [`FilterFields`].
 
 use super::time_range::parse_time_range;
 use crate::contents::filter::{Filter, RowCategory, TextPattern};

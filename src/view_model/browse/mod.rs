@@ -1,4 +1,5 @@
-//! The data for browsing a store: files, partitions, queues, messages and bytes, and the filters for them.
+//! The data for browsing a store: files, partitions, queues, messages and bytes, and the filters
+//! for them.
 //!
 //! A module may import only those above it in this table.
 //!

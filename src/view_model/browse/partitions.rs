@@ -1,7 +1,8 @@
-//! The partition list of a Kafka store: the counts by verdict, the user's filter, and the text and drawing of each row.
+//! The partition list of a Kafka store: the counts by verdict, the user's filter, and the text and
+//! drawing of each row.
 //!
-//! A filter is one line, so that it fits in a URL: `orders verdict:cut verdict:rebuilt`. Plain words filter by name. If there are several
-//! verdicts, a partition must have one of them.
+//! A filter is one line, so that it fits in a URL: `orders verdict:cut verdict:rebuilt`. Plain
+//! words filter by name. If there are several verdicts, a partition must have one of them.
 
 use crate::decode::num::{long_len, long_of};
 use crate::facts;
@@ -74,8 +75,9 @@ pub fn sentence(partition: &PartitionFate, language: Language) -> Sentence {
     language.sentence(key, &facts)
 }
 
-/// Returns the number of the recovery step that decides what happens to a partition. For a truncated partition, this is the failed check,
-/// or else the truncation itself. For a rebuilt partition, this is the decision to rebuild. For any other, this is its last step.
+/// Returns the number of the recovery step that decides what happens to a partition. For a
+/// truncated partition, this is the failed check, or else the truncation itself. For a rebuilt
+/// partition, this is the decision to rebuild. For any other, this is its last step.
 pub fn deciding_step(outcome: &Outcome, partition: &PartitionFate) -> Option<u32> {
     let (first, last) = partition.steps?;
     let takes_away = |step: &&Step| {
@@ -100,7 +102,8 @@ pub fn deciding_step(outcome: &Outcome, partition: &PartitionFate) -> Option<u32
     Some(found.map_or(last, |step| step.number))
 }
 
-/// Returns the byte range of a partition's segments in the store diagram, whose axis lays all partitions end to end.
+/// Returns the byte range of a partition's segments in the store diagram, whose axis lays all
+/// partitions end to end.
 pub fn partition_range_on_byte_axis(
     outcome: &Outcome,
     partition: &PartitionFate,
@@ -124,11 +127,13 @@ pub struct PartitionDrawing {
 pub struct OffsetMarker {
     pub name: &'static str,
     pub moved: BeforeAfter,
-    /// The x coordinate of the offset after recovery, or of the offset before recovery if recovery does not reach the partition.
+    /// The x coordinate of the offset after recovery, or of the offset before recovery if recovery
+    /// does not reach the partition.
     pub x: Option<f64>,
 }
 
-/// Lays out a partition's segments and offsets. The base offset of each segment comes from its file name.
+/// Lays out a partition's segments and offsets. The base offset of each segment comes from its file
+/// name.
 pub fn drawing(outcome: &Outcome, partition: &PartitionFate, width: f64) -> PartitionDrawing {
     let own = |file: &&MapFile| file.path.parent().as_str() == partition.name;
     let base = |file: &MapFile| file.path.name().split('.').next()?.parse::<i64>().ok();

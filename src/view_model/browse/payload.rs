@@ -3,10 +3,12 @@
 use serde_json::Value;
 use std::io::{self, Write};
 
-/// The limit for pretty-printed output, in bytes. With deep nesting, indentation can make it a hundred times longer than the input.
+/// The limit for pretty-printed output, in bytes. With deep nesting, indentation can make it a
+/// hundred times longer than the input.
 const MAX_OUTPUT_BYTES: usize = 512 << 10;
 
-/// Pretty-prints JSON, or returns it unchanged if the result would be too long. The error says why the bytes are not JSON.
+/// Pretty-prints JSON, or returns it unchanged if the result would be too long. The error says why
+/// the bytes are not JSON.
 pub fn pretty_json(bytes: &[u8]) -> Result<String, String> {
     let value: Value = serde_json::from_slice(bytes).map_err(|error| error.to_string())?;
     let mut lines = BoundedBuffer(Vec::new());

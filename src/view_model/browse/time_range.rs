@@ -1,10 +1,12 @@
-//! Parses the dates and times in a filter. A partial time stands for a range: `2026-03-02` means that entire day.
+//! Parses the dates and times in a filter. A partial time stands for a range: `2026-03-02` means
+//! that entire day.
 
 use crate::decode::calendar::{DAY_MS, epoch_days_at_month_start};
 use jiff::civil::Time;
 use std::ops::RangeInclusive;
 
-/// Parses a UTC day, minute, second or millisecond, or a range of them, into Unix milliseconds. Plain digits are Unix milliseconds.
+/// Parses a UTC day, minute, second or millisecond, or a range of them, into Unix milliseconds.
+/// Plain digits are Unix milliseconds.
 pub fn parse_time_range(text: &str) -> Option<RangeInclusive<i64>> {
     let Some((from, to)) = text.split_once("..") else {
         return parse_time(text);
@@ -26,7 +28,8 @@ pub fn parse_time_range(text: &str) -> Option<RangeInclusive<i64>> {
     Some(start..=end)
 }
 
-/// Parses one time into the range that it covers. A date covers its entire day, and `14:02` its entire minute.
+/// Parses one time into the range that it covers. A date covers its entire day, and `14:02` its
+/// entire minute.
 fn parse_time(text: &str) -> Option<RangeInclusive<i64>> {
     if text.bytes().all(|byte| byte.is_ascii_digit()) {
         let ms = text.parse().ok()?;
@@ -55,7 +58,8 @@ fn parse_time(text: &str) -> Option<RangeInclusive<i64>> {
     Some(start..=start.checked_add(precision)?.checked_sub(1)?)
 }
 
-/// Parses a time of day. Returns its milliseconds since midnight, and its precision in milliseconds.
+/// Parses a time of day. Returns its milliseconds since midnight, and its precision in
+/// milliseconds.
 fn parse_time_of_day(text: &str) -> Option<(i64, i64)> {
     let (clock, fraction) = match text.split_once('.') {
         Some((clock, fraction)) => (clock, Some(fraction)),

@@ -1,15 +1,18 @@
-//! Chooses a broker-specific text where the brokers use different terms: `map.queues.kafka` overrides `map.queues`.
+//! Chooses a broker-specific text where the brokers use different terms: `map.queues.kafka`
+//! overrides `map.queues`.
 
 use crate::language::Language;
 use crate::recovery::Outcome;
 use crate::recovery::result::outcome::BrokerUsed;
 
-/// Returns true for a topic or partition that the broker keeps for itself, including RocketMQ's retry topics. Views fold these.
+/// Returns true for a topic or partition that the broker keeps for itself, including RocketMQ's
+/// retry topics. Views fold these.
 pub fn is_internal_topic(name: &str) -> bool {
     crate::recovery::replay::lane::is_internal_topic(name)
 }
 
-/// Returns the variant of a text key for the outcome's broker, or the key itself if there is no variant.
+/// Returns the variant of a text key for the outcome's broker, or the key itself if there is no
+/// variant.
 pub fn broker_specific_text_key(outcome: &Outcome, key: &str, language: Language) -> String {
     key_for_broker(&outcome.broker, key, language)
 }
@@ -24,7 +27,8 @@ pub fn key_for_broker(broker: &BrokerUsed, key: &str, language: Language) -> Str
     }
 }
 
-/// Returns the text for a key in the terms of the outcome's broker. The text must have no placeholders.
+/// Returns the text for a key in the terms of the outcome's broker. The text must have no
+/// placeholders.
 pub fn broker_text(outcome: &Outcome, key: &str, language: Language) -> &'static str {
     language
         .find(&broker_specific_text_key(outcome, key, language))

@@ -1,11 +1,13 @@
-//! Finds technical terms in sentences, so that the page can explain them in place. Each term is defined by a localized text with the key
-//! `term.<broker>.<id>` and the form `spelling|other spelling: definition`.
+//! Finds technical terms in sentences, so that the page can explain them in place. Each term is
+//! defined by a localized text with the key `term.<broker>.<id>` and the form
+//! `spelling|other spelling: definition`.
 
 use crate::language::{Language, Sentence, TextStyle, sentence};
 use crate::recovery::Facts;
 use crate::recovery::result::outcome::BrokerUsed;
 
-/// The glossary of one broker: every spelling in lower case, longest first, with the key of the text that defines it.
+/// The glossary of one broker: every spelling in lower case, longest first, with the key of the
+/// text that defines it.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Glossary(Vec<(String, &'static str)>);
 
@@ -62,13 +64,14 @@ impl Glossary {
         fragments
     }
 
-    /// Returns the text key of the first glossary term in `text`. Use it for short labels, such as column headings, that consist of one
-    /// term.
+    /// Returns the text key of the first glossary term in `text`. Use it for short labels, such as
+    /// column headings, that consist of one term.
     pub fn in_label(&self, text: &str) -> Option<&'static str> {
         self.find_first_term(text, &[]).map(|(_, _, _, key)| key)
     }
 
-    /// Finds the first term whose key is not in `seen`. Returns the text before it, the term, the text after it, and its key.
+    /// Finds the first term whose key is not in `seen`. Returns the text before it, the term, the
+    /// text after it, and its key.
     fn find_first_term<'t>(
         &self,
         text: &'t str,
@@ -84,14 +87,15 @@ impl Glossary {
                 *key,
             ))
         });
-        // If two terms begin at the same position, the longer one wins, because it comes first in the list.
+        // If two terms begin at the same position, the longer one wins, because it comes first in
+        // the list.
         let ((before, word, after), key) = found.min_by_key(|((before, ..), _)| before.len())?;
         Some((before, word, after, key))
     }
 }
 
-/// Finds `word` at word boundaries: `unit` does not match in `community`, nor `commitlog` in the path `commitlog/0`. Chinese has no
-/// spaces between words, so Chinese terms match anywhere.
+/// Finds `word` at word boundaries: `unit` does not match in `community`, nor `commitlog` in the
+/// path `commitlog/0`. Chinese has no spaces between words, so Chinese terms match anywhere.
 fn find_at_word_boundary(text: &str, word: &str) -> Option<usize> {
     let is_word_char = |c: char| c.is_ascii_alphanumeric();
     let places = text.match_indices(word).map(|(at, _)| at);

@@ -1,4 +1,5 @@
-//! Building blocks that several views share: scales, virtual scrolling, the list of steps, and the terms of each broker.
+//! Building blocks that several views share: scales, virtual scrolling, the list of steps, and the
+//! terms of each broker.
 //!
 //! A module may import only those above it in this table.
 //!

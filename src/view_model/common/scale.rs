@@ -1,12 +1,14 @@
-//! Converts between log offsets and pixels. Offsets are subtracted as integers before they become floats, because a float cannot
-//! distinguish large offsets that are close together.
+//! Converts between log offsets and pixels. Offsets are subtracted as integers before they become
+//! floats, because a float cannot distinguish large offsets that are close together.
 
-/// The maximum number of axis breaks in a scale. A break is a long range of offsets that is compressed to a fixed width.
+/// The maximum number of axis breaks in a scale. A break is a long range of offsets that is
+/// compressed to a fixed width.
 pub(crate) const MAX_BREAKS: usize = 4;
 /// The width of an axis break in pixels, which is enough for its label.
 const BREAK_WIDTH: f64 = 76.0;
 
-/// A scale that is linear except in its breaks. A break is a long range that is compressed to a fixed width. `to` is greater than `from`.
+/// A scale that is linear except in its breaks. A break is a long range that is compressed to a
+/// fixed width. `to` is greater than `from`.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Scale {
     pub from: i64,
@@ -32,7 +34,8 @@ impl ScaleSegment {
 }
 
 impl Scale {
-    /// Creates a linear scale that maps `from..to` onto `width` pixels. An empty range or width is extended to one offset or one pixel.
+    /// Creates a linear scale that maps `from..to` onto `width` pixels. An empty range or width is
+    /// extended to one offset or one pixel.
     pub fn new(from: i64, to: i64, width: f64) -> Self {
         Self {
             from,
@@ -42,7 +45,8 @@ impl Scale {
         }
     }
 
-    /// Compresses each range in `breaks` to a fixed width. The ranges must be sorted, be inside the scale, and not cover all of it.
+    /// Compresses each range in `breaks` to a fixed width. The ranges must be sorted, be inside the
+    /// scale, and not cover all of it.
     pub(crate) fn with_breaks(mut self, breaks: &[(i64, i64)]) -> Self {
         for (slot, range) in self.breaks.iter_mut().zip(breaks) {
             *slot = Some(*range);
@@ -103,8 +107,8 @@ impl Scale {
         })
     }
 
-    /// Returns the x coordinate and width of a range, kept inside the scale. The result is at least `least` pixels wide, so that a lost
-    /// kilobyte is visible on an axis of a terabyte.
+    /// Returns the x coordinate and width of a range, kept inside the scale. The result is at least
+    /// `least` pixels wide, so that a lost kilobyte is visible on an axis of a terabyte.
     pub fn pixel_extent(&self, from: i64, to: i64, least: f64) -> (f64, f64) {
         let (left, right) = (self.x(from), self.x(to));
         let width = (right - left).max(least);
@@ -125,8 +129,8 @@ impl Scale {
 /// The shortest zoom window, in bytes. Single bytes are wide enough to read at this zoom.
 const MIN_WINDOW: i64 = 16;
 
-/// Zooms the visible range (`window`) by `factor`, and keeps the offset `around` at the same position on the screen.
-/// Returns `None` if the entire axis then fits.
+/// Zooms the visible range (`window`) by `factor`, and keeps the offset `around` at the same
+/// position on the screen. Returns `None` if the entire axis then fits.
 pub fn zoom_window(
     axis: (i64, i64),
     window: (i64, i64),
@@ -151,7 +155,8 @@ pub fn pan_window(axis: (i64, i64), window: (i64, i64), by: i64) -> (i64, i64) {
     clamp_window(axis, window.0.saturating_add(by), length)
 }
 
-/// Returns a window that shows a range with a margin on each side, or `None` if that would cover the entire axis.
+/// Returns a window that shows a range with a margin on each side, or `None` if that would cover
+/// the entire axis.
 pub fn window_around(axis: (i64, i64), range: (i64, i64)) -> Option<(i64, i64)> {
     let length = range.1.saturating_sub(range.0).max(MIN_WINDOW);
     let margin = length.checked_div(4).unwrap_or(0);
@@ -201,8 +206,8 @@ pub struct AxisTick {
     pub offset: i64,
 }
 
-/// Returns as many axis ticks as fit without overlapping. They are at the start offsets of files, or at round offsets if few files are
-/// visible. Axis breaks get no ticks.
+/// Returns as many axis ticks as fit without overlapping. They are at the start offsets of files,
+/// or at round offsets if few files are visible. Axis breaks get no ticks.
 pub fn ticks(scale: &Scale, starts: &[i64]) -> Vec<AxisTick> {
     let linear = scale.segments().filter(|segment| !segment.is_break);
     spaced_ticks(
@@ -227,10 +232,12 @@ fn tick_offsets(segment: &ScaleSegment, starts: &[i64]) -> Vec<i64> {
     round.filter(|at| range.contains(at)).collect()
 }
 
-/// Axis ticks are placed at the start offsets of files only if at least this many are in view. Otherwise ticks are at round offsets.
+/// Axis ticks are placed at the start offsets of files only if at least this many are in view.
+/// Otherwise ticks are at round offsets.
 const MIN_FILE_TICKS: usize = 3;
 
-/// Returns an interval of 1, 2 or 5 times a power of ten that divides `length` into about `steps` parts.
+/// Returns an interval of 1, 2 or 5 times a power of ten that divides `length` into about `steps`
+/// parts.
 pub fn round_step(length: i64, steps: f64) -> i64 {
     let least = to_float(length) / steps.max(1.0);
     let mut power: i64 = 1;
@@ -249,7 +256,8 @@ fn spaced_ticks(scale: &Scale, offsets: impl Iterator<Item = i64>) -> Vec<AxisTi
     let mut placed: Vec<AxisTick> = Vec::new();
     for offset in offsets {
         let x = scale.x(offset);
-        // A long label at the right end is drawn left of its tick instead of centred on it, so it needs more space.
+        // A long label at the right end is drawn left of its tick instead of centred on it, so it
+        // needs more space.
         let is_pushed = x > scale.width - TICK_SPACE && offset >= LONG_NUMBER;
         let space = TICK_SPACE * if is_pushed { 1.5 } else { 1.0 };
         let free = placed.last().is_none_or(|last| x - last.x >= space);

@@ -1,5 +1,6 @@
-//! Virtual scrolling: only the visible rows of a table are in the DOM. A browser cannot scroll through more than about ten million pixels,
-//! so in a taller table one pixel of scrolling stands for several rows.
+//! Virtual scrolling: only the visible rows of a table are in the DOM. A browser cannot scroll
+//! through more than about ten million pixels, so in a taller table one pixel of scrolling stands
+//! for several rows.
 
 use super::scale::to_float;
 use crate::decode::num::{long_of, u64_of};
@@ -18,8 +19,9 @@ pub struct VisibleRows {
 }
 
 impl VisibleRows {
-    /// Extends the range by the rows that the next `frames` frames will need at the current scroll speed. `previous_first` is the first row
-    /// of the previous frame. No rows are added after a long jump, because a jump does not show the scroll speed.
+    /// Extends the range by the rows that the next `frames` frames will need at the current scroll
+    /// speed. `previous_first` is the first row of the previous frame. No rows are added after a
+    /// long jump, because a jump does not show the scroll speed.
     fn with_prefetch(self, previous_first: u64, frames: u64) -> Self {
         let by = self.first.abs_diff(previous_first);
         let ahead = if by <= self.count.saturating_mul(3) {
@@ -46,12 +48,15 @@ impl VisibleRows {
 
 /// The maximum height of a table in pixels.
 const MAX_TABLE_HEIGHT: f64 = 8_000_000.0;
-/// The number of extra rows that are rendered on each side of the viewport, so that a small scroll shows no gap.
+/// The number of extra rows that are rendered on each side of the viewport, so that a small scroll
+/// shows no gap.
 const OVERSCAN_ROWS: u64 = 2;
-/// The maximum number of rows in a viewport. Without this limit, a viewport that grows with its contents would render every row.
+/// The maximum number of rows in a viewport. Without this limit, a viewport that grows with its
+/// contents would render every row.
 const MAX_VISIBLE_ROWS: u64 = 200;
 
-/// Returns the rows to render at a scroll position. `height` is the height of the viewport in pixels.
+/// Returns the rows to render at a scroll position. `height` is the height of the viewport in
+/// pixels.
 #[expect(
     clippy::as_conversions,
     reason = "pixels are floats; a row number above 2^53 would need a table of petabytes"
@@ -90,7 +95,8 @@ pub fn visible_rows(rows: u64, row_height: f64, scroll_top: f64, height: f64) ->
     }
 }
 
-/// Returns the first visible row when the table is scrolled to its end, so that the last row is fully visible despite the header.
+/// Returns the first visible row when the table is scrolled to its end, so that the last row is
+/// fully visible despite the header.
 fn last_top_row(rows: u64, row_height: f64, height: f64) -> f64 {
     (to_float(long_of(rows)) - (height / row_height).floor() + 3.0).max(1.0)
 }
@@ -110,8 +116,9 @@ pub fn scroll_top_for(row: u64, rows: u64, row_height: f64, height: f64) -> f64 
     ((row as f64 - on_screen / 3.0).max(0.0) / last).min(1.0) * (MAX_TABLE_HEIGHT - height)
 }
 
-/// Reduces a mouse wheel movement in a table that exceeds the maximum height. In such a table one pixel stands for several rows, so an
-/// unreduced movement would skip rows. Returns `None` for any other table.
+/// Reduces a mouse wheel movement in a table that exceeds the maximum height. In such a table one
+/// pixel stands for several rows, so an unreduced movement would skip rows. Returns `None` for any
+/// other table.
 pub fn scaled_wheel_delta(rows: u64, row_height: f64, pixels: f64) -> Option<f64> {
     let tall = to_float(long_of(rows)) * row_height;
     (tall > MAX_TABLE_HEIGHT).then(|| {
@@ -137,8 +144,9 @@ pub struct RowCache<R> {
     is_waiting: bool,
     /// The first row of the previously rendered range.
     previous_first: u64,
-    /// The signed sum of all scroll jumps, in rows. The method `key` subtracts this sum from a row's number, so that the rows shown after a
-    /// jump get the same keys as before and reuse the existing DOM elements.
+    /// The signed sum of all scroll jumps, in rows. The method `key` subtracts this sum from a
+    /// row's number, so that the rows shown after a jump get the same keys as before and reuse the
+    /// existing DOM elements.
     rows_jumped: u64,
 }
 
@@ -156,8 +164,9 @@ impl<R> Default for RowCache<R> {
 }
 
 impl<R> RowCache<R> {
-    /// Returns the first row and the count to request so that `slice` can be rendered. Only one request is pending at a time. A request
-    /// that returned too few rows is not repeated, because it would get the same reply forever.
+    /// Returns the first row and the count to request so that `slice` can be rendered. Only one
+    /// request is pending at a time. A request that returned too few rows is not repeated, because
+    /// it would get the same reply forever.
     pub fn next_range_to_request(&mut self, slice: VisibleRows) -> Option<(u64, u64)> {
         let previous_first = std::mem::replace(&mut self.previous_first, slice.first);
         if slice.first.abs_diff(previous_first) > slice.count / 2 {
@@ -166,7 +175,8 @@ impl<R> RowCache<R> {
                 .wrapping_add(slice.first)
                 .wrapping_sub(previous_first);
         }
-        // Prefetch in the direction of scrolling, and far enough that not every frame needs a request.
+        // Prefetch in the direction of scrolling, and far enough that not every frame needs a
+        // request.
         let is_loaded = self.has(slice.with_prefetch(previous_first, 2));
         let ahead = slice.with_prefetch(previous_first, 6);
         let request = (ahead.first, ahead.count);
@@ -178,8 +188,8 @@ impl<R> RowCache<R> {
         self.last_request
     }
 
-    /// Returns the DOM key of a row. A row keeps its element while it scrolls. After a jump the existing elements are reused for the new
-    /// rows, which is cheaper than creating elements.
+    /// Returns the DOM key of a row. A row keeps its element while it scrolls. After a jump the
+    /// existing elements are reused for the new rows, which is cheaper than creating elements.
     pub fn key(&self, number: u64) -> u64 {
         number.wrapping_sub(self.rows_jumped)
     }

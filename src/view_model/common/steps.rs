@@ -1,4 +1,5 @@
-//! The list of recovery steps: the text and colour of each step, and the groups into which repetitive steps are collapsed.
+//! The list of recovery steps: the text and colour of each step, and the groups into which
+//! repetitive steps are collapsed.
 
 use crate::language::{Language, Sentence, sentence};
 use crate::recovery::replay::rule::{Phase, StepKind};
@@ -14,7 +15,8 @@ pub enum StepRow {
     Step {
         number: u32,
     },
-    /// The steps from `first` to `last` as one row. If the group is open, each of them also follows in its own row.
+    /// The steps from `first` to `last` as one row. If the group is open, each of them also follows
+    /// in its own row.
     Group {
         first: u32,
         last: u32,
@@ -23,8 +25,8 @@ pub enum StepRow {
 }
 
 impl StepRow {
-    /// Returns the number of the recovery step that a click on this row selects. A collapsed group selects its last step, to show the state
-    /// after the group.
+    /// Returns the number of the recovery step that a click on this row selects. A collapsed group
+    /// selects its last step, to show the state after the group.
     pub fn selected_step(&self) -> u32 {
         match self {
             Self::Step { number } => *number,
@@ -35,7 +37,8 @@ impl StepRow {
         }
     }
 
-    /// Returns true if this row represents the step. An open group represents none, because its steps have their own rows.
+    /// Returns true if this row represents the step. An open group represents none, because its
+    /// steps have their own rows.
     pub fn contains_step(&self, step: u32) -> bool {
         match self {
             Self::Step { number } => *number == step,
@@ -57,10 +60,12 @@ pub fn row_index_of(rows: &[StepRow], step: u32) -> Option<usize> {
 
 /// The maximum number of step rows that are rendered at once.
 const MAX_RENDERED_ROWS: usize = 160;
-/// The number of rows to render on each side of the selected step in a long list. It is small, so that a jump takes only one frame.
+/// The number of rows to render on each side of the selected step in a long list. It is small, so
+/// that a jump takes only one frame.
 const NEARBY_ROWS: usize = 8;
 
-/// Returns the range of rows to render. The current `window` is kept as long as the selected row `at` is well inside it.
+/// Returns the range of rows to render. The current `window` is kept as long as the selected row
+/// `at` is well inside it.
 pub fn window_around(window: &Range<usize>, at: usize, rows: usize) -> Range<usize> {
     if rows <= MAX_RENDERED_ROWS {
         return 0..rows;
@@ -74,7 +79,8 @@ pub fn window_around(window: &Range<usize>, at: usize, rows: usize) -> Range<usi
     }
 }
 
-/// Extends a window by `by` rows, backwards if that is negative. Rows beyond the limit are removed at the other end.
+/// Extends a window by `by` rows, backwards if that is negative. Rows beyond the limit are removed
+/// at the other end.
 pub fn extend_rendered_rows(window: &Range<usize>, by: isize, rows: usize) -> Range<usize> {
     if by < 0 {
         let start = window.start.saturating_add_signed(by);
@@ -87,8 +93,8 @@ pub fn extend_rendered_rows(window: &Range<usize>, by: isize, rows: usize) -> Ra
 
 /// The minimum number of consecutive steps that the list collapses into a group.
 const MIN_GROUP_STEPS: usize = 3;
-/// The maximum number of different recovery rules among the steps that the list collapses into one row. The recovery of consume queues, for
-/// example, repeats three steps for each queue.
+/// The maximum number of different recovery rules among the steps that the list collapses into one
+/// row. The recovery of consume queues, for example, repeats three steps for each queue.
 const MAX_GROUP_RULES: usize = 4;
 
 /// Consecutive repetitive steps that the list collapses into one row.
@@ -96,12 +102,14 @@ const MAX_GROUP_RULES: usize = 4;
 pub struct StepGroup {
     pub first: u32,
     pub last: u32,
-    /// True if all steps of the group apply the same recovery rule, and false if a few rules alternate.
+    /// True if all steps of the group apply the same recovery rule, and false if a few rules
+    /// alternate.
     pub is_one_rule: bool,
 }
 
-/// Finds the sequences of repetitive recovery steps that the list collapses into one row each, in order and without overlap. The step
-/// `deciding`, which decides the verdict, is never part of a group.
+/// Finds the sequences of repetitive recovery steps that the list collapses into one row each, in
+/// order and without overlap. The step `deciding`, which decides the verdict, is never part of a
+/// group.
 pub fn find_repetitive_step_groups(trace: &Trace, deciding: u32) -> Vec<StepGroup> {
     find_groups_among(&trace.steps, deciding)
 }
@@ -127,8 +135,9 @@ pub(crate) fn find_groups_among(steps: &[Step], deciding: u32) -> Vec<StepGroup>
     output
 }
 
-/// Returns how many steps at the start of `steps` can be collapsed into one row. They must all apply the same recovery rule, or alternate
-/// between a few rules that only observe, accept or choose.
+/// Returns how many steps at the start of `steps` can be collapsed into one row. They must all
+/// apply the same recovery rule, or alternate between a few rules that only observe, accept or
+/// choose.
 fn leading_step_group_length(steps: &[Step], deciding: u32) -> usize {
     let Some(first) = steps.first() else { return 0 };
     let mut rules: Vec<&str> = Vec::new();
@@ -148,8 +157,8 @@ fn leading_step_group_length(steps: &[Step], deciding: u32) -> usize {
             break;
         }
         len = len.saturating_add(1);
-        // A group that mixes recovery rules is only collapsed if it has at least three steps per rule. Fewer steps are easier to read one
-        // by one.
+        // A group that mixes recovery rules is only collapsed if it has at least three steps per
+        // rule. Fewer steps are easier to read one by one.
         let least = if rules.len() == 1 {
             MIN_GROUP_STEPS
         } else {
@@ -214,8 +223,8 @@ pub fn step(trace: &Trace, number: u32) -> Option<&Step> {
     trace.steps.get(at)
 }
 
-/// Returns the colour of a step. Even the scan of a healthy log ends with a rejected record, so a rejection during the scan is only
-/// coloured as damage if data is truncated.
+/// Returns the colour of a step. Even the scan of a healthy log ends with a rejected record, so a
+/// rejection during the scan is only coloured as damage if data is truncated.
 pub fn tone(outcome: &Outcome, step: &Step) -> Tone {
     let ledger = &outcome.ledger;
     let cut = ledger.cut_readable.bytes > 0 || ledger.cut_unreadable.bytes > 0;
@@ -250,7 +259,8 @@ pub fn sentence(step: &Step, language: Language) -> Sentence {
     sentence.then(language.sentence("steps.times", &times))
 }
 
-/// Returns a sentence that names the broker's bug report for a recovery rule, if the simulated release still has that bug.
+/// Returns a sentence that names the broker's bug report for a recovery rule, if the simulated
+/// release still has that bug.
 pub fn describe_known_bug(outcome: &Outcome, rule: &str, language: Language) -> Option<Sentence> {
     let fault = outcome.rules.get(rule)?.fault_of(&outcome.broker.release)?;
     let facts =
@@ -258,8 +268,9 @@ pub fn describe_known_bug(outcome: &Outcome, rule: &str, language: Language) -> 
     Some(language.sentence("rule.fault", &facts))
 }
 
-/// Describes a recovery rule that applied many times within one step. Only the count was recorded, so a text with placeholders cannot be
-/// filled. Returns the first of the texts `tally.<id>` and `rule.<id>` that has no placeholders, or else the rule's ID.
+/// Describes a recovery rule that applied many times within one step. Only the count was recorded,
+/// so a text with placeholders cannot be filled. Returns the first of the texts `tally.<id>` and
+/// `rule.<id>` that has no placeholders, or else the rule's ID.
 pub fn tally_sentence(rule: &str, language: Language) -> Sentence {
     let keys = [format!("tally.{rule}"), format!("rule.{rule}")];
     let slotless = keys
@@ -294,8 +305,8 @@ pub fn group_sentence(trace: &Trace, step_group: &StepGroup, language: Language)
     language.sentence(phase_key("run.phase", head.phase), &facts)
 }
 
-/// Returns the text key for a phase of startup. If `group` is `run.phase`, the text labels a collapsed group of the phase's steps.
-/// Otherwise the text is the name of the phase.
+/// Returns the text key for a phase of startup. If `group` is `run.phase`, the text labels a
+/// collapsed group of the phase's steps. Otherwise the text is the name of the phase.
 pub fn phase_key(group: &str, phase: Phase) -> &'static str {
     match (group, phase) {
         ("run.phase", Phase::Load) => "run.phase.load",

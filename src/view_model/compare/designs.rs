@@ -1,11 +1,14 @@
-//! Compares the designs of RocketMQ and Kafka. Both brokers store the same sequence of purchase orders and suffer the same fault. The
-//! page shows what each recovery does and which orders survive.
+//! Compares the designs of RocketMQ and Kafka. Both brokers store the same sequence of purchase
+//! orders and suffer the same fault. The page shows what each recovery does and which orders
+//! survive.
 //!
-//! Each [`DesignQuestion`] is one row of the comparison. A recovery rule answers a question if a text with the key
-//! `designs.<question>.<rule>` exists. An answer therefore appears only if recovery applied that rule. It takes its numbers from the rule's
-//! step and from the [`DesignComparisonColumn`], and links to the step.
+//! Each [`DesignQuestion`] is one row of the comparison. A recovery rule answers a question if a
+//! text with the key `designs.<question>.<rule>` exists. An answer therefore appears only if
+//! recovery applied that rule. It takes its numbers from the rule's step and from the
+//! [`DesignComparisonColumn`], and links to the step.
 //!
-//! The `Designs` program in each broker's test harness wrote the stores, and `build/site/lessons.rs` packs them for the page.
+//! The `Designs` program in each broker's test harness wrote the stores, and
+//! `build/site/lessons.rs` packs them for the page.
 
 use crate::facts;
 use crate::language::{Language, Sentence};
@@ -18,7 +21,8 @@ use std::collections::BTreeMap;
 /// The releases that wrote the stores, in the order of the columns.
 pub const RELEASES: [&str; 2] = ["rocketmq-4.9.3", "kafka-3.9.2"];
 
-/// The fault that is applied to both a RocketMQ and a Kafka store, to compare how the two brokers recover.
+/// The fault that is applied to both a RocketMQ and a Kafka store, to compare how the two brokers
+/// recover.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum FaultScenario {
     /// The power failed while the last purchase order was being written.
@@ -90,7 +94,8 @@ impl DesignQuestion {
         }
     }
 
-    /// Returns the question that a URL selects by its number, counting from 1. For `None`, the page shows the answers to all questions.
+    /// Returns the question that a URL selects by its number, counting from 1. For `None`, the page
+    /// shows the answers to all questions.
     pub fn from_number(number: Option<u32>) -> Option<Self> {
         let at = usize::try_from(number?.checked_sub(1)?).ok()?;
         Self::ALL.get(at).copied()
@@ -105,12 +110,13 @@ pub struct DesignAnswer {
     pub step: u32,
 }
 
-/// One broker's column in the comparison. Each message is a purchase order, and an order's number, counting from 0, is its offset in the
-/// store's only queue or partition.
+/// One broker's column in the comparison. Each message is a purchase order, and an order's number,
+/// counting from 0, is its offset in the store's only queue or partition.
 #[derive(Clone, Debug, PartialEq)]
 pub struct DesignComparisonColumn {
     pub outcome: Outcome,
-    /// The offset of the first message that recovery read. Each message in the sample store is one purchase order.
+    /// The offset of the first message that recovery read. Each message in the sample store is one
+    /// purchase order.
     read_from: i64,
     /// The offset that the next message will get after recovery.
     next: i64,
@@ -149,7 +155,8 @@ impl DesignComparisonColumn {
         last.map_or(self.next, |last| self.next.max(last.saturating_add(1)))
     }
 
-    /// Returns how many messages the page shows as surviving at the question `by`. The page reveals the losses one question at a time.
+    /// Returns how many messages the page shows as surviving at the question `by`. The page reveals
+    /// the losses one question at a time.
     pub fn surviving_order_count(&self, by: DesignQuestion) -> i64 {
         let lost = self
             .lost
@@ -159,8 +166,8 @@ impl DesignComparisonColumn {
         self.sent().saturating_sub(lost)
     }
 
-    /// Returns the colour of each message as (colour, count) pairs. The page explains recovery one question at a time, and `by` is the
-    /// current one.
+    /// Returns the colour of each message as (colour, count) pairs. The page explains recovery one
+    /// question at a time, and `by` is the current one.
     pub fn row(&self, by: DesignQuestion) -> Vec<(Tone, u32)> {
         let mut row: Vec<(Tone, u32)> = Vec::new();
         for order in 0..self.sent() {
@@ -192,7 +199,8 @@ impl DesignComparisonColumn {
         let mut steps: Vec<&Step> = Vec::new();
         for step in &self.outcome.trace.steps {
             if language.find(&key(step)).is_some() {
-                // If several steps apply the same recovery rule, only the last of them is described.
+                // If several steps apply the same recovery rule, only the last of them is
+                // described.
                 steps.retain(|earlier| earlier.rule != step.rule);
                 steps.push(step);
             }
@@ -206,8 +214,8 @@ impl DesignComparisonColumn {
         })
     }
 
-    /// Returns the values for the placeholders in an answer's text: the values recorded by all steps up to `step`, and the totals of the
-    /// recovery.
+    /// Returns the values for the placeholders in an answer's text: the values recorded by all
+    /// steps up to `step`, and the totals of the recovery.
     fn template_values_up_to_step(&self, step: &Step) -> Facts {
         let with = |fates: fn(LossFate) -> bool| {
             let fates = self.lost.values().filter(|fate| fates(**fate));
@@ -240,8 +248,8 @@ impl DesignComparisonColumn {
     }
 }
 
-/// Returns the question of the RocketMQ and Kafka comparison whose answer first shows this kind of loss. A loss other than truncation only
-/// becomes visible when consumers read.
+/// Returns the question of the RocketMQ and Kafka comparison whose answer first shows this kind of
+/// loss. A loss other than truncation only becomes visible when consumers read.
 fn question_that_reveals_loss(fate: LossFate) -> DesignQuestion {
     match fate {
         LossFate::Cut => DesignQuestion::Cut,

@@ -1,4 +1,5 @@
-//! Describes the comparison of two replicas: what is lost if either one takes over, and which one should.
+//! Describes the comparison of two replicas: what is lost if either one takes over, and which one
+//! should.
 
 use crate::contents::node_pair::{FailoverResult, NodePairComparison, SlaveTruncationAction};
 use crate::contents::rows::Explanation;
@@ -7,11 +8,12 @@ use crate::language::{Language, Sentence};
 use crate::recovery::{Fact, Facts};
 use crate::view_model::results::consumer_offsets;
 
-/// The suffix for the name of a store that `storescope open` serves. The suffix distinguishes a served store from a local folder of the
-/// same name.
+/// The suffix for the name of a store that `storescope open` serves. The suffix distinguishes a
+/// served store from a local folder of the same name.
 pub const SERVED_STORE_SUFFIX: &str = " (storescope open)";
 
-/// Describes the cost of continuing with each node, and then gives the advice. `names` are the display names of the two nodes.
+/// Describes the cost of continuing with each node, and then gives the advice. `names` are the
+/// display names of the two nodes.
 pub fn sentences(pair: &NodePairComparison, names: [&str; 2], language: Language) -> Vec<Sentence> {
     let [left, right] = names;
     let followers = [(&pair.left, (left, right)), (&pair.right, (right, left))];
@@ -39,7 +41,8 @@ pub fn explain_why_not_comparable(why: &Explanation, language: Language) -> Stri
     language.plain(&format!("nodes.{}", why.id), &why.facts)
 }
 
-/// Returns the comparison as lines for a terminal, followed by every queue and consumer group that differs.
+/// Returns the comparison as lines for a terminal, followed by every queue and consumer group that
+/// differs.
 pub fn lines(pair: &NodePairComparison, names: [&str; 2], language: Language) -> Vec<String> {
     let output = sentences(pair, names, language);
     let output = output.iter().map(Sentence::to_string);
@@ -91,7 +94,8 @@ fn describe_takeover_cost(
     sentence
 }
 
-/// Describes what the second node in `names` loses from its log by following the first node, or why it cannot follow.
+/// Describes what the second node in `names` loses from its log by following the first node, or why
+/// it cannot follow.
 fn describe_cost_of_following(
     follower: SlaveTruncationAction,
     names: (&str, &str),
@@ -133,7 +137,8 @@ fn advise_takeover(
     if pair.forked() > 0 || pair.left.lost > 0 && pair.right.lost > 0 {
         return say("nodes.both-written", (left, right));
     }
-    // Prefer a node that has all the messages and consumer offsets of the other node. Otherwise choose the one with the longer log.
+    // Prefer a node that has all the messages and consumer offsets of the other node. Otherwise
+    // choose the one with the longer log.
     let stores = sides.iter().filter(|(one, ..)| !one.is_file);
     if let Some((_, _, names)) = stores.clone().find(|(one, ..)| one.has_all()) {
         return say("nodes.take", *names);

@@ -1,4 +1,5 @@
-//! The short labels (chips) next to the verdict that say whether other broker releases would recover the store differently.
+//! The short labels (chips) next to the verdict that say whether other broker releases would
+//! recover the store differently.
 
 use super::side_by_side::describe_main_difference;
 use crate::facts;
@@ -8,7 +9,8 @@ use crate::recovery::result::difference::ComparedVerdictField;
 use crate::recovery::versions::release::VersionSource;
 use crate::view_model::Tone;
 
-/// A group of releases that recover identically, with the differences between their verdict and the one that is shown.
+/// A group of releases that recover identically, with the differences between their verdict and the
+/// one that is shown.
 #[derive(Clone, Copy, Debug)]
 pub struct ReleaseDifferences<'o> {
     /// The versions, such as `4.9.3`.
@@ -22,7 +24,8 @@ pub struct ReleaseChip {
     pub text: Sentence,
     pub tone: Tone,
     pub is_same: bool,
-    /// A version such as `4.9.3`. A click on the label compares this version's recovery with the recovery that is shown.
+    /// A version such as `4.9.3`. A click on the label compares this version's recovery with the
+    /// recovery that is shown.
     pub release: String,
 }
 
@@ -37,8 +40,9 @@ pub struct ReleaseOption {
     pub what: String,
 }
 
-/// Returns the releases that the user can choose from, or none if the user already gave a release or the result does not depend on the
-/// release. No release newer than the assumed one is offered, because the assumed release is the newest that fits the files.
+/// Returns the releases that the user can choose from, or none if the user already gave a release
+/// or the result does not depend on the release. No release newer than the assumed one is offered,
+/// because the assumed release is the newest that fits the files.
 pub fn release_options(
     outcome: &Outcome,
     release_groups: &[Vec<String>],
@@ -82,8 +86,8 @@ pub fn release_options(
     offered.iter().map(option).collect()
 }
 
-/// Returns true if a difference justifies asking the user for the release. A difference only in how much of a healthy log is read is too
-/// minor to ask about.
+/// Returns true if a difference justifies asking the user for the release. A difference only in how
+/// much of a healthy log is read is too minor to ask about.
 fn justifies_asking_for_release(differs: &ComparedVerdictField) -> bool {
     const READ_TOTALS: [&str; 4] = ["blank", "kept", "unread", "unwritten"];
     !matches!(differs, ComparedVerdictField::Ledger { part, .. } if READ_TOTALS.contains(&part.as_str()))
@@ -95,7 +99,8 @@ pub fn is_simulated_with_any_release(outcome: &Outcome, releases: &[String]) -> 
     releases.contains(broker.rules_of.as_ref().unwrap_or(&broker.release))
 }
 
-/// Returns one label (chip) for each verdict that other releases would reach. If all releases agree, returns one chip that says so.
+/// Returns one label (chip) for each verdict that other releases would reach. If all releases
+/// agree, returns one chip that says so.
 pub fn chips<'o>(
     outcome: &Outcome,
     release_groups: &'o [Vec<String>],
@@ -155,7 +160,8 @@ fn release_difference_label(
     }
 }
 
-/// Formats the chosen versions as ranges: `4.9–5.1, 5.5`. The patch number is left out if every patch of that minor version is chosen.
+/// Formats the chosen versions as ranges: `4.9–5.1, 5.5`. The patch number is left out if every
+/// patch of that minor version is chosen.
 fn format_version_ranges(all: &[&String], is_chosen: impl Fn(&String) -> bool) -> String {
     let short = |name: &'_ str| {
         let mut of_line = all
@@ -218,7 +224,8 @@ mod tests {
         }]
     }
 
-    /// Returns the release labels (chips) for a recovery with 4.9.3, given the differences of the three other groups of releases.
+    /// Returns the release labels (chips) for a recovery with 4.9.3, given the differences of the
+    /// three other groups of releases.
     fn chip_texts(differs: [&[ComparedVerdictField]; 3]) -> Vec<(String, String)> {
         let mut outcome = fixture::crashed_outcome();
         "4.9.3".clone_into(&mut outcome.broker.release);

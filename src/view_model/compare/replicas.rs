@@ -16,8 +16,8 @@ pub struct ReplicaAdvice {
     pub headline: Sentence,
     /// What to do, in this order.
     pub steps: Vec<Sentence>,
-    /// The index of the node that should become the leader. `None` unless all logs that differ between the replicas have the same best
-    /// leader.
+    /// The index of the node that should become the leader. `None` unless all logs that differ
+    /// between the replicas have the same best leader.
     pub leader: Option<usize>,
 }
 
@@ -207,8 +207,8 @@ impl AdviceWriter<'_> {
         steps
     }
 
-    /// Returns the localized text for `key`, filled with `facts`. For Kafka nodes, the text `<key>.partitions` is used instead if it
-    /// exists.
+    /// Returns the localized text for `key`, filled with `facts`. For Kafka nodes, the text
+    /// `<key>.partitions` is used instead if it exists.
     fn broker_sentence(&self, key: &str, facts: &Facts) -> Sentence {
         let variant = format!("{key}.partitions");
         let has_variant = self.comparison.has_partitions && self.language.find(&variant).is_some();
@@ -264,7 +264,8 @@ impl AdviceWriter<'_> {
         steps
     }
 
-    /// Returns one instruction for each node that would lose messages by following the leader: export those messages first.
+    /// Returns one instruction for each node that would lose messages by following the leader:
+    /// export those messages first.
     fn export_advice_for_diverged_nodes(&self, log: &ComparedLog) -> Vec<Sentence> {
         let forks = log
             .nodes
@@ -292,7 +293,8 @@ impl AdviceWriter<'_> {
         forks.filter_map(export).collect()
     }
 
-    /// Finds the copies of logs that meet `condition`, groups them by node and leader, and returns one sentence for each group.
+    /// Finds the copies of logs that meet `condition`, groups them by node and leader, and returns
+    /// one sentence for each group.
     fn sentences_by_node_and_leader(
         &self,
         key: &str,

@@ -1,4 +1,5 @@
-//! Describes the comparison of two recoveries: the results that differ, and the steps at which the recoveries diverge.
+//! Describes the comparison of two recoveries: the results that differ, and the steps at which the
+//! recoveries diverge.
 
 use crate::contents::log_pair::{EntryTotals, LogComparison};
 use crate::facts;
@@ -14,7 +15,8 @@ use crate::view_model::common::steps;
 use crate::view_model::results::verdict::{self, Amounts};
 use serde::{Deserialize, Serialize};
 
-/// One value that is compared between two recoveries: its label, and its text for the left and the right recovery.
+/// One value that is compared between two recoveries: its label, and its text for the left and the
+/// right recovery.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ComparedValue {
     pub label: String,
@@ -151,8 +153,9 @@ fn amount_text(amount: Amount, language: Language) -> String {
     language.plain(key, &facts)
 }
 
-/// Describes how other broker releases that could have written the store would recover it. One sentence lists the releases with the same
-/// verdict, and each group of releases with a different verdict gets its own sentence.
+/// Describes how other broker releases that could have written the store would recover it. One
+/// sentence lists the releases with the same verdict, and each group of releases with a different
+/// verdict gets its own sentence.
 pub fn describe_other_releases(outcome: &Outcome, language: Language) -> Vec<Sentence> {
     let (same, other): (Vec<_>, Vec<_>) = outcome
         .candidates
@@ -203,7 +206,8 @@ pub fn describe_main_difference(
     Some(language.plain("differs.and-more", &facts! { what = what, n = more }))
 }
 
-/// Ranks a difference by importance, with 0 as the highest: first whether the broker starts, then what is lost, then what is rebuilt.
+/// Ranks a difference by importance, with 0 as the highest: first whether the broker starts, then
+/// what is lost, then what is rebuilt.
 pub(crate) fn importance_rank(differs: &ComparedVerdictField) -> u8 {
     match differs {
         ComparedVerdictField::End { .. } => 0,
@@ -236,7 +240,8 @@ fn describe_difference(differs: &ComparedVerdictField, language: Language) -> St
 pub struct DivergentStep {
     pub left: Option<Step>,
     pub right: Option<Step>,
-    /// The recovery rule that the left step applies, with its source reference. Without a left step, this is the right step's rule.
+    /// The recovery rule that the left step applies, with its source reference. Without a left
+    /// step, this is the right step's rule.
     pub rule: Option<RuleCitation>,
 }
 
@@ -257,8 +262,8 @@ pub fn divergent_steps<'o>(
             StepAlignment::Left { left } => (ours(left), None),
             StepAlignment::Right { right } => (None, theirs(right)),
         };
-        // Skip a pair of steps that would read the same to the user. If the two differ in a way that matters, later steps will differ
-        // visibly.
+        // Skip a pair of steps that would read the same to the user. If the two differ in a way
+        // that matters, later steps will differ visibly.
         let words = |step: &Option<Step>| {
             step.as_ref()
                 .map(|step| steps::sentence(step, Language::English))
@@ -276,12 +281,14 @@ pub fn divergent_steps<'o>(
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct RecoveryComparison {
-    /// The second outcome without its steps, files and partitions, and with only the findings that its headline uses.
+    /// The second outcome without its steps, files and partitions, and with only the findings that
+    /// its headline uses.
     pub outcome: Outcome,
     pub amounts: Amounts,
     /// The differences between the verdicts. The first recovery is the left side.
     pub differs: Vec<ComparedVerdictField>,
-    /// The first steps at which the recoveries diverge. Their `changes` are cleared, because the comparison does not show them.
+    /// The first steps at which the recoveries diverge. Their `changes` are cleared, because the
+    /// comparison does not show them.
     pub parted: Vec<DivergentStep>,
     /// The total number of divergent steps, including those that `parted` leaves out.
     pub all_parted: i64,
@@ -291,7 +298,8 @@ pub struct RecoveryComparison {
 const MAX_DIVERGENT_STEPS: usize = 400;
 
 impl RecoveryComparison {
-    /// Compares `other` with `first`, and discards the parts of `other` that the comparison does not show.
+    /// Compares `other` with `first`, and discards the parts of `other` that the comparison does
+    /// not show.
     pub fn new(first: &Outcome, mut other: Outcome) -> Self {
         let difference = difference::difference(first, &other);
         let mut all: Vec<DivergentStep> = divergent_steps(&difference, first, &other).collect();
@@ -328,7 +336,8 @@ impl RecoveryComparison {
     }
 }
 
-/// Returns the comparison for a terminal: the differing results, then the divergent steps, marked `<` for left and `>` for right.
+/// Returns the comparison for a terminal: the differing results, then the divergent steps, marked
+/// `<` for left and `>` for right.
 pub fn terminal_lines(
     difference: &OutcomeDifference,
     left: &Outcome,
@@ -382,7 +391,8 @@ pub fn describe_rule_releases(rule: &RuleCitation, family: &str, language: Langu
     language.plain(key, &facts)
 }
 
-/// Returns a short citation of a recovery rule: its range of releases and its method in the broker's source.
+/// Returns a short citation of a recovery rule: its range of releases and its method in the
+/// broker's source.
 fn rule_citation(rule: &RuleCitation) -> String {
     let until = rule.until.as_ref();
     let until = until.map_or(String::new(), |until| format!(" to {until}"));

@@ -1,5 +1,5 @@
-//! Chooses the ranges of the commit log that the diagram compresses into axis breaks, so that the part that recovery
-//! works on fills the width.
+//! Chooses the ranges of the commit log that the diagram compresses into axis breaks, so that the
+//! part that recovery works on fills the width.
 
 use crate::contents::loss_map::LossMap;
 use crate::recovery::Outcome;
@@ -9,8 +9,9 @@ use crate::view_model::common::scale::MAX_BREAKS;
 use crate::view_model::layout::timeline::{self, TimelineLayout};
 use std::cmp::Reverse;
 
-/// The size from which a gap (a part of the log that recovery does not touch) counts as large. A smaller gap is only compressed on the axis
-/// if it is over [`SMALL_GAP_FACTOR`] times as long as the data that recovery touches. Small stores therefore keep a linear axis.
+/// The size from which a gap (a part of the log that recovery does not touch) counts as large. A
+/// smaller gap is only compressed on the axis if it is over [`SMALL_GAP_FACTOR`] times as long as
+/// the data that recovery touches. Small stores therefore keep a linear axis.
 const LARGE_GAP_BYTES: i64 = 1 << 20;
 const SMALL_GAP_FACTOR: i64 = 10;
 

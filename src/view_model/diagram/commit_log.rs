@@ -1,4 +1,5 @@
-//! The result diagram of a broker with one commit log: the log, its topics and its index on one offset axis.
+//! The result diagram of a broker with one commit log: the log, its topics and its index on one
+//! offset axis.
 
 use super::frame::{self, LOG_BAND};
 use super::log_row::{
@@ -147,7 +148,8 @@ fn topic_row(
         .with_children(row.lost_count_label(width, track.band))
 }
 
-/// Returns the store times of the first and last known message. Times between them could only be estimated.
+/// Returns the store times of the first and last known message. Times between them could only be
+/// estimated.
 fn first_and_last_time(input: &DiagramInput<'_>, log: &RowGeometry) -> Vec<ClockTick> {
     let clock = &input.outcome.map.clock;
     let last = clock.last().max(input.data.losses.last_time.as_ref());
@@ -173,7 +175,8 @@ pub(super) fn index_row(timeline: &Timeline, track: &RowGeometry) -> Option<Elem
     Some(group("index", [name]).with_children(bars))
 }
 
-/// Writes how many entries recovery has rebuilt and truncated in the state `now`: beside the heading of the queues, and on the index row.
+/// Writes how many entries recovery has rebuilt and truncated in the state `now`: beside the
+/// heading of the queues, and on the index row.
 pub(super) fn entry_counts(
     input: &DiagramInput<'_>,
     now: &StoreStateAtStep,
@@ -208,8 +211,9 @@ pub(super) fn entry_counts(
     labels.into_iter().flatten().collect()
 }
 
-/// Chooses a lost range to magnify because it is too narrow to read. The first candidate is the first sequence of adjacent losses, and the
-/// second is the first range of destroyed data. Returns `None` if neither is too narrow.
+/// Chooses a lost range to magnify because it is too narrow to read. The first candidate is the
+/// first sequence of adjacent losses, and the second is the first range of destroyed data. Returns
+/// `None` if neither is too narrow.
 fn choose_loss_to_magnify(
     input: &DiagramInput<'_>,
     log: &RowGeometry,

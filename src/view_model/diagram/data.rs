@@ -1,4 +1,5 @@
-//! The data that all diagrams of a recovery share. It needs a pass over all queues or partitions, so it is computed only once.
+//! The data that all diagrams of a recovery share. It needs a pass over all queues or partitions,
+//! so it is computed only once.
 
 use super::axis::CollapsedAxis;
 use crate::contents::loss_map::LossMap;
@@ -16,7 +17,8 @@ use std::collections::BTreeMap;
 pub struct DiagramData {
     pub(super) losses: LossMap,
     pub(super) axis: CollapsedAxis,
-    /// The user's RocketMQ topics or Kafka partitions, the most affected first. Damaged internal Kafka partitions are included.
+    /// The user's RocketMQ topics or Kafka partitions, the most affected first. Damaged internal
+    /// Kafka partitions are included.
     pub(super) user: Vec<TopicOrPartition>,
     pub(super) internal: Vec<TopicOrPartition>,
 }
@@ -25,9 +27,11 @@ pub struct DiagramData {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct TopicOrPartition {
     pub name: String,
-    /// The indices of a topic's queues in `StoreStateAtStep::lanes`, which lists the log, the queues and the index files.
+    /// The indices of a topic's queues in `StoreStateAtStep::lanes`, which lists the log, the
+    /// queues and the index files.
     pub lanes: Vec<usize>,
-    /// The index of a partition in the outcome. It is `None` if only the lost records show that the partition existed.
+    /// The index of a partition in the outcome. It is `None` if only the lost records show that the
+    /// partition existed.
     pub partition: Option<usize>,
     /// The number of lost user messages.
     pub lost: u64,
@@ -85,7 +89,8 @@ impl DiagramData {
             let size = fate.map(|fate| (Reverse(fate.verdict), fate.bytes));
             Reverse((member.lost, is_affected(member), changed, entries, size))
         });
-        // Damage in one of Kafka's internal partitions is as serious as any other, so a damaged one is listed with the user partitions.
+        // Damage in one of Kafka's internal partitions is as serious as any other, so a damaged one
+        // is listed with the user partitions.
         let is_folded = |member: &TopicOrPartition| {
             is_internal_topic(&member.name) && !(has_partitions && is_affected(member))
         };
@@ -102,8 +107,8 @@ impl DiagramData {
         }
     }
 
-    /// Returns the number of user messages that each topic loses, as the diagram shows it. The user's own topics come first, and those that
-    /// lose nothing are left out.
+    /// Returns the number of user messages that each topic loses, as the diagram shows it. The
+    /// user's own topics come first, and those that lose nothing are left out.
     pub fn user_losses_by_topic(&self, outcome: &Outcome) -> Vec<(&str, u64)> {
         let mut topics: BTreeMap<&str, u64> = BTreeMap::new();
         for (name, row) in self.losses.rows.iter().filter(|(_, row)| row.user > 0) {
@@ -120,7 +125,8 @@ impl DiagramData {
         topics
     }
 
-    /// Returns a linear scale for the zoomed range `window`. Without a window, returns a scale for the entire log, with axis breaks.
+    /// Returns a linear scale for the zoomed range `window`. Without a window, returns a scale for
+    /// the entire log, with axis breaks.
     pub fn scale(&self, layout: &TimelineLayout, window: Option<(i64, i64)>, width: f64) -> Scale {
         match window {
             Some((from, to)) => Scale::new(from, to, width),
@@ -128,8 +134,8 @@ impl DiagramData {
         }
     }
 
-    /// Returns the range of log offsets that recovery verifies, truncates or loses. Zooming in starts from this range. Returns `None` if no
-    /// part of the axis is compressed.
+    /// Returns the range of log offsets that recovery verifies, truncates or loses. Zooming in
+    /// starts from this range. Returns `None` if no part of the axis is compressed.
     pub fn range_affected_by_recovery(&self) -> Option<(i64, i64)> {
         self.axis.active.filter(|_| !self.axis.breaks.is_empty())
     }

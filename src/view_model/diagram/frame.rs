@@ -1,4 +1,5 @@
-//! Draws what surrounds the commit log in a diagram: the axes, the axis breaks, and the lines for processOffset and the checkpoint.
+//! Draws what surrounds the commit log in a diagram: the axes, the axis breaks, and the lines for
+//! processOffset and the checkpoint.
 
 use super::DiagramInput;
 use super::log_row::RowGeometry;
@@ -12,13 +13,15 @@ use crate::view_model::layout::timeline::{ClockTick, Timeline};
 
 const OFFSETS_BASELINE: f64 = 11.0;
 const CLOCK_BASELINE: f64 = 25.0;
-/// The vertical position and height of the commit log's row. The label of processOffset is directly above the row.
+/// The vertical position and height of the commit log's row. The label of processOffset is directly
+/// above the row.
 pub(super) const LOG_BAND: VerticalExtent = VerticalExtent {
     y: 50.0,
     height: 32.0,
 };
 
-/// Draws the offset axis. Ticks that are closer than `spacing` pixels to the previous one are left out.
+/// Draws the offset axis. Ticks that are closer than `spacing` pixels to the previous one are left
+/// out.
 pub(super) fn offset_axis(timeline: &Timeline, track: &RowGeometry, spacing: f64) -> Element {
     let mut previous = f64::NEG_INFINITY;
     let ticks = timeline.ticks.iter().filter(|tick| {
@@ -58,7 +61,8 @@ pub(super) fn time_axis(
     Some(group("axis clock", [text("count", 0.0, CLOCK_BASELINE, name)]).with_children(ticks))
 }
 
-/// Draws each axis break (a compressed range) as a labelled box on the log, with slanted edges where it meets the rest of the axis.
+/// Draws each axis break (a compressed range) as a labelled box on the log, with slanted edges
+/// where it meets the rest of the axis.
 pub(super) fn draw_breaks(input: &DiagramInput<'_>, track: &RowGeometry) -> Vec<Element> {
     let segments = track.scale.segments().filter(|segment| segment.is_break);
     segments
@@ -115,8 +119,9 @@ fn draw_break(input: &DiagramInput<'_>, track: &RowGeometry, segment: &ScaleSegm
         ])
 }
 
-/// Draws a vertical line at processOffset down to `bottom`, labelled with its value. If recovery has not set processOffset yet, the line is
-/// dotted and its label names the step that will set the offset.
+/// Draws a vertical line at processOffset down to `bottom`, labelled with its value. If recovery
+/// has not set processOffset yet, the line is dotted and its label names the step that will set the
+/// offset.
 pub(super) fn process_offset_line(
     input: &DiagramInput<'_>,
     timeline: &Timeline,

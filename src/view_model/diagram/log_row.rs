@@ -1,4 +1,5 @@
-//! Draws rows of coloured ranges, such as the commit log with its losses, and the close-up of a range that is too narrow to see.
+//! Draws rows of coloured ranges, such as the commit log with its losses, and the close-up of a
+//! range that is too narrow to see.
 
 use super::DiagramInput;
 use super::paint::Paint;
@@ -46,8 +47,8 @@ pub(super) fn paint_over(spans: &mut Vec<PaintedRange>, top: PaintedRange) {
 
 /// Returns the commit log ranges of the lost messages in one diagram row, in drawing order.
 ///
-/// A message that is only known from a gap in its queue has no log offset. Such a message is drawn where the log has losses of the same
-/// kind.
+/// A message that is only known from a gap in its queue has no log offset. Such a message is drawn
+/// where the log has losses of the same kind.
 pub(super) fn loss_ranges(
     input: &DiagramInput<'_>,
     losses: &DiagramRowLosses,
@@ -100,8 +101,9 @@ fn estimated_loss_range(input: &DiagramInput<'_>, class: LossClass) -> (i64, i64
     likely.unwrap_or((end, end.saturating_add(1)))
 }
 
-/// Returns the losses that are painted on the commit log itself. Messages that consumers will not receive are left out, because they are
-/// scattered among healthy ones. They appear only in their topics' rows.
+/// Returns the losses that are painted on the commit log itself. Messages that consumers will not
+/// receive are left out, because they are scattered among healthy ones. They appear only in their
+/// topics' rows.
 pub(super) fn commit_log_loss_ranges(
     input: &DiagramInput<'_>,
 ) -> impl Iterator<Item = PaintedRange> + use<> {
@@ -114,7 +116,8 @@ pub(super) fn commit_log_loss_ranges(
     })
 }
 
-/// Returns the coloured ranges of the commit log after recovery, for the offsets that `scale` covers.
+/// Returns the coloured ranges of the commit log after recovery, for the offsets that `scale`
+/// covers.
 pub(super) fn painted_log_ranges(input: &DiagramInput<'_>, scale: &Scale) -> Vec<PaintedRange> {
     let pieces = input
         .ground
@@ -123,8 +126,8 @@ pub(super) fn painted_log_ranges(input: &DiagramInput<'_>, scale: &Scale) -> Vec
     let mut spans: Vec<PaintedRange> = Vec::new();
     for piece in pieces {
         let paint = Paint::from_tone(piece.tone);
-        // Merge the padding at the end of a file into the previous range if it is too narrow to see, so that it does not split a labelled
-        // bar.
+        // Merge the padding at the end of a file into the previous range if it is too narrow to
+        // see, so that it does not split a labelled bar.
         let is_invisible = paint == Paint::Unused && scale.x(piece.to) - scale.x(piece.from) < 1.0;
         match spans.last_mut() {
             Some(last) if last.to == piece.from && (last.paint == paint || is_invisible) => {
@@ -192,7 +195,8 @@ impl RowGeometry {
         }
     }
 
-    /// Returns the x coordinate and width of a span. A loss outside the scale is drawn at the nearest end, so that every loss is visible.
+    /// Returns the x coordinate and width of a span. A loss outside the scale is drawn at the
+    /// nearest end, so that every loss is visible.
     pub fn x_and_width(&self, span: &PaintedRange) -> (f64, f64) {
         let least = match span.paint {
             Paint::Loss(_) | Paint::Rebuilt => MIN_LOSS_WIDTH,
@@ -207,7 +211,8 @@ impl RowGeometry {
         span.paint.draw_bar(self.x_and_width(span), self.band)
     }
 
-    /// Draws ranges as bars, with the losses on top. Each bar gets `label` as its tooltip, and also as visible text if that fits.
+    /// Draws ranges as bars, with the losses on top. Each bar gets `label` as its tooltip, and also
+    /// as visible text if that fits.
     pub fn labelled_bars(
         &self,
         spans: &[PaintedRange],
@@ -264,7 +269,8 @@ impl CloseUp {
         )
     }
 
-    /// Draws the close-up of `spans`, with its upper edge at the y coordinate `top` and the same width as `row`.
+    /// Draws the close-up of `spans`, with its upper edge at the y coordinate `top` and the same
+    /// width as `row`.
     pub fn draw(
         &self,
         row: &RowGeometry,

@@ -45,7 +45,8 @@ pub struct Diagram {
 }
 
 impl Diagram {
-    /// Returns the fill patterns that need a legend entry, because the diagram uses them without a label.
+    /// Returns the fill patterns that need a legend entry, because the diagram uses them without a
+    /// label.
     pub fn fills_needing_legend(&self) -> Vec<Paint> {
         let has = |attribute: &str, paint: &Paint| {
             let mut all = self.elements.iter().flat_map(Element::descendants);

@@ -1,4 +1,5 @@
-//! The overview strip: the entire log after recovery in one thin row, on which the page marks the zoomed range.
+//! The overview strip: the entire log after recovery in one thin row, on which the page marks the
+//! zoomed range.
 
 use super::log_row::{PaintedRange, RowGeometry, painted_log_ranges};
 use super::steps::{NAMES_WIDTH, step_diagram_scale};
@@ -21,7 +22,8 @@ pub fn draw(input: &DiagramInput<'_>, width: f64) -> Diagram {
         band: BAND,
     };
     let mut spans = painted_log_ranges(input, &row.scale);
-    // A store can have thousands of files, so a range that is too narrow to see is drawn as part of the previous one.
+    // A store can have thousands of files, so a range that is too narrow to see is drawn as part of
+    // the previous one.
     spans.dedup_by(|next: &mut PaintedRange, last: &mut PaintedRange| {
         let is_narrow = row.x(next.to) - row.x(last.to) < 1.0 && !next.paint.is_loss();
         let is_merged = !last.paint.is_loss() && (is_narrow || next.paint == last.paint);

@@ -45,8 +45,8 @@ impl Paint {
         }
     }
 
-    /// Returns the fill for queue or index entries. Entries that were already on disk get a plain fill, because their usual hatching is
-    /// reserved for log data that recovery skips.
+    /// Returns the fill for queue or index entries. Entries that were already on disk get a plain
+    /// fill, because their usual hatching is reserved for log data that recovery skips.
     pub(super) fn from_entry_tone(tone: Tone) -> Self {
         match tone {
             Tone::Trusted => Self::Entries,
@@ -86,7 +86,8 @@ impl Paint {
         }
     }
 
-    /// Returns the value of the `fill` attribute. The document must contain [`fill_pattern_definitions`].
+    /// Returns the value of the `fill` attribute. The document must contain
+    /// [`fill_pattern_definitions`].
     pub fn fill(self) -> String {
         format!("url(#fill-{})", self.id())
     }

@@ -1,4 +1,5 @@
-//! The diagram of a broker with one log per partition. Each partition has a row with its own offset axis.
+//! The diagram of a broker with one log per partition. Each partition has a row with its own offset
+//! axis.
 
 use super::data::TopicOrPartition;
 use super::log_row::{
@@ -20,7 +21,8 @@ use crate::view_model::common::scale::Scale;
 
 const MAX_ROWS_IN_RESULT: usize = 9;
 const MAX_ROWS_AT_STEP: usize = 5;
-/// The vertical distance between partition rows. It is greater than for topic rows, to leave space for the markers above and below.
+/// The vertical distance between partition rows. It is greater than for topic rows, to leave space
+/// for the markers above and below.
 const PARTITION_ROW_PITCH: f64 = 23.0;
 const COUNTS_WIDTH: f64 = 60.0;
 const HEADING: VerticalExtent = VerticalExtent {
@@ -35,12 +37,14 @@ struct PartitionWithLosses<'p> {
     losses: Option<&'p DiagramRowLosses>,
 }
 
-/// Returns the offset that is stored on disk before recovery. If none is stored, returns the offset that recovery computes.
+/// Returns the offset that is stored on disk before recovery. If none is stored, returns the offset
+/// that recovery computes.
 fn stored_or_recovered(offset: BeforeAfter) -> Option<i64> {
     offset.before.or(offset.after)
 }
 
-/// Returns the offset after recovery. If recovery does not reach the partition, returns the offset that is stored on disk.
+/// Returns the offset after recovery. If recovery does not reach the partition, returns the offset
+/// that is stored on disk.
 fn recovered_or_stored(offset: BeforeAfter) -> Option<i64> {
     offset.after.or(offset.before)
 }
@@ -75,8 +79,8 @@ impl<'p> PartitionWithLosses<'p> {
         steps.is_some_and(|(first, last)| (first..=last).contains(&step))
     }
 
-    /// Returns a range for the torn bytes at the end of the log, if those bytes hold no known record. The axis counts record offsets, so
-    /// the range is one offset long.
+    /// Returns a range for the torn bytes at the end of the log, if those bytes hold no known
+    /// record. The axis counts record offsets, so the range is one offset long.
     fn torn_tail(&self) -> Option<PaintedRange> {
         let fate = self.fate?;
         let end = self.log_end_offset()?;
@@ -137,7 +141,8 @@ impl<'p> PartitionWithLosses<'p> {
         spans
     }
 
-    /// Returns a scale that includes all spans and the high watermark, which may be after the end of the log.
+    /// Returns a scale that includes all spans and the high watermark, which may be after the end
+    /// of the log.
     fn scale(&self, spans: &[PaintedRange], width: f64) -> Scale {
         let watermark = self
             .fate
@@ -179,7 +184,8 @@ impl<'p> PartitionWithLosses<'p> {
         let (base, path) = bases
             .filter(|(base, _)| *base <= offset)
             .max_by_key(|(base, _)| *base)?;
-        // If a lost record has no bytes on disk, its own segment may be missing. Naming the preceding segment would then be wrong.
+        // If a lost record has no bytes on disk, its own segment may be missing. Naming the
+        // preceding segment would then be wrong.
         let has_bytes = self.losses.is_some_and(|losses| losses.file.is_some())
             || self.fate.is_some_and(|fate| fate.cut_bytes() > 0);
         (base == offset || has_bytes).then(|| path.name().to_owned())
@@ -210,7 +216,8 @@ impl CheckpointOffset {
         })
     }
 
-    /// Draws a triangle that points at the partition's row: from below for the recovery point, and from above for the high watermark.
+    /// Draws a triangle that points at the partition's row: from below for the recovery point, and
+    /// from above for the high watermark.
     fn draw_marker(self, x: f64, band: VerticalExtent) -> Element {
         match self {
             Self::RecoveryPoint => path(
@@ -225,7 +232,8 @@ impl CheckpointOffset {
     }
 }
 
-/// Draws the partitions after recovery. With `step`, it marks the partition that is loaded at that step and greys out the later ones.
+/// Draws the partitions after recovery. With `step`, it marks the partition that is loaded at that
+/// step and greys out the later ones.
 pub fn draw(
     input: &DiagramInput<'_>,
     folds: ExpandedRowGroups,
@@ -325,7 +333,8 @@ fn widest_offset(offsets: impl Iterator<Item = i64>) -> f64 {
         .fold(0.0, f64::max)
 }
 
-/// Draws a row for one partition or for several collapsed ones. The partition that is loaded at `step` is highlighted.
+/// Draws a row for one partition or for several collapsed ones. The partition that is loaded at
+/// `step` is highlighted.
 fn row_with_bars(
     input: &DiagramInput<'_>,
     row: &DiagramRow<'_>,
@@ -347,7 +356,8 @@ fn row_with_bars(
         .with_children(bars)
 }
 
-/// Draws the column headings, and between them the legend for the markers of the recovery point and the high watermark.
+/// Draws the column headings, and between them the legend for the markers of the recovery point and
+/// the high watermark.
 fn column_headings(
     input: &DiagramInput<'_>,
     area: &RowGeometry,
@@ -456,7 +466,8 @@ fn partition_row(
     elements
 }
 
-/// Draws a collapsed group of partitions as one stacked bar. Each colour's width is proportional to its number of partitions.
+/// Draws a collapsed group of partitions as one stacked bar. Each colour's width is proportional to
+/// its number of partitions.
 fn draw_collapsed_partitions(
     input: &DiagramInput<'_>,
     row: &DiagramRow<'_>,
@@ -506,7 +517,8 @@ fn draw_collapsed_partitions(
     spans.iter().map(bar).collect()
 }
 
-/// Draws a magnified view of a partition's first lost offsets, with the name of the segment file that holds them.
+/// Draws a magnified view of a partition's first lost offsets, with the name of the segment file
+/// that holds them.
 fn draw_close_up(
     input: &DiagramInput<'_>,
     partition: &PartitionWithLosses<'_>,

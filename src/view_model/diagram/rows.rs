@@ -1,4 +1,5 @@
-//! The diagram rows of topics and partitions: which are shown, which are collapsed into groups, and how a topic's row is drawn.
+//! The diagram rows of topics and partitions: which are shown, which are collapsed into groups, and
+//! how a topic's row is drawn.
 
 use super::data::{DiagramData, TopicOrPartition};
 use super::log_row::{PaintedRange, RowGeometry, loss_ranges};
@@ -20,17 +21,20 @@ pub(super) const ROW_PITCH: f64 = 18.0;
 pub(super) const BAR_HEIGHT: f64 = 10.0;
 /// The indentation in pixels of a row's label, relative to the heading above the rows.
 pub(super) const INDENT: f64 = 8.0;
-/// An expanded group shows at most this many rows. The table that accompanies the diagram lists all of them.
+/// An expanded group shows at most this many rows. The table that accompanies the diagram lists all
+/// of them.
 const MAX_EXPANDED_ROWS: usize = 400;
 
-/// One row of a diagram. It shows one topic or partition, or the sum of a collapsed group of them (a fold).
+/// One row of a diagram. It shows one topic or partition, or the sum of a collapsed group of them
+/// (a fold).
 pub(super) struct DiagramRow<'d> {
     pub members: &'d [TopicOrPartition],
     pub fold: Option<CollapsibleRowGroup>,
 }
 
 impl<'d> DiagramRow<'d> {
-    /// Returns the rows of a diagram that has space for `capacity` user topics or partitions. The others are collapsed into groups.
+    /// Returns the rows of a diagram that has space for `capacity` user topics or partitions. The
+    /// others are collapsed into groups.
     pub fn visible_rows(
         data: &'d DiagramData,
         folds: ExpandedRowGroups,
@@ -40,7 +44,8 @@ impl<'d> DiagramRow<'d> {
             members: std::slice::from_ref(member),
             fold: None,
         };
-        // If the rows do not all fit, the last row is used for the collapsed group. The group therefore always has at least two members.
+        // If the rows do not all fit, the last row is used for the collapsed group. The group
+        // therefore always has at least two members.
         let shown = if data.user.len() > capacity {
             capacity.saturating_sub(1)
         } else {
@@ -83,8 +88,8 @@ impl<'d> DiagramRow<'d> {
             .plain(&key, &facts! { n = self.members.len() })
     }
 
-    /// Draws the row's label in a column that is `capacity` pixels wide. A group's label is always a button. The label of a topic or
-    /// partition is a button only if `can_open` is true.
+    /// Draws the row's label in a column that is `capacity` pixels wide. A group's label is always
+    /// a button. The label of a topic or partition is a button only if `can_open` is true.
     pub fn draw_label(
         &self,
         input: &DiagramInput<'_>,
@@ -136,7 +141,8 @@ impl<'d> DiagramRow<'d> {
         })
     }
 
-    /// Draws the queue entries of the row's topics in the state `now`, and also the lost messages if `with_losses` is true.
+    /// Draws the queue entries of the row's topics in the state `now`, and also the lost messages
+    /// if `with_losses` is true.
     pub fn topic_bars(
         &self,
         input: &DiagramInput<'_>,
@@ -197,7 +203,8 @@ impl<'d> DiagramRow<'d> {
         elements
     }
 
-    /// Returns the log range and the number of the entries that recovery has read, truncated and rebuilt.
+    /// Returns the log range and the number of the entries that recovery has read, truncated and
+    /// rebuilt.
     fn entry_ranges_by_change(&self, now: &StoreStateAtStep) -> Vec<(LaneMove, PaintedRange, i64)> {
         let end = timeline::process_offset(now).unwrap_or(0);
         let lanes = self.members.iter().flat_map(|member| &member.lanes);
@@ -220,8 +227,9 @@ impl<'d> DiagramRow<'d> {
             let own = own.map(|lane_range| (lane_range.from, lane_range.to, lane_range.entries));
             let (from, to, entries) =
                 own.reduce(|a, b| (a.0.min(b.0), a.1.max(b.1), a.2.saturating_add(b.2)))?;
-            // Start the bar of truncated entries at processOffset, the end of the valid log. The queue's last kept entry may point far
-            // earlier, but no entry that points before processOffset is truncated.
+            // Start the bar of truncated entries at processOffset, the end of the valid log. The
+            // queue's last kept entry may point far earlier, but no entry that points before
+            // processOffset is truncated.
             let from = if how == LaneMove::Cut {
                 from.max(end).min(to)
             } else {

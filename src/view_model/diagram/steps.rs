@@ -18,12 +18,14 @@ use crate::view_model::layout::step_changes;
 use crate::view_model::layout::timeline::{self, MapSelection, Timeline, TimelineOptions};
 use crate::view_model::results::consumer_offsets::ResumePoints;
 
-/// The width of the column of names. The page aligns the controls above the diagram with this column.
+/// The width of the column of names. The page aligns the controls above the diagram with this
+/// column.
 pub const NAMES_WIDTH: f64 = 150.0;
 /// The y coordinate and the height of the log's row, so that a view can draw an overlay on it.
 pub const LOG_ROW: (f64, f64) = (LOG_BAND.y, LOG_BAND.height);
 
-/// A store with more queues than this gets one row per topic instead of one per queue, until the user filters, sorts or pins queues.
+/// A store with more queues than this gets one row per topic instead of one per queue, until the
+/// user filters, sorts or pins queues.
 const MAX_UNGROUPED_QUEUES: usize = 24;
 const TOPIC_ROWS: usize = 6;
 const QUEUE_ROWS: usize = 8;
@@ -35,7 +37,8 @@ const DELETED_LABEL_WIDTH: f64 = 150.0;
 
 /// The step to draw, and what the user has chosen to see.
 pub struct StepDiagramOptions<'v> {
-    /// The state of the store before the step. The diagram highlights the differences between this and `now`.
+    /// The state of the store before the step. The diagram highlights the differences between this
+    /// and `now`.
     pub before: &'v StoreStateAtStep,
     pub now: &'v StoreStateAtStep,
     pub step: u32,
@@ -44,17 +47,19 @@ pub struct StepDiagramOptions<'v> {
     pub window: Option<(i64, i64)>,
     /// The queues that may get a row, in order.
     pub queues: &'v [(usize, String)],
-    /// The user's queue filter, sort order and pinned queues. `None` draws a compact diagram without controls.
+    /// The user's queue filter, sort order and pinned queues. `None` draws a compact diagram
+    /// without controls.
     pub choice: Option<&'v QueueRowFilter>,
     pub folds: ExpandedRowGroups,
     /// The offsets at which consumer groups resume.
     pub readers: Option<&'v ResumePoints>,
-    /// True if the line for processOffset is already drawn at steps before recovery sets that offset. This is false in a lesson that asks
-    /// the user to predict that offset.
+    /// True if the line for processOffset is already drawn at steps before recovery sets that
+    /// offset. This is false in a lesson that asks the user to predict that offset.
     pub previews_process_offset: bool,
 }
 
-/// Returns the scale that [`draw`] uses. Add [`NAMES_WIDTH`] to its x coordinates to get positions in the diagram.
+/// Returns the scale that [`draw`] uses. Add [`NAMES_WIDTH`] to its x coordinates to get positions
+/// in the diagram.
 pub fn step_diagram_scale(
     input: &DiagramInput<'_>,
     window: Option<(i64, i64)>,
@@ -160,8 +165,8 @@ pub fn draw(input: &DiagramInput<'_>, view: &StepDiagramOptions<'_>, width: f64)
     }
 }
 
-/// Returns axis ticks for Kafka, in bytes from the first visible segment. The diagram's internal offsets run through all partitions laid
-/// end to end, so they would mean nothing to the user.
+/// Returns axis ticks for Kafka, in bytes from the first visible segment. The diagram's internal
+/// offsets run through all partitions laid end to end, so they would mean nothing to the user.
 fn kafka_byte_axis_ticks(input: &DiagramInput<'_>, shown: &Scale) -> Vec<AxisTick> {
     let segments = input.ground.log.between(shown.from, shown.to);
     let origin = segments.first().map_or(0, |segment| segment.from);
@@ -213,7 +218,8 @@ fn draw_log_files(
         .with_children(boxes)
 }
 
-/// Underlines the part of the log that the step has read, and draws a frame around the selected bytes.
+/// Underlines the part of the log that the step has read, and draws a frame around the selected
+/// bytes.
 fn draw_step_highlights(timeline: &Timeline) -> Vec<Element> {
     let read = timeline.changed.iter().map(|spot| {
         path(
@@ -370,7 +376,8 @@ fn queue_rows(
     (elements, y)
 }
 
-/// Draws the name of a queue. In an interactive diagram, the name is a button that pins the queue to the top.
+/// Draws the name of a queue. In an interactive diagram, the name is a button that pins the queue
+/// to the top.
 fn queue_name(
     row: &LaneRow,
     choice: Option<&QueueRowFilter>,

@@ -10,7 +10,8 @@ pub struct Element {
     /// Unescaped text, which comes before the children.
     pub text: String,
     pub children: Vec<Element>,
-    /// The command to run when the user activates the element. The page renders an element that has a command as a button.
+    /// The command to run when the user activates the element. The page renders an element that has
+    /// a command as a button.
     pub command: Option<DiagramClickAction>,
 }
 
@@ -144,7 +145,8 @@ pub(super) fn centred_text(
     text(class, x, y, content).with_attribute("text-anchor", "middle")
 }
 
-/// Estimates the width of a label in pixels. The estimate tends to be too wide rather than too narrow.
+/// Estimates the width of a label in pixels. The estimate tends to be too wide rather than too
+/// narrow.
 pub fn text_width(text: &str) -> f64 {
     text.chars().map(letter_width).sum()
 }
@@ -156,7 +158,8 @@ fn letter_width(letter: char) -> f64 {
     }
 }
 
-/// Shortens a name to `width` pixels by leaving out its middle, so that both the topic and the queue number remain.
+/// Shortens a name to `width` pixels by leaving out its middle, so that both the topic and the
+/// queue number remain.
 pub fn shorten_to_width(name: &str, width: f64) -> String {
     const TAIL_LETTERS: usize = 4;
     if text_width(name) <= width {

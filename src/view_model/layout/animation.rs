@@ -1,4 +1,5 @@
-//! Plans the playback of a recovery. Most of the time goes to the steps that scan, truncate or rebuild, whose bars grow frame by frame.
+//! Plans the playback of a recovery. Most of the time goes to the steps that scan, truncate or
+//! rebuild, whose bars grow frame by frame.
 
 use super::replay::ReplayCache;
 use crate::decode::num::{long_len, long_of, pos_of};
@@ -15,7 +16,8 @@ const ROUTINE_MS: u32 = 250;
 /// How long the result of a scan, a truncation, a rebuild or a failed check is shown.
 const RESULT_MS: u32 = 900;
 const MAX_FRAMES_PER_ROW: usize = 30;
-/// The rows of a long list share this many frames, so that the playback of thousands of truncations still ends.
+/// The rows of a long list share this many frames, so that the playback of thousands of truncations
+/// still ends.
 const FRAME_BUDGET: usize = 2000;
 
 /// One frame of the playback.
@@ -27,7 +29,8 @@ pub struct Frame {
     pub duration_ms: u32,
 }
 
-/// Returns the frames from the step `selected` to the end of the next row of the list. There are none after the last step.
+/// Returns the frames from the step `selected` to the end of the next row of the list. There are
+/// none after the last step.
 pub fn frames_after(outcome: &Outcome, rows: &[StepRow], selected: u32) -> Vec<Frame> {
     let row = steps::row_index_of(rows, selected.saturating_add(1)).and_then(|at| rows.get(at));
     let Some(last) = row.map(StepRow::selected_step) else {
@@ -80,8 +83,8 @@ fn grows(outcome: &Outcome, step: &Step) -> bool {
     })
 }
 
-/// Returns the position in a log file at which the data ends that a truncation from `from` to `to` removes. Returns `None` if it removes
-/// only unused space.
+/// Returns the position in a log file at which the data ends that a truncation from `from` to `to`
+/// removes. Returns `None` if it removes only unused space.
 fn truncated_data_end(outcome: &Outcome, file: usize, from: u64, to: u64) -> Option<u64> {
     let map = &outcome.map;
     let file = map.files.get(file)?;
@@ -94,7 +97,8 @@ fn truncated_data_end(outcome: &Outcome, file: usize, from: u64, to: u64) -> Opt
     Some(pos_of(end.saturating_sub(file.start)).min(from)).filter(|end| *end > to)
 }
 
-/// Returns the state of the store when a share of a step is done. The state is interpolated, so it must only be shown in motion.
+/// Returns the state of the store when a share of a step is done. The state is interpolated, so it
+/// must only be shown in motion.
 pub fn state_during(
     outcome: &Outcome,
     replay: &ReplayCache,

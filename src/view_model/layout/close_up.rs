@@ -1,5 +1,5 @@
-//! Lays out the zoomed-in diagram of the log: individual records on the log's axis and, at the highest zoom, individual bytes with their
-//! fields.
+//! Lays out the zoomed-in diagram of the log: individual records on the log's axis and, at the
+//! highest zoom, individual bytes with their fields.
 
 use super::magnifier::{self, RecordBox, ScanState};
 use crate::broker::LogRecordSpan;
@@ -7,7 +7,8 @@ use crate::contents::InspectedBytes;
 use crate::decode::num::{long_of, u64_of};
 use crate::view_model::common::scale::Scale;
 
-/// The zoom thresholds in bytes. Records are drawn individually if the visible range is at most the first, and bytes if at most the second.
+/// The zoom thresholds in bytes. Records are drawn individually if the visible range is at most the
+/// first, and bytes if at most the second.
 pub const MAX_RECORD_WINDOW: i64 = 256 << 10;
 pub const MAX_BYTE_WINDOW: i64 = 256;
 

@@ -1,5 +1,6 @@
-//! The filter, sort order and pins for the queue rows of the store diagram. They are written as one line, so that they fit in a URL:
-//! `Order sort:name pin:TopicA/0`. Plain words filter by name. A pinned queue is always shown, at the top.
+//! The filter, sort order and pins for the queue rows of the store diagram. They are written as one
+//! line, so that they fit in a URL: `Order sort:name pin:TopicA/0`. Plain words filter by name. A
+//! pinned queue is always shown, at the top.
 
 use crate::recovery::replay::map::StoreStateAtStep;
 use crate::recovery::replay::trace::LaneMove;
@@ -45,7 +46,8 @@ impl QueueSortOrder {
     }
 }
 
-/// The user's name filter, sort order and pinned (always shown) queues for the queue rows of the diagram.
+/// The user's name filter, sort order and pinned (always shown) queues for the queue rows of the
+/// diagram.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct QueueRowFilter {
     pub words: Vec<String>,
@@ -91,8 +93,9 @@ impl QueueRowFilter {
             .all(|word| name.contains(&word.to_lowercase()))
     }
 
-    /// Filters and sorts `queues`, which must be in the order [`QueueSortOrder::Most`]. The sort uses `last`, the state after the last
-    /// recovery step, so that rows do not move while the user steps through recovery.
+    /// Filters and sorts `queues`, which must be in the order [`QueueSortOrder::Most`]. The sort
+    /// uses `last`, the state after the last recovery step, so that rows do not move while the user
+    /// steps through recovery.
     pub fn apply(
         &self,
         queues: &[(usize, String)],

@@ -1,4 +1,5 @@
-//! Lays out the rows of queues and index files at one step. They are drawn below the log, on the log's offset axis.
+//! Lays out the rows of queues and index files at one step. They are drawn below the log, on the
+//! log's offset axis.
 
 use super::log_bars;
 use crate::recovery::replay::map::{LaneKind, LaneState, StoreStateAtStep};
@@ -16,7 +17,8 @@ pub struct Highlight {
 /// The row of one queue.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LaneRow {
-    /// The queue's index in `StoreStateAtStep::lanes`, which lists the log, the queues and the index files.
+    /// The queue's index in `StoreStateAtStep::lanes`, which lists the log, the queues and the
+    /// index files.
     pub lane: usize,
     pub name: String,
     pub bars: Vec<Bar>,
@@ -31,8 +33,9 @@ pub struct LaneRow {
     pub spot: Option<Highlight>,
 }
 
-/// Returns the queues' indices in `last.lanes`: truncated queues first, then rebuilt, then lagging, and empty ones last. Ties are sorted by
-/// name. The order is based on the final state, so that rows do not move while the user steps through recovery.
+/// Returns the queues' indices in `last.lanes`: truncated queues first, then rebuilt, then lagging,
+/// and empty ones last. Ties are sorted by name. The order is based on the final state, so that
+/// rows do not move while the user steps through recovery.
 pub fn queues_by_impact(last: &StoreStateAtStep) -> Vec<usize> {
     let mut queues: Vec<(usize, &LaneState)> = last
         .lanes
@@ -54,7 +57,8 @@ pub fn name_sort_key(name: &str) -> (&str, u64, &str) {
     (topic, queue.parse().unwrap_or(u64::MAX), queue)
 }
 
-/// Lays out one queue at a step. A queue that recovery creates later gets an empty row, so that the other rows do not move.
+/// Lays out one queue at a step. A queue that recovery creates later gets an empty row, so that the
+/// other rows do not move.
 pub fn queue_row(
     now: &StoreStateAtStep,
     lane: usize,
@@ -78,13 +82,14 @@ pub fn queue_row(
     }
 }
 
-/// Returns processOffset, or 0 if it is not set yet. The bar for a queue's truncated entries starts at processOffset, because recovery
-/// keeps all entries that point to earlier offsets.
+/// Returns processOffset, or 0 if it is not set yet. The bar for a queue's truncated entries starts
+/// at processOffset, because recovery keeps all entries that point to earlier offsets.
 fn log_end(now: &StoreStateAtStep) -> i64 {
     log_bars::process_offset(now).unwrap_or(0)
 }
 
-/// Lays out all index files in one row. Deleted entries are visible wherever no rebuilt entries cover them.
+/// Lays out all index files in one row. Deleted entries are visible wherever no rebuilt entries
+/// cover them.
 pub fn index_bars(
     now: &StoreStateAtStep,
     lanes: &[usize],
@@ -104,7 +109,8 @@ pub fn index_bars(
     all
 }
 
-/// The minimum width in pixels of a truncated or rebuilt range, so that a few entries are visible on a long axis.
+/// The minimum width in pixels of a truncated or rebuilt range, so that a few entries are visible
+/// on a long axis.
 const MIN_BAR_WIDTH: f64 = 3.0;
 
 fn queue_or_index_bars(
@@ -129,7 +135,8 @@ fn queue_or_index_bars(
             LaneMove::Rebuilt => (Tone::Rebuilt, MIN_BAR_WIDTH, range.from),
         };
         match range.how {
-            // When recovery deletes or rereads a queue or an index, the new bar replaces all its earlier bars.
+            // When recovery deletes or rereads a queue or an index, the new bar replaces all its
+            // earlier bars.
             LaneMove::Read | LaneMove::Destroyed => merged.clear(),
             LaneMove::Cut | LaneMove::Rebuilt => {}
         }

@@ -1,5 +1,5 @@
-//! Lays out the log's row of the store diagram at one recovery step. The row shows which parts of each file recovery has verified, skipped
-//! and truncated.
+//! Lays out the log's row of the store diagram at one recovery step. The row shows which parts of
+//! each file recovery has verified, skipped and truncated.
 
 use crate::decode::num::long_of;
 use crate::recovery::replay::map::{FileState, LaneKind, StoreStateAtStep};
@@ -28,12 +28,14 @@ pub struct LogRegion {
 /// The parts of the log that recovery has read up to a step.
 pub struct ScanCoverage<'m> {
     read: &'m ScannedRanges,
-    /// How far the scan has advanced. Unread data before this offset has been skipped, and unread data after it may still be read.
+    /// How far the scan has advanced. Unread data before this offset has been skipped, and unread
+    /// data after it may still be read.
     scan_position: i64,
 }
 
 impl<'m> ScanCoverage<'m> {
-    /// Computes the coverage at the step `now`. Until the scan ends, data after the highest offset read counts as not reached yet.
+    /// Computes the coverage at the step `now`. Until the scan ends, data after the highest offset
+    /// read counts as not reached yet.
     pub fn new(now: &'m StoreStateAtStep) -> Self {
         let scanned = now.log.furthest().map(|range| range.to);
         let scan_position = if now.is_over {
@@ -60,8 +62,9 @@ impl<'m> ScanCoverage<'m> {
     }
 }
 
-/// Splits a log file into coloured ranges. `truncated` holds the ranges of log offsets with truncated data. Everything else after the write
-/// position is drawn as unused. The write position of a deleted file is its start.
+/// Splits a log file into coloured ranges. `truncated` holds the ranges of log offsets with
+/// truncated data. Everything else after the write position is drawn as unused. The write position
+/// of a deleted file is its start.
 pub fn file_regions(
     now: &FileState,
     read: &ScanCoverage<'_>,
@@ -171,7 +174,8 @@ pub struct LogLayout {
 }
 
 impl LogLayout {
-    /// Collects the log files from the final state of the store. `truncated` holds the ranges of log offsets with truncated data.
+    /// Collects the log files from the final state of the store. `truncated` holds the ranges of
+    /// log offsets with truncated data.
     pub fn new(last: &StoreStateAtStep, truncated: &[(i64, i64)]) -> Self {
         let files = last.files.iter().enumerate();
         let files = files.filter(|(_, now)| last.kind_of(now) == Some(LaneKind::Log));
@@ -213,7 +217,8 @@ impl LogLayout {
             .collect()
     }
 
-    /// Returns one colour for files that are too narrow to draw separately. Lost data takes precedence, and then verified data.
+    /// Returns one colour for files that are too narrow to draw separately. Lost data takes
+    /// precedence, and then verified data.
     fn single_region_for_narrow_files(
         &self,
         now: &StoreStateAtStep,
@@ -239,7 +244,8 @@ impl LogLayout {
     }
 }
 
-/// Groups adjacent files that together are only a few pixels wide. A wider file forms a group by itself.
+/// Groups adjacent files that together are only a few pixels wide. A wider file forms a group by
+/// itself.
 fn group_narrow_files<'f>(
     mut files: &'f [FileExtent],
     scale: &Scale,
@@ -251,7 +257,8 @@ fn group_narrow_files<'f>(
     })
 }
 
-/// Lays out the boxes of all visible files. The run time and the number of boxes depend on the width in pixels, not on the file count.
+/// Lays out the boxes of all visible files. The run time and the number of boxes depend on the
+/// width in pixels, not on the file count.
 pub fn file_boxes(
     log: &LogLayout,
     map: &StoreStateAtStep,
@@ -313,7 +320,8 @@ pub fn file_boxes(
     output
 }
 
-/// Converts ranges to bars. Tooltips are added later, because with thousands of narrow files most bars are merged and need no tooltip.
+/// Converts ranges to bars. Tooltips are added later, because with thousands of narrow files most
+/// bars are merged and need no tooltip.
 fn region_bars(pieces: &[LogRegion], scale: &Scale) -> impl Iterator<Item = (LogRegion, Bar)> {
     // Lost and verified ranges may be tiny, so they are drawn last, over their wider neighbours.
     let small = |region: &&LogRegion| region.tone == Tone::Lost || region.tone == Tone::Verified;
@@ -322,7 +330,8 @@ fn region_bars(pieces: &[LogRegion], scale: &Scale) -> impl Iterator<Item = (Log
         .filter_map(move |region| {
             let least = if small(&region) { MIN_BAR_WIDTH } else { 0.0 };
             let (x, width) = scale.pixel_extent(region.from, region.to, least);
-            // Drop bars that are too narrow to see, unless the bar is the file's only one. Many such tiny files together can fill a pixel.
+            // Drop bars that are too narrow to see, unless the bar is the file's only one. Many
+            // such tiny files together can fill a pixel.
             let counts = width > 0.05 || pieces.len() == 1;
             let is_seen = region.from < scale.to && region.to > scale.from && counts;
             let tone = region.tone;

@@ -1,5 +1,5 @@
-//! Lays out the magnifier, which shows the records around one log offset. In the diagram of the entire log, those records would share a
-//! single pixel.
+//! Lays out the magnifier, which shows the records around one log offset. In the diagram of the
+//! entire log, those records would share a single pixel.
 
 use crate::broker::{LogRecordSpan, RecordKind};
 use crate::decode::num::{long_len, long_of};
@@ -47,7 +47,8 @@ impl ScanState<'_> {
 
 /// The number of records to show on each side of the selected one.
 const NEIGHBOURS_PER_SIDE: usize = 4;
-/// The minimum widths in pixels: any box must be wide enough to click, and the selected one must fit its label.
+/// The minimum widths in pixels: any box must be wide enough to click, and the selected one must
+/// fit its label.
 const MIN_BOX_WIDTH: f64 = 9.0;
 const MIN_SELECTED_WIDTH: f64 = 104.0;
 const GAP: f64 = 2.0;
@@ -55,8 +56,8 @@ const GAP: f64 = 2.0;
 const LETTER_WIDTH: f64 = 6.6;
 const PADDING: f64 = 12.0;
 
-/// Lays out the records around `focus_offset` so that they fill `width`. A box grows with the square root of its record's size,
-/// so that a large record does not squeeze out its neighbours.
+/// Lays out the records around `focus_offset` so that they fill `width`. A box grows with the
+/// square root of its record's size, so that a large record does not squeeze out its neighbours.
 pub fn lay_out_magnified_records(
     records: &[LogRecordSpan],
     focus_offset: i64,
@@ -113,8 +114,8 @@ pub fn lay_out_magnified_records(
     laid_out
 }
 
-/// Returns the relative width of a record. Zeros and end-of-file padding hold no data, so they get the width of a short record whatever
-/// their size.
+/// Returns the relative width of a record. Zeros and end-of-file padding hold no data, so they get
+/// the width of a short record whatever their size.
 fn relative_width(record: &LogRecordSpan) -> f64 {
     match record.kind {
         RecordKind::Blank | RecordKind::Zeros => 16.0,
@@ -124,7 +125,8 @@ fn relative_width(record: &LogRecordSpan) -> f64 {
     }
 }
 
-/// Divides the width `available` in proportion to `weights`, but gives each box at least its minimum in `min_widths`.
+/// Divides the width `available` in proportion to `weights`, but gives each box at least its
+/// minimum in `min_widths`.
 fn distribute_width(weights: &[f64], min_widths: &[f64], available: f64) -> Vec<f64> {
     let sum: f64 = weights.iter().sum();
     let is_narrow = |weight: &f64, least: &f64| weight / sum * available <= *least;
@@ -149,8 +151,8 @@ fn distribute_width(weights: &[f64], min_widths: &[f64], available: f64) -> Vec<
         .collect()
 }
 
-/// Returns the colour of a record. A message is shown as verified once recovery has read it. It is shown as lost once recovery has
-/// truncated the log at or before its offset.
+/// Returns the colour of a record. A message is shown as verified once recovery has read it. It is
+/// shown as lost once recovery has truncated the log at or before its offset.
 pub(crate) fn record_tone(record: &LogRecordSpan, scan_state: &ScanState<'_>) -> Tone {
     let is_after_end = scan_state.end.is_some_and(|end| record.log_offset >= end);
     match record.kind {
@@ -191,7 +193,8 @@ pub fn record_tooltip(record: &LogRecordSpan, language: Language) -> String {
     language.plain(key, &facts)
 }
 
-/// Returns the longest form of a label that fits in `width`: `TopicA/0 #17`, then `TopicA/0`, then none.
+/// Returns the longest form of a label that fits in `width`: `TopicA/0 #17`, then `TopicA/0`, then
+/// none.
 pub(crate) fn fitting_label(text: &str, width: f64) -> Option<String> {
     let fits =
         |text: &str| to_float(long_len(text.chars().count())) * LETTER_WIDTH + PADDING <= width;

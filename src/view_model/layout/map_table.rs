@@ -1,4 +1,5 @@
-//! The store diagram as a table, with the exact numbers of every file, queue, index and named offset at one recovery step.
+//! The store diagram as a table, with the exact numbers of every file, queue, index and named
+//! offset at one recovery step.
 
 pub use super::timeline::MAX_TABLE_ROWS;
 
@@ -44,8 +45,8 @@ pub struct MarkLine {
     pub value: Option<i64>,
 }
 
-/// The store's state at one recovery step as a table. It lists a limited number of files, queues and indexes with their total counts, and
-/// all named offsets such as processOffset.
+/// The store's state at one recovery step as a table. It lists a limited number of files, queues
+/// and indexes with their total counts, and all named offsets such as processOffset.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MapTable {
     pub all_files: usize,
@@ -70,8 +71,8 @@ pub fn table(
     let lanes = now.lanes.iter().enumerate();
     MapTable {
         all_files: now.files.len(),
-        // `lanes` has one item for the log besides the queues and indexes. Do not count that item, because the table lists the log as
-        // files.
+        // `lanes` has one item for the log besides the queues and indexes. Do not count that item,
+        // because the table lists the log as files.
         all_lanes: now.lanes.len().saturating_sub(1),
         files: now
             .files
@@ -116,7 +117,8 @@ pub fn table(
     }
 }
 
-/// Returns the ID for what recovery does to a file. It is used in tests and in text keys such as `fate.kept`.
+/// Returns the ID for what recovery does to a file. It is used in tests and in text keys such as
+/// `fate.kept`.
 pub fn fate_id(fate: Fate) -> &'static str {
     match fate {
         Fate::Kept => "kept",

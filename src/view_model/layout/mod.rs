@@ -1,5 +1,5 @@
-//! The layout of the store map, which is the page's picture of the log and its queues at each step of recovery. This includes the zoomed
-//! views and the selected step.
+//! The layout of the store map, which is the page's picture of the log and its queues at each step
+//! of recovery. This includes the zoomed views and the selected step.
 //!
 //! A module may import only those above it in this table.
 //!

@@ -1,5 +1,6 @@
-//! Arranges the steps of a broker that loads one partition after another. Every partition goes through the same few phases, so the list of
-//! steps and the strip of phases would otherwise repeat them hundreds of times.
+//! Arranges the steps of a broker that loads one partition after another. Every partition goes
+//! through the same few phases, so the list of steps and the strip of phases would otherwise repeat
+//! them hundreds of times.
 
 use super::phase_strip::{self, PhaseSection};
 use crate::facts;
@@ -14,11 +15,13 @@ use crate::view_model::common::steps::{self, StepGroup};
 /// The steps of fewer partitions than this are easier to read one by one.
 const MIN_PARTITIONS_TO_FOLD: usize = 4;
 const MIN_SEGMENTS_TO_FOLD: usize = 4;
-/// The strip has room for the labels of this many truncations. Those of the less affected partitions count as part of the verification.
+/// The strip has room for the labels of this many truncations. Those of the less affected
+/// partitions count as part of the verification.
 const MAX_TRUNCATION_SECTIONS: usize = 3;
 
-/// Returns the groups of steps that the list collapses, in order and without overlap. Consecutive partitions with the same result become
-/// one group. The most affected partition and the one with the step `deciding` keep their steps.
+/// Returns the groups of steps that the list collapses, in order and without overlap. Consecutive
+/// partitions with the same result become one group. The most affected partition and the one with
+/// the step `deciding` keep their steps.
 pub fn step_groups(outcome: &Outcome, deciding: u32) -> Vec<StepGroup> {
     let mut groups = Vec::new();
     let mut done = 0;
@@ -134,7 +137,8 @@ pub fn group_sentence(outcome: &Outcome, group: &StepGroup, language: Language) 
     }
 }
 
-/// Returns the phases of the startup as a whole. All partitions together are one phase, which only the worst truncations interrupt.
+/// Returns the phases of the startup as a whole. All partitions together are one phase, which only
+/// the worst truncations interrupt.
 pub fn startup_phases(outcome: &Outcome) -> Vec<PhaseSection> {
     let all = &outcome.partitions;
     let mut spans: Vec<(u32, u32)> = all.iter().filter_map(|one| one.steps).collect();

@@ -1,5 +1,5 @@
-//! Lays out the progress bar (strip) above the store diagram. The bar has one section for each phase of startup, and phases with more steps
-//! are wider.
+//! Lays out the progress bar (strip) above the store diagram. The bar has one section for each
+//! phase of startup, and phases with more steps are wider.
 
 use crate::recovery::replay::rule::Phase;
 use crate::recovery::{Step, Trace};
@@ -25,7 +25,8 @@ const MIN_SECTION_WIDTH: f64 = 8.0;
 /// The greatest width in pixels that the progress bar can have on any screen.
 const MAX_STRIP_WIDTH: f64 = 8192.0;
 
-/// Returns the sections in the order of the steps, without positions. A phase that is entered twice gets two sections.
+/// Returns the sections in the order of the steps, without positions. A phase that is entered twice
+/// gets two sections.
 pub fn phases(trace: &Trace) -> Vec<PhaseSection> {
     phases_by(trace, |step| step.phase)
 }
@@ -67,8 +68,9 @@ pub fn lay_out_sections(phases: &[PhaseSection], width: f64) -> Vec<PhaseSection
     all_sections
 }
 
-/// Merges adjacent sections until they fit in `width`. There can be thousands of sections, because each Kafka partition can go through its
-/// own phases. A merged section takes the phase of its longest part.
+/// Merges adjacent sections until they fit in `width`. There can be thousands of sections, because
+/// each Kafka partition can go through its own phases. A merged section takes the phase of its
+/// longest part.
 fn merge_to_fit(all_sections: &[PhaseSection], width: f64) -> Vec<PhaseSection> {
     let max_sections = usize::try_from(to_int(width / MIN_SECTION_WIDTH))
         .unwrap_or(1)

@@ -33,7 +33,8 @@ pub fn filter_text((from, to): (i64, i64)) -> String {
     format!("at:{from}..{to}")
 }
 
-/// Names an offset of the diagram's axis. Kafka's axis runs through all segments, so its offsets are given as a position in a file.
+/// Names an offset of the diagram's axis. Kafka's axis runs through all segments, so its offsets
+/// are given as a position in a file.
 pub fn describe_offset(outcome: &Outcome, offset: i64, language: Language) -> String {
     let place = outcome.broker.has_records();
     match place.then(|| location_at(outcome, offset)).flatten() {
@@ -45,7 +46,8 @@ pub fn describe_offset(outcome: &Outcome, offset: i64, language: Language) -> St
     }
 }
 
-/// Returns the lines that describe a row: what it is, when it was stored, and what recovery does to it. `None` is space without a row.
+/// Returns the lines that describe a row: what it is, when it was stored, and what recovery does to
+/// it. `None` is space without a row.
 pub fn describe_row(row: Option<&MessageRow>, language: Language) -> Vec<String> {
     let Some(row) = row else {
         return vec![language.text("readout.nothing").to_owned()];

@@ -1,5 +1,5 @@
-//! Computes the state of the store at any recovery step by replaying the trace from the nearest cached state. This takes less than one
-//! animation frame, even for a million steps.
+//! Computes the state of the store at any recovery step by replaying the trace from the nearest
+//! cached state. This takes less than one animation frame, even for a million steps.
 
 use crate::recovery::replay::map::{FileState, StoreStateAtStep};
 use crate::recovery::{Outcome, Trace};
@@ -7,7 +7,8 @@ use crate::store::StorePath;
 use foldhash::HashMap;
 use std::collections::BTreeMap;
 
-/// The amount of replay work between two cached states. Each recovery step counts as one, and so does each change that a step makes.
+/// The amount of replay work between two cached states. Each recovery step counts as one, and so
+/// does each change that a step makes.
 const CACHE_INTERVAL: usize = 512;
 
 /// A cache of the store's state at regular intervals of the recovery trace.
@@ -31,14 +32,15 @@ impl ReplayCache {
         replay
     }
 
-    /// Replays the steps that were added since the last call. The web worker sends an outcome in chunks: first the initial state of the
-    /// files and queues, then the steps.
+    /// Replays the steps that were added since the last call. The web worker sends an outcome in
+    /// chunks: first the initial state of the files and queues, then the steps.
     pub fn replay_new_steps(&mut self, outcome: &Outcome) {
         let known = self.last.files.len();
         if self.replayed_to == 0 {
             self.last.complete(&outcome.map);
             self.cached_states.insert(0, self.last.clone());
-            // Reserve space for the files that the steps will create, because growing a large hash table is slow.
+            // Reserve space for the files that the steps will create, because growing a large hash
+            // table is slow.
             self.file_indices
                 .reserve(outcome.files.len().saturating_sub(known));
         }
@@ -60,7 +62,8 @@ impl ReplayCache {
         }
     }
 
-    /// Returns the state after step `number`. The result equals that of [`crate::recovery::replay::map::StoreMap::at`].
+    /// Returns the state after step `number`. The result equals that of
+    /// [`crate::recovery::replay::map::StoreMap::at`].
     pub fn at(&self, trace: &Trace, number: u32) -> StoreStateAtStep {
         let Some((done, cached)) = self.cached_states.range(..=number).next_back() else {
             return StoreStateAtStep::default();
@@ -70,7 +73,8 @@ impl ReplayCache {
         now
     }
 
-    /// Returns the state of a file after the last step, or `None` if the replayed state does not track the file.
+    /// Returns the state of a file after the last step, or `None` if the replayed state does not
+    /// track the file.
     pub fn file(&self, path: &StorePath) -> Option<&FileState> {
         self.last.files.get(*self.file_indices.get(path)?)
     }

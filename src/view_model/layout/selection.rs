@@ -1,4 +1,5 @@
-//! The selected step, which all views share: the initial selection, keyboard navigation, and the log offset that a step concerns.
+//! The selected step, which all views share: the initial selection, keyboard navigation, and the
+//! log offset that a step concerns.
 
 use super::replay::ReplayCache;
 use crate::recovery::replay::map::LaneKind;
@@ -10,9 +11,9 @@ use crate::recovery::{Change, Fact, Location, Outcome, Step, Trace};
 use crate::view_model::browse::partitions;
 use crate::view_model::common::steps::{self, StepRow};
 
-/// Returns the step that decides the verdict. If startup fails or hangs, this is the step where it does. If the log is damaged, this is the
-/// step that stops the scan or truncates the worst partition. If the log is healthy, this is the end of the scan or the decision not to
-/// scan.
+/// Returns the step that decides the verdict. If startup fails or hangs, this is the step where it
+/// does. If the log is damaged, this is the step that stops the scan or truncates the worst
+/// partition. If the log is healthy, this is the end of the scan or the decision not to scan.
 pub fn deciding_step(outcome: &Outcome) -> u32 {
     let all = &outcome.trace.steps;
     if outcome.end.kind != EndKind::Started
@@ -36,7 +37,8 @@ pub fn deciding_step(outcome: &Outcome) -> u32 {
             .and_then(|worst| partitions::deciding_step(outcome, worst))
             .unwrap_or_else(healthy);
     };
-    // A failed check comes before the step that stops the scan, so take the first of the consecutive rejections.
+    // A failed check comes before the step that stops the scan, so take the first of the
+    // consecutive rejections.
     let before = all
         .iter()
         .rev()
@@ -86,7 +88,8 @@ pub fn step_after_move(
     row.map(StepRow::selected_step)
 }
 
-/// Returns true if the row has a step at which the broker chooses, rejects, truncates, fails or hangs.
+/// Returns true if the row has a step at which the broker chooses, rejects, truncates, fails or
+/// hangs.
 fn has_decision(trace: &Trace, row: &StepRow) -> bool {
     let (first, last) = match row {
         StepRow::Step { number } => (*number, *number),
@@ -106,8 +109,8 @@ pub fn step_location(outcome: &Outcome, number: u32) -> Option<&Location> {
     steps::step(&outcome.trace, number)?.place.as_ref()
 }
 
-/// Returns the log offset on which the magnified view of records is centred for a step. If the step has no offset, the offset of the step
-/// `deciding`, which decides the verdict, is used.
+/// Returns the log offset on which the magnified view of records is centred for a step. If the step
+/// has no offset, the offset of the step `deciding`, which decides the verdict, is used.
 pub fn log_offset_to_magnify(
     outcome: &Outcome,
     replay: &ReplayCache,
@@ -131,8 +134,8 @@ pub fn log_offset_of(replay: &ReplayCache, place: Option<&Location>) -> Option<i
     (replay.last.kind_of(now) == Some(LaneKind::Log)).then(|| now.file.start.saturating_add(offset))
 }
 
-/// Returns the log offset that a step tried to read in a missing file. The offset is taken from the step's own values, because a missing
-/// file has no known start offset.
+/// Returns the log offset that a step tried to read in a missing file. The offset is taken from the
+/// step's own values, because a missing file has no known start offset.
 fn missing_file_offset(step: &Step) -> Option<i64> {
     let is_missing = step
         .place

@@ -1,9 +1,11 @@
-//! Compares the state of the store before and after a step, so that a view can highlight and count what the step changed.
+//! Compares the state of the store before and after a step, so that a view can highlight and count
+//! what the step changed.
 
 use crate::decode::num::long_of;
 use crate::recovery::replay::map::{LaneState, StoreStateAtStep};
 
-/// Returns the range of log offsets over which the end of queue or index `number` moved, or `None` if the step did not change it.
+/// Returns the range of log offsets over which the end of queue or index `number` moved, or `None`
+/// if the step did not change it.
 pub fn changed_range(
     before: &StoreStateAtStep,
     now: &StoreStateAtStep,
@@ -30,7 +32,8 @@ pub struct Counter {
     pub is_of_entries: bool,
 }
 
-/// Returns the totals of what was verified, rebuilt and truncated up to a step, each with its increase during that step.
+/// Returns the totals of what was verified, rebuilt and truncated up to a step, each with its
+/// increase during that step.
 pub fn counters(before: &StoreStateAtStep, now: &StoreStateAtStep) -> Vec<Counter> {
     let old = running_totals(before);
     running_totals(now)

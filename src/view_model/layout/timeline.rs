@@ -1,5 +1,6 @@
-//! Lays out the store diagram (the store map) at one recovery step: the log by offset, the queues and the index below it on the same axis,
-//! and vertical lines such as processOffset across all rows.
+//! Lays out the store diagram (the store map) at one recovery step: the log by offset, the queues
+//! and the index below it on the same axis, and vertical lines such as processOffset across all
+//! rows.
 
 pub use super::lanes::Highlight;
 pub use super::log_bars::process_offset;
@@ -21,7 +22,8 @@ use crate::view_model::{Bar, Tone};
 use foldhash::HashMap;
 use serde::{Deserialize, Serialize};
 
-/// The maximum number of files, and of queues and indexes, in the table that accompanies the store diagram.
+/// The maximum number of files, and of queues and indexes, in the table that accompanies the store
+/// diagram.
 pub const MAX_TABLE_ROWS: usize = 300;
 
 /// The layout data that all steps share. It is computed once per recovery.
@@ -35,20 +37,23 @@ pub struct TimelineLayout {
     pub queues: Vec<(usize, String)>,
     /// The value that recovery gives processOffset, and the number of the step that sets it.
     pub cut: Option<(i64, u32)>,
-    /// What recovery does to each file that the table shows, by the file's index in `StoreStateAtStep::files`.
+    /// What recovery does to each file that the table shows, by the file's index in
+    /// `StoreStateAtStep::files`.
     pub fates: Vec<Option<Fate>>,
     pub(crate) log: LogLayout,
-    /// The positions of the index files in `StoreStateAtStep::lanes`, which lists the log, the queues and the index files.
+    /// The positions of the index files in `StoreStateAtStep::lanes`, which lists the log, the
+    /// queues and the index files.
     index_lanes: Vec<usize>,
     /// The positions of the index files in `StoreStateAtStep::files`.
     index_files: Vec<usize>,
-    /// The known pairs of log offset and store time, in order. Pairs at which the time goes backwards are left out, so that the list can be
-    /// binary-searched by time.
+    /// The known pairs of log offset and store time, in order. Pairs at which the time goes
+    /// backwards are left out, so that the list can be binary-searched by time.
     rising: Vec<(i64, i64)>,
 }
 
 impl TimelineLayout {
-    /// Computes the shared layout data. `last` is the state of the store after the last recovery step.
+    /// Computes the shared layout data. `last` is the state of the store after the last recovery
+    /// step.
     pub fn new(outcome: &Outcome, last: &StoreStateAtStep) -> Self {
         let log = LogLayout::new(last, &outcome.map.dirty);
         let mut ends = log.files.iter().map(|span| (span.from, span.to));
@@ -131,7 +136,8 @@ pub struct MarkerLine {
     pub value: i64,
 }
 
-/// The layout of the store diagram (the log, queues and index on one offset axis) at one recovery step.
+/// The layout of the store diagram (the log, queues and index on one offset axis) at one recovery
+/// step.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Timeline {
     pub scale: Scale,
@@ -143,16 +149,19 @@ pub struct Timeline {
     pub index: Vec<Bar>,
     pub index_files: usize,
     pub process_offset: Option<MarkerLine>,
-    /// The line at which processOffset will be set, and the number of the step that sets it. `None` once that step has run.
+    /// The line at which processOffset will be set, and the number of the step that sets it. `None`
+    /// once that step has run.
     pub coming: Option<(MarkerLine, u32)>,
     /// The checkpoint's timestamps, each at the offset that was being written at that time.
     pub times: Vec<MarkerLine>,
     pub spot: Option<Highlight>,
-    /// The log, queue or index file that the selected step concerns, as an index into `StoreStateAtStep::lanes`.
+    /// The log, queue or index file that the selected step concerns, as an index into
+    /// `StoreStateAtStep::lanes`.
     pub lane: Option<usize>,
     /// The ranges of the log that the selected step read.
     pub changed: Vec<Highlight>,
-    /// The ticks of the time axis. They cover only the offsets for which store times are known from messages.
+    /// The ticks of the time axis. They cover only the offsets for which store times are known from
+    /// messages.
     pub clock: Vec<ClockTick>,
     pub words: RowLabels,
 }
@@ -195,8 +204,8 @@ pub struct ClockTick {
     pub time_ms: i64,
 }
 
-/// The position of the selected bytes in the store diagram: the log, queue or index that holds them, and their range if they are in the
-/// log.
+/// The position of the selected bytes in the store diagram: the log, queue or index that holds
+/// them, and their range if they are in the log.
 #[derive(Clone, Copy, Default)]
 pub struct MapSelection {
     lane: Option<usize>,
@@ -224,7 +233,8 @@ const MAX_TICK_CANDIDATES: usize = 1000;
 pub struct TimelineOptions<'w> {
     pub outcome: &'w Outcome,
     pub ground: &'w TimelineLayout,
-    /// The state of the store before the step. The differences between this and `now` are highlighted.
+    /// The state of the store before the step. The differences between this and `now` are
+    /// highlighted.
     pub before: &'w StoreStateAtStep,
     pub now: &'w StoreStateAtStep,
     pub chosen: MapSelection,
@@ -245,8 +255,9 @@ pub fn timeline(options: &TimelineOptions<'_>) -> Timeline {
     lay_out_store_map(options, Scale::new(from, to, options.width), None)
 }
 
-/// Lays out the store diagram on `scale`. `later` is the log offset and store time of one more message. If that message comes after the
-/// last one that recovery read, the time axis is extended to include it.
+/// Lays out the store diagram on `scale`. `later` is the log offset and store time of one more
+/// message. If that message comes after the last one that recovery read, the time axis is extended
+/// to include it.
 pub(crate) fn lay_out_store_map(
     options: &TimelineOptions<'_>,
     scale: Scale,
@@ -342,7 +353,8 @@ fn merge_highlights(spots: impl Iterator<Item = Highlight>) -> Vec<Highlight> {
     output
 }
 
-/// Returns the first `rows` queues. If the selected queue `lane` is not among them, it replaces the last one.
+/// Returns the first `rows` queues. If the selected queue `lane` is not among them, it replaces the
+/// last one.
 fn shown_queues(
     order: &[(usize, String)],
     rows: usize,
@@ -381,7 +393,8 @@ pub fn location_at(outcome: &Outcome, offset: i64) -> Option<Location> {
     (at < file.size).then(|| Location::before(&file.path, at, 1))
 }
 
-/// Returns the lines for the checkpoint's timestamps. Their names `physic`, `logics` and `index` come from the checkpoint's fields.
+/// Returns the lines for the checkpoint's timestamps. Their names `physic`, `logics` and `index`
+/// come from the checkpoint's fields.
 fn checkpoint_markers(
     clock: &[(i64, i64)],
     now: &StoreStateAtStep,
@@ -463,7 +476,8 @@ fn clock_ticks(clock: &[(i64, i64)], rising: &[(i64, i64)], scale: &Scale) -> Ve
 
 const MIN_CLOCK_TICK_SPACING: f64 = 96.0;
 
-/// Returns a round time interval, such as 10 seconds or 3 hours, that divides `length_ms` into about `steps` parts.
+/// Returns a round time interval, such as 10 seconds or 3 hours, that divides `length_ms` into
+/// about `steps` parts.
 fn time_tick_interval(length_ms: i64, steps: f64) -> i64 {
     const SECOND: i64 = 1000;
     const MINUTE: i64 = 60 * SECOND;
@@ -499,7 +513,8 @@ fn time_tick_interval(length_ms: i64, steps: f64) -> i64 {
     })
 }
 
-/// Estimates the store time at a log offset by interpolating between the two nearest known messages.
+/// Estimates the store time at a log offset by interpolating between the two nearest known
+/// messages.
 fn time_at_offset(clock: &[(i64, i64)], offset: i64) -> Option<i64> {
     let after = clock.partition_point(|(at, _)| *at <= offset);
     let (before, time) = clock.get(after.checked_sub(1)?)?;
@@ -550,7 +565,8 @@ fn queue_or_index_tooltip(
     language.plain(key, &facts)
 }
 
-/// Describes the store diagram briefly for screen readers. The exact numbers are in the table that accompanies the diagram.
+/// Describes the store diagram briefly for screen readers. The exact numbers are in the table that
+/// accompanies the diagram.
 pub fn accessible_description(
     timeline: &Timeline,
     number: u32,

@@ -1,6 +1,8 @@
-//! Decides what a drop does to the open store, and under which paths the files of both are combined.
+//! Decides what a drop does to the open store, and under which paths the files of both are
+//! combined.
 //!
-//! Only names are known at this point, so the decision is a default. The page always offers the other action too.
+//! Only names are known at this point, so the decision is a default. The page always offers the
+//! other action too.
 
 use std::collections::HashSet;
 
@@ -36,7 +38,8 @@ impl Listing<'_> {
         self.folder.is_none() && files.any(|path| has_ending(path, &ARCHIVE_ENDINGS))
     }
 
-    /// Returns true if the drop is an archive, or a folder with named subfolders as a store has them.
+    /// Returns true if the drop is an archive, or a folder with named subfolders as a store has
+    /// them.
     pub fn is_store(&self) -> bool {
         let prefix = self.prefix();
         let is_in_store_folder = |path: &String| {
@@ -59,8 +62,8 @@ fn is_number(name: &str) -> bool {
     !name.is_empty() && name.bytes().all(|byte| byte.is_ascii_digit())
 }
 
-/// Returns what a drop most likely means. Parts of a store are added, and another store replaces the open one. Nothing can be put into an
-/// archive, so only settings are added to one.
+/// Returns what a drop most likely means. Parts of a store are added, and another store replaces
+/// the open one. Nothing can be put into an archive, so only settings are added to one.
 pub fn default_action(open: Listing<'_>, dropped: Listing<'_>) -> DropAction {
     let is_settings = || {
         let mut files = dropped.files.iter();
@@ -119,7 +122,8 @@ pub fn combine(open: Listing<'_>, store: &str, dropped: Listing<'_>) -> Combinat
     }
 }
 
-/// Returns true if different files of one store can have this path. The first files of the commit log and of every queue have the same name.
+/// Returns true if different files of one store can have this path. The first files of the commit
+/// log and of every queue have the same name.
 fn is_ambiguous(path: &str) -> bool {
     let mut parts = path.rsplit('/');
     let name = parts.next().unwrap_or(path);

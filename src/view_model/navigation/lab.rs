@@ -1,8 +1,8 @@
-//! The view model of the crash lab, in which the user damages a copy of the store. It describes the simulated faults, offers further ones,
-//! and implements undo and redo.
+//! The view model of the crash lab, in which the user damages a copy of the store. It describes the
+//! simulated faults, offers further ones, and implements undo and redo.
 //!
-//! The applied and the undone actions are part of the route (the state in the URL), so a link reproduces both. [`crate::what_if::lab`]
-//! applies the actions to the store's bytes.
+//! The applied and the undone actions are part of the route (the state in the URL), so a link
+//! reproduces both. [`crate::what_if::lab`] applies the actions to the store's bytes.
 
 use super::route::Route;
 use crate::broker::{LogRecordSpan, RecoveryOptions};
@@ -21,15 +21,17 @@ use crate::view_model::common::broker_terms;
 use crate::view_model::compare::side_by_side::{self, ComparedValue, RecoveryComparison};
 
 impl Route {
-    /// Returns this navigation state with one more crash lab action (a simulated fault or write) applied. This clears the redo list.
+    /// Returns this navigation state with one more crash lab action (a simulated fault or write)
+    /// applied. This clears the redo list.
     pub fn with_lab_action(&self, action: SimulatedWriteOrFault) -> Self {
         let mut actions = self.asked.actions.clone();
         actions.push(action);
         self.with_actions(actions, Vec::new())
     }
 
-    /// Returns this navigation state with a crash lab action that empties the store. Settings that were inferred from the files are set
-    /// explicitly, because an empty store has no files to infer them from.
+    /// Returns this navigation state with a crash lab action that empties the store. Settings that
+    /// were inferred from the files are set explicitly, because an empty store has no files to
+    /// infer them from.
     pub fn emptied(&self, outcome: &Outcome) -> Self {
         let mut route = self.with_lab_action(SimulatedWriteOrFault::Empty);
         let is_inferred =
@@ -40,7 +42,8 @@ impl Route {
         route
     }
 
-    /// Returns this navigation state with the last crash lab action undone, or `None` if there is no action.
+    /// Returns this navigation state with the last crash lab action undone, or `None` if there is
+    /// no action.
     pub fn undone(&self) -> Option<Self> {
         let mut actions = self.asked.actions.clone();
         let mut undone = self.undone.clone();
@@ -48,7 +51,8 @@ impl Route {
         Some(self.with_actions(actions, undone))
     }
 
-    /// Returns this navigation state with the last undone crash lab action applied again, or `None` if there is none.
+    /// Returns this navigation state with the last undone crash lab action applied again, or `None`
+    /// if there is none.
     pub fn redone(&self) -> Option<Self> {
         let mut actions = self.asked.actions.clone();
         let mut undone = self.undone.clone();
@@ -56,7 +60,8 @@ impl Route {
         Some(self.with_actions(actions, undone))
     }
 
-    /// Returns this navigation state without the crash lab action at index `number`. The later actions still apply.
+    /// Returns this navigation state without the crash lab action at index `number`. The later
+    /// actions still apply.
     pub fn without_lab_action(&self, number: usize) -> Self {
         let mut actions = self.asked.actions.clone();
         if number < actions.len() {
@@ -187,7 +192,8 @@ fn describe_simulated_writes(
     )
 }
 
-/// Returns the points at which a simulated write can stop, each with its ID. A broker without consume queues has no dispatch stage.
+/// Returns the points at which a simulated write can stop, each with its ID. A broker without
+/// consume queues has no dispatch stage.
 pub fn write_stages(outcome: &Outcome) -> Vec<(&'static str, WriteStage)> {
     let all = [
         ("stored", WriteStage::Stored),
@@ -206,7 +212,8 @@ pub fn write_form_label(outcome: &Outcome, word: &str, language: Language) -> &'
     broker_terms::broker_text(outcome, &format!("lab.write.{word}"), language)
 }
 
-/// Returns the initial values of the form for writing messages. They use an existing user queue if there is one.
+/// Returns the initial values of the form for writing messages. They use an existing user queue if
+/// there is one.
 pub fn default_message_to_write(outcome: &Outcome) -> SimulatedMessageSpec {
     let of_queue = |name: &str| {
         let (topic, queue) = name.rsplit_once(['/', '-'])?;
@@ -231,8 +238,8 @@ pub fn default_message_to_write(outcome: &Outcome) -> SimulatedMessageSpec {
     }
 }
 
-/// Returns the most serious changes that the simulated faults cause in the recovery result, each with the earlier value on the left.
-/// Differences in how much of the log is read are ignored.
+/// Returns the most serious changes that the simulated faults cause in the recovery result, each
+/// with the earlier value on the left. Differences in how much of the log is read are ignored.
 pub fn main_differences(before: &RecoveryComparison, language: Language) -> Vec<ComparedValue> {
     const MAX_ROWS: usize = 5;
     const MAX_RANK: u8 = 4;
@@ -240,7 +247,8 @@ pub fn main_differences(before: &RecoveryComparison, language: Language) -> Vec<
     differs.retain(|differs| side_by_side::importance_rank(differs) <= MAX_RANK);
     differs.sort_by_key(|differs| side_by_side::importance_rank(differs));
     let swap_sides = |differs: &ComparedVerdictField| {
-        // The comparison has the current recovery on the left. Swap the sides, so that the earlier value is shown first.
+        // The comparison has the current recovery on the left. Swap the sides, so that the earlier
+        // value is shown first.
         let ComparedValue { label, left, right } = side_by_side::compared_value(differs, language);
         ComparedValue {
             label,
@@ -251,7 +259,8 @@ pub fn main_differences(before: &RecoveryComparison, language: Language) -> Vec<
     differs.into_iter().take(MAX_ROWS).map(swap_sides).collect()
 }
 
-/// Returns the log offsets at which simulated faults damaged the log, so that the store diagram can mark them.
+/// Returns the log offsets at which simulated faults damaged the log, so that the store diagram can
+/// mark them.
 pub fn damaged_offsets(outcome: &Outcome, actions: &[SimulatedWriteOrFault]) -> Vec<i64> {
     let at = |action: &SimulatedWriteOrFault| match action {
         SimulatedWriteOrFault::Cut { file, at }
@@ -290,16 +299,16 @@ pub fn describe_location(
     }
 }
 
-/// A simulated fault that the crash lab offers as a button. The text `lab.do.<id>` labels its button, and `lab.do.<id>.why` names the real
-/// fault that it simulates.
+/// A simulated fault that the crash lab offers as a button. The text `lab.do.<id>` labels its
+/// button, and `lab.do.<id>.why` names the real fault that it simulates.
 #[derive(Clone, Debug, PartialEq)]
 pub struct SuggestedLabAction {
     pub id: &'static str,
     pub action: SimulatedWriteOrFault,
 }
 
-/// Returns the faults that the crash lab can simulate at a location in a file. `fields` are the fields of the record there, if they are
-/// known.
+/// Returns the faults that the crash lab can simulate at a location in a file. `fields` are the
+/// fields of the record there, if they are known.
 pub fn lab_actions_at_location(
     outcome: &Outcome,
     place: &Location,
@@ -318,7 +327,8 @@ pub fn lab_actions_at_location(
             action: SimulatedWriteOrFault::Delete { file: file() },
         }];
     }
-    // If the payload's position is unknown, flip a bit in the middle of the record, which is normally inside the payload.
+    // If the payload's position is unknown, flip a bit in the middle of the record, which is
+    // normally inside the payload.
     let inside = at
         .saturating_add(place.length / 2)
         .min(size.saturating_sub(1));
@@ -419,7 +429,8 @@ fn payload_midpoint(fields: &FieldTree) -> Option<u64> {
     (row.len > 0).then(|| row.start.saturating_add(row.len / 2))
 }
 
-/// Returns the action that creates or deletes the shutdown marker file, such as `abort`. Returns `None` if the broker has no such file.
+/// Returns the action that creates or deletes the shutdown marker file, such as `abort`. Returns
+/// `None` if the broker has no such file.
 pub fn toggle_shutdown_marker_action(outcome: &Outcome) -> Option<SuggestedLabAction> {
     let file = StorePath::new(outcome.broker.stop_file.as_ref()?);
     let mut files = outcome.files.iter();

@@ -1,5 +1,5 @@
-//! The page's navigation: routes and sections, the command palette, the explanations of the sample stores, and the
-//! crash lab's undo history.
+//! The page's navigation: routes and sections, the command palette, the explanations of the sample
+//! stores, and the crash lab's undo history.
 //!
 //! A module may import only those above it in this table.
 //!

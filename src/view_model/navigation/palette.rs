@@ -1,4 +1,5 @@
-//! The search of the command palette. A query can match views, commands, recovery steps and log offsets, or search the messages.
+//! The search of the command palette. A query can match views, commands, recovery steps and log
+//! offsets, or search the messages.
 
 use super::route::View;
 use crate::facts;
@@ -29,7 +30,8 @@ pub struct PaletteEntry {
     pub act: PaletteAction,
 }
 
-/// The keyboard shortcut and the text key of each command. The list of shortcuts uses the same texts.
+/// The keyboard shortcut and the text key of each command. The list of shortcuts uses the same
+/// texts.
 const COMMANDS: [(&str, &str); 14] = [
     ("p", "palette.play"),
     ("n", "palette.next-decision"),
@@ -58,11 +60,12 @@ const BUTTONS: [(&str, &str); 5] = [
 /// The most entries that a search returns.
 const MAX_ENTRIES: usize = 40;
 
-/// The number of recovery steps whose texts are generated and searched in one batch. Searching a million at once would block the page for
-/// many seconds.
+/// The number of recovery steps whose texts are generated and searched in one batch. Searching a
+/// million at once would block the page for many seconds.
 const STEPS_PER_BATCH: u32 = 500;
 
-/// An incremental search, with the likeliest entries first. An empty query lists the views and commands.
+/// An incremental search, with the likeliest entries first. An empty query lists the views and
+/// commands.
 pub struct PaletteSearch {
     pub entries: Vec<PaletteEntry>,
     words: Vec<String>,
@@ -71,8 +74,8 @@ pub struct PaletteSearch {
 }
 
 impl PaletteSearch {
-    /// Starts a search, and searches the first batch of recovery steps. Later matches are appended, so that no entry moves while the user
-    /// is choosing.
+    /// Starts a search, and searches the first batch of recovery steps. Later matches are appended,
+    /// so that no entry moves while the user is choosing.
     pub fn begin(query: &str, outcome: &Outcome, views: &[View], language: Language) -> Self {
         let query = query.trim();
         let words: Vec<String> = query.split_whitespace().map(str::to_lowercase).collect();

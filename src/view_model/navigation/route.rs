@@ -1,5 +1,6 @@
-//! The navigation state of the page: the store, the view, the step, the selection and the filters. All of it is in the URL fragment, so
-//! that a shared link shows the same thing and the browser's back button works.
+//! The navigation state of the page: the store, the view, the step, the selection and the filters.
+//! All of it is in the URL fragment, so that a shared link shows the same thing and the browser's
+//! back button works.
 //!
 //! `#sample=torn-tail&view=messages&step=31&place=commitlog/00000000000000000000@4096,301&filter.messages=topic:Order`
 //!
@@ -16,8 +17,8 @@ use std::collections::BTreeMap;
 
 /// A view of a recovered store.
 ///
-/// A link without a view opens [`View::Recovery`], so that links made with earlier storescope releases keep their meaning. A store that the
-/// user has just opened starts in [`View::Result`].
+/// A link without a view opens [`View::Recovery`], so that links made with earlier storescope
+/// releases keep their meaning. A store that the user has just opened starts in [`View::Result`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum View {
     #[default]
@@ -113,17 +114,19 @@ impl View {
 pub enum StoreSource {
     /// One of the sample stores that are served with the page.
     Sample(String),
-    /// The user's own files, by their display name. Local files have no URL, so a link to such a store works only after the user selects
-    /// the files again.
+    /// The user's own files, by their display name. Local files have no URL, so a link to such a
+    /// store works only after the user selects the files again.
     Own(String),
-    /// A capsule, which is a small .zip file with the analysis of a store. The value is a URL relative to the page, or `data:` followed by
-    /// the file in base64.
+    /// A capsule, which is a small .zip file with the analysis of a store. The value is a URL
+    /// relative to the page, or `data:` followed by the file in base64.
     Capsule(String),
 }
 
-/// The maximum size of a capsule (a .zip file with a store's analysis) that a link can embed, in base64 characters. That is 12 KiB of data.
+/// The maximum size of a capsule (a .zip file with a store's analysis) that a link can embed, in
+/// base64 characters. That is 12 KiB of data.
 pub const MAX_INLINE_CAPSULE: usize = 16 << 10;
-/// The prefix of a capsule (a .zip file with a store's analysis) that is embedded in the link as base64.
+/// The prefix of a capsule (a .zip file with a store's analysis) that is embedded in the link as
+/// base64.
 pub const INLINE_PREFIX: &str = "data:";
 
 impl StoreSource {
@@ -140,17 +143,19 @@ impl StoreSource {
 /// The complete navigation state of the page.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Route {
-    /// The store. It is `None` on the start screen and on the page that compares the designs of RocketMQ and Kafka.
+    /// The store. It is `None` on the start screen and on the page that compares the designs of
+    /// RocketMQ and Kafka.
     pub source: Option<StoreSource>,
-    /// If set, the page shows the comparison of RocketMQ and Kafka for this fault instead of a store. `step` is then the number of the
-    /// selected question in that comparison.
+    /// If set, the page shows the comparison of RocketMQ and Kafka for this fault instead of a
+    /// store. `step` is then the number of the selected question in that comparison.
     pub designs: Option<FaultScenario>,
     /// The requested release and settings, and the selected store if the input has several.
     pub asked: RecoveryOptions,
     pub view: View,
     /// The selected step. `None` selects the step that decides the verdict.
     pub step: Option<u32>,
-    /// For a step that scans many messages, the log offset up to which the scan is shown. `None` means the end of the step.
+    /// For a step that scans many messages, the log offset up to which the scan is shown. `None`
+    /// means the end of the step.
     pub inside: Option<i64>,
     /// The range of log offsets that the store diagram shows. `None` shows the entire log.
     pub zoom: Option<(i64, i64)>,
@@ -160,11 +165,13 @@ pub struct Route {
     pub place: Option<Location>,
     /// The filter of each view, as the user typed it.
     pub filters: BTreeMap<View, String>,
-    /// The crash lab actions (simulated faults and writes) that were undone. Redo takes them from the end of the list.
+    /// The crash lab actions (simulated faults and writes) that were undone. Redo takes them from
+    /// the end of the list.
     pub undone: Vec<SimulatedWriteOrFault>,
 }
 
-/// A change of the navigation state that the user requests. Only `To` adds an entry to the browser's history.
+/// A change of the navigation state that the user requests. Only `To` adds an entry to the
+/// browser's history.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Navigation {
     /// Goes to another route.
@@ -192,7 +199,8 @@ impl Route {
         (self.source.as_ref() == Some(source)).then_some(&self.asked)
     }
 
-    /// Returns the route with other recovery options. The step and the selection are reset, and so are the filters if the store changes.
+    /// Returns the route with other recovery options. The step and the selection are reset, and so
+    /// are the filters if the store changes.
     pub fn with_options(&self, options: RecoveryOptions) -> Self {
         let is_same_store = options.store == self.asked.store;
         Self {
@@ -272,7 +280,8 @@ impl Route {
         next
     }
 
-    /// Parses a URL fragment. Unknown or invalid parts are ignored, so that an old link opens as far as possible.
+    /// Parses a URL fragment. Unknown or invalid parts are ignored, so that an old link opens as
+    /// far as possible.
     pub fn parse(fragment: &str) -> Self {
         let mut route = Self::default();
         let pairs = fragment.split('&').filter_map(|pair| {
@@ -327,7 +336,8 @@ impl Route {
         }
     }
 
-    /// Returns the URL fragment without its `#`. It is empty for the start screen, where no store is open.
+    /// Returns the URL fragment without its `#`. It is empty for the start screen, where no store
+    /// is open.
     pub fn fragment(&self) -> String {
         let mut pairs: Vec<(String, String)> = Vec::new();
         let mut add = |key: &str, value: String| pairs.push((key.to_owned(), value));
@@ -438,7 +448,8 @@ const FILTER: &str = "filter.";
 /// A longer list is left out, so the link shows the unedited store.
 const MAX_EDITS_BYTES: usize = 16 << 10;
 
-/// The characters to percent-encode. Punctuation that is valid in a fragment is kept, so that links stay readable.
+/// The characters to percent-encode. Punctuation that is valid in a fragment is kept, so that links
+/// stay readable.
 const ENCODED: &AsciiSet = &NON_ALPHANUMERIC
     .remove(b'-')
     .remove(b'_')
@@ -450,7 +461,8 @@ const ENCODED: &AsciiSet = &NON_ALPHANUMERIC
     .remove(b'!')
     .remove(b',');
 
-/// Returns true if a sample's name is safe to use in the URL that fetches it: only letters, digits and dashes.
+/// Returns true if a sample's name is safe to use in the URL that fetches it: only letters, digits
+/// and dashes.
 fn is_valid_sample_name(name: &str) -> bool {
     !name.is_empty()
         && name
@@ -458,8 +470,9 @@ fn is_valid_sample_name(name: &str) -> bool {
             .all(|byte| byte.is_ascii_alphanumeric() || byte == b'-')
 }
 
-/// Formats a location as `commitlog/00000000000000000000@4096,301`. A suffix such as `,reput` names the stage of recovery, unless the
-/// location refers to the files before recovery. `@4096~5,301` means the sixth record inside the compressed data at 4096.
+/// Formats a location as `commitlog/00000000000000000000@4096,301`. A suffix such as `,reput` names
+/// the stage of recovery, unless the location refers to the files before recovery. `@4096~5,301`
+/// means the sixth record inside the compressed data at 4096.
 fn format_location(place: &Location) -> String {
     let image = match place.image {
         StoreSnapshotPoint::Before => "",

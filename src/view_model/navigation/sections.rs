@@ -26,8 +26,8 @@ impl PageSection {
         Self::Lab,
     ];
 
-    /// Returns the section that contains a view. Returns `None` for the report and for the comparison of versions, which opens from the
-    /// version picker.
+    /// Returns the section that contains a view. Returns `None` for the report and for the
+    /// comparison of versions, which opens from the version picker.
     pub fn containing(view: View) -> Option<Self> {
         Self::ALL
             .into_iter()

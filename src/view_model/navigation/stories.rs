@@ -1,11 +1,11 @@
-//! The short explanations (stories) that accompany the sample stores. Each has the texts `story.<sample>.happened`, `.watch` and `.why`,
-//! and points the user to one recovery step.
+//! The short explanations (stories) that accompany the sample stores. Each has the texts
+//! `story.<sample>.happened`, `.watch` and `.why`, and points the user to one recovery step.
 
 use super::route::StoreSource;
 use crate::recovery::Trace;
 
-/// Each sample store's name, with the rule ID of the recovery step that the sample's explanation (its story) points to. The page offers the
-/// samples in this order.
+/// Each sample store's name, with the rule ID of the recovery step that the sample's explanation
+/// (its story) points to. The page offers the samples in this order.
 pub const STORIES: [(&str, &str); 13] = [
     ("torn-tail", "check.body-crc"),
     ("flipped-byte", "start.first-file"),
@@ -27,7 +27,8 @@ pub fn is_sample_with_explanation(source: &StoreSource) -> bool {
     matches!(source, StoreSource::Sample(sample) if STORIES.iter().any(|(id, _)| id == sample))
 }
 
-/// Returns the number of the recovery step that a sample store's explanation tells the user to watch.
+/// Returns the number of the recovery step that a sample store's explanation tells the user to
+/// watch.
 pub fn step_to_watch(sample: &str, trace: &Trace) -> Option<u32> {
     let (_, rule) = STORIES.iter().find(|(id, _)| *id == sample)?;
     let step = trace.steps.iter().find(|step| step.rule == *rule)?;

@@ -26,7 +26,8 @@ pub struct Amounts {
     pub process_offset: Option<i64>,
 }
 
-/// Computes the totals of a recovery. `last` is the state of the store after the last recovery step.
+/// Computes the totals of a recovery. `last` is the state of the store after the last recovery
+/// step.
 pub fn amounts(outcome: &Outcome, last: &StoreStateAtStep) -> Amounts {
     let read = ScanCoverage::new(last);
     let log_files: Vec<&FileState> = last

@@ -1,4 +1,5 @@
-//! Describes consumer offsets after recovery: where each group resumes, what it receives again or misses, and where each queue ends.
+//! Describes consumer offsets after recovery: where each group resumes, what it receives again or
+//! misses, and where each queue ends.
 
 use crate::contents::consumer_offsets::{ConsumerOffsets, GroupProgress, MessageSpan, QueueEnds};
 use crate::decode::num::{long_of, u64_of};
@@ -7,7 +8,8 @@ use crate::language::{Language, Sentence, numbers};
 use crate::recovery::{Fact, Finding, Severity, ids};
 use std::collections::BTreeMap;
 
-/// Returns the consumer offsets as lines for a terminal: findings, source files, groups, and then queues.
+/// Returns the consumer offsets as lines for a terminal: findings, source files, groups, and then
+/// queues.
 pub fn lines(consumer_offsets: &ConsumerOffsets, language: Language) -> Vec<String> {
     let findings = consumer_offsets.findings.iter();
     let findings = findings.map(|finding| language.finding(finding).to_string());
@@ -33,8 +35,8 @@ pub struct ConsumerFindingGroup<'p> {
     pub findings: Vec<&'p Finding>,
 }
 
-/// Groups the findings by their localized title, and keeps their order. Returns the groups (incidents), and the findings that have no
-/// title.
+/// Groups the findings by their localized title, and keeps their order. Returns the groups
+/// (incidents), and the findings that have no title.
 pub fn incidents(
     consumer_offsets: &ConsumerOffsets,
     language: Language,
@@ -57,7 +59,8 @@ pub fn incidents(
     (incidents, others)
 }
 
-/// Returns a short label for each group of consumer findings that has a warning or an error. These need action before consumers connect.
+/// Returns a short label for each group of consumer findings that has a warning or an error. These
+/// need action before consumers connect.
 pub fn serious_incident_labels(
     consumer_offsets: &ConsumerOffsets,
     language: Language,
@@ -71,7 +74,8 @@ pub fn serious_incident_labels(
 }
 
 impl ConsumerFindingGroup<'_> {
-    /// Returns the title with the affected groups and messages: `Deleted before it was read (slow, 205 messages)`.
+    /// Returns the title with the affected groups and messages:
+    /// `Deleted before it was read (slow, 205 messages)`.
     pub fn short_label(&self, language: Language) -> String {
         let number = |finding: &&Finding, name| finding.facts.get(name).and_then(Fact::as_number);
         let sum = |name| {
@@ -122,7 +126,8 @@ pub fn totals_by_group(consumer_offsets: &ConsumerOffsets) -> Vec<GroupTotals<'_
     groups
 }
 
-/// Says what to do before consumers connect, if a finding requires an action. An action may be needed even if recovery loses nothing.
+/// Says what to do before consumers connect, if a finding requires an action. An action may be
+/// needed even if recovery loses nothing.
 pub fn advice_before_consumers_connect(
     consumer_offsets: &ConsumerOffsets,
     language: Language,
@@ -131,7 +136,8 @@ pub fn advice_before_consumers_connect(
     Some(language.sentence(&format!("next.{}", finding.id), &finding.facts))
 }
 
-/// Returns true if the action that [`advice_before_consumers_connect`] recommends is to protect unread messages from retention.
+/// Returns true if the action that [`advice_before_consumers_connect`] recommends is to protect
+/// unread messages from retention.
 pub fn is_next_step_about_retention(
     consumer_offsets: &ConsumerOffsets,
     language: Language,
@@ -149,7 +155,8 @@ fn most_urgent_finding(consumer_offsets: &ConsumerOffsets, language: Language) -
     })
 }
 
-/// Formats a group's offsets as the broker's admin tool does, followed by where it resumes and what it receives again or skips.
+/// Formats a group's offsets as the broker's admin tool does, followed by where it resumes and what
+/// it receives again or skips.
 fn group_lines(position: &GroupProgress, language: Language) -> Vec<String> {
     let queue = format!("{}/{}", position.topic, position.queue_id);
     let last = position.last_time.map(numbers::time).unwrap_or_default();
@@ -168,7 +175,8 @@ fn group_lines(position: &GroupProgress, language: Language) -> Vec<String> {
     lines
 }
 
-/// Describes the messages that a group receives again or skips, and how long retention keeps its next message.
+/// Describes the messages that a group receives again or skips, and how long retention keeps its
+/// next message.
 pub fn group_details(group: &GroupProgress, language: Language) -> Vec<Sentence> {
     let spans = [
         ("again", group.next.again.as_ref()),
@@ -205,7 +213,8 @@ pub fn group_details(group: &GroupProgress, language: Language) -> Vec<Sentence>
     details
 }
 
-/// Describes a queue's offsets before recovery, and the high watermark or last stable offset if consumers cannot read to the end.
+/// Describes a queue's offsets before recovery, and the high watermark or last stable offset if
+/// consumers cannot read to the end.
 pub fn queue_details(ends: &QueueEnds, language: Language) -> Vec<Sentence> {
     let before = ends.before.map(|before| {
         let facts = facts! { min = before.min_offset, max = before.max_offset };
@@ -225,8 +234,9 @@ pub fn queue_details(ends: &QueueEnds, language: Language) -> Vec<Sentence> {
         .collect()
 }
 
-/// Returns the log offsets that the log, the queues and the index have reached before recovery. Each item holds a text key, the offset, and
-/// the offset's position in thousandths of the log's length.
+/// Returns the log offsets that the log, the queues and the index have reached before recovery.
+/// Each item holds a text key, the offset, and the offset's position in thousandths of the log's
+/// length.
 pub fn dispatch_progress(consumer_offsets: &ConsumerOffsets) -> Vec<(&'static str, i64, i64)> {
     let Some((log, dispatch)) = consumer_offsets.commit_log.zip(consumer_offsets.dispatch) else {
         return Vec::new();
@@ -261,15 +271,18 @@ pub(crate) fn format_offset(known: Option<i64>) -> String {
     known.map_or_else(|| "-".to_owned(), |known| known.to_string())
 }
 
-/// Returns true if a group resumes somewhere other than its committed offset, or at an unknown offset.
+/// Returns true if a group resumes somewhere other than its committed offset, or at an unknown
+/// offset.
 pub fn resumes_off_committed_offset(group: &GroupProgress) -> bool {
     group.next.offset.is_none() || group.next.offset != group.consumer_offset
 }
 
-/// The names of the consumer groups, keyed by queue name and then by the log offset of the group's next message.
+/// The names of the consumer groups, keyed by queue name and then by the log offset of the group's
+/// next message.
 pub type ResumePoints = BTreeMap<String, BTreeMap<i64, Vec<String>>>;
 
-/// Returns where in the log each group resumes. A group that has consumed everything is placed at the end of the log.
+/// Returns where in the log each group resumes. A group that has consumed everything is placed at
+/// the end of the log.
 pub fn resume_points(consumer_offsets: &ConsumerOffsets) -> ResumePoints {
     let log_end = consumer_offsets.commit_log.map(|log| log.max_offset);
     let mut readers = ResumePoints::new();
@@ -285,7 +298,8 @@ pub fn resume_points(consumer_offsets: &ConsumerOffsets) -> ResumePoints {
     readers
 }
 
-/// A drawing of a group's offsets on its queue. All positions are in thousandths of the drawing's width.
+/// A drawing of a group's offsets on its queue. All positions are in thousandths of the drawing's
+/// width.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ConsumerOffsetDrawing {
     /// The range of the messages that exist.
@@ -339,7 +353,8 @@ mod tests {
     use crate::contents::consumer_offsets::NextDelivery;
     use crate::contents::rows::Explanation;
 
-    /// Retention has deleted unread messages. The group resumes at the queue's first message and skips 15,491.
+    /// Retention has deleted unread messages. The group resumes at the queue's first message and
+    /// skips 15,491.
     #[test]
     fn an_offset_before_the_first_message_is_drawn_left_of_the_queue() {
         let group = GroupProgress {

@@ -32,8 +32,8 @@ pub fn explain_loss(loss: &Loss, broker: &BrokerUsed, language: Language) -> Str
     why.then(evidence).to_string()
 }
 
-/// Describes a topic's lost messages that are not covered by the first `hours` entries of its per-hour counts.
-/// Returns `None` if there are none.
+/// Describes a topic's lost messages that are not covered by the first `hours` entries of its
+/// per-hour counts. Returns `None` if there are none.
 pub fn describe_losses_in_unlisted_hours(
     topic: &LostTopic,
     hours: usize,
@@ -51,7 +51,8 @@ pub fn describe_losses_in_unlisted_hours(
     (rest > 0).then(|| language.plain(key, &facts))
 }
 
-/// Lists the lost offsets of each queue or partition: `0: 11–15; 3: 7 … 90`. Dots mean that only some offsets in the range are lost.
+/// Lists the lost offsets of each queue or partition: `0: 11–15; 3: 7 … 90`. Dots mean that only
+/// some offsets in the range are lost.
 pub fn format_lost_offsets(topic: &LostTopic, max_queues: usize, language: Language) -> String {
     let number = numbers::offset;
     let one = |(queue, offsets): (&i32, &LostOffsets)| {
@@ -101,7 +102,8 @@ pub fn message_label(loss: &Loss) -> String {
     )
 }
 
-/// Returns a function that formats a lost message as one line. It looks up the labels once, because there may be millions of lines.
+/// Returns a function that formats a lost message as one line. It looks up the labels once, because
+/// there may be millions of lines.
 pub fn line_formatter(language: Language) -> impl Fn(&Loss) -> String {
     const LABEL_WIDTH: usize = 32;
     let fates = BTreeMap::from(
@@ -123,7 +125,8 @@ pub fn line_formatter(language: Language) -> impl Fn(&Loss) -> String {
     }
 }
 
-/// Says how many messages are lost, in which ways, and how many can be saved. `count` is `None` if the broker does not start.
+/// Says how many messages are lost, in which ways, and how many can be saved. `count` is `None` if
+/// the broker does not start.
 pub fn describe_totals(
     count: Option<&LossCount>,
     broker: &BrokerUsed,
@@ -143,13 +146,14 @@ pub fn describe_totals(
     )
 }
 
-/// Describes truncated bytes that hold no intact message, and so do not appear in the list of lost messages.
+/// Describes truncated bytes that hold no intact message, and so do not appear in the list of lost
+/// messages.
 pub(crate) fn describe_torn_tail(count: &LossCount, language: Language) -> Sentence {
     language.sentence("losses.torn", &facts! { bytes = count.torn_bytes })
 }
 
-/// Summarizes the losses for the verdict. If recovery truncates records but no consumer would have received them, the summary reports the
-/// truncated bytes instead.
+/// Summarizes the losses for the verdict. If recovery truncates records but no consumer would have
+/// received them, the summary reports the truncated bytes instead.
 pub fn headline(
     count: &LossCount,
     amounts: &Amounts,
@@ -164,7 +168,8 @@ pub fn headline(
     language.sentence(&key, &cut)
 }
 
-/// Lists the counts by kind of loss, such as `3 truncated, 1 damaged`. If there is only one kind, it returns just that label.
+/// Lists the counts by kind of loss, such as `3 truncated, 1 damaged`. If there is only one kind,
+/// it returns just that label.
 pub fn describe_counts_by_loss_kind(count: &LossCount, language: Language) -> String {
     let each = LossFate::ALL.into_iter().filter(|fate| fate.is_loss());
     let each = each
@@ -180,7 +185,8 @@ pub fn describe_counts_by_loss_kind(count: &LossCount, language: Language) -> St
     each.collect::<Vec<_>>().join(language.text("losses.and"))
 }
 
-/// Describes the number of lost user messages. Internal and aborted records are mentioned separately.
+/// Describes the number of lost user messages. Internal and aborted records are mentioned
+/// separately.
 fn describe_user_losses(count: &LossCount, broker: &BrokerUsed, language: Language) -> Sentence {
     let user = count.lost_user_messages();
     let readable = count.intact_lost_user_messages();

@@ -1,4 +1,5 @@
-//! Describes the results of a recovery: the verdict, the losses, the repair plans, the consumer offsets and the startup time.
+//! Describes the results of a recovery: the verdict, the losses, the repair plans, the consumer
+//! offsets and the startup time.
 //!
 //! A module may import only those above it in this table.
 //!

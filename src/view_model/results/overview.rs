@@ -1,4 +1,5 @@
-//! The view data that needs a pass over all steps or all files. The worker computes it, so that the page stays responsive.
+//! The view data that needs a pass over all steps or all files. The worker computes it, so that the
+//! page stays responsive.
 
 use super::verdict::VerdictData;
 use crate::recovery::Outcome;

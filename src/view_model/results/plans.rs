@@ -9,7 +9,8 @@ use crate::recovery::edit::Edit;
 use crate::recovery::result::plan::{ExpectedPlanResult, Plan, Repair};
 use crate::view_model::Tone;
 
-/// Returns the instructions of a plan, with one sentence for each repair and setting. A plan without changes gets a single sentence.
+/// Returns the instructions of a plan, with one sentence for each repair and setting. A plan
+/// without changes gets a single sentence.
 pub fn instructions(plan: &Plan, language: Language) -> Vec<Sentence> {
     if plan.is_unrepaired() {
         return vec![language.sentence("plan.as-it-is", &facts! {})];
@@ -32,7 +33,8 @@ pub fn repair_instruction(remedy: &Repair, language: Language) -> Sentence {
     language.sentence(&format!("remedy.{}", remedy.id), &facts)
 }
 
-/// Lists the first files that `edits` change, and says how many more there are. A renamed file is shown with both names.
+/// Lists the first files that `edits` change, and says how many more there are. A renamed file is
+/// shown with both names.
 fn list_changed_files(edits: &[Edit], language: Language) -> String {
     const MAX_NAMED_FILES: usize = 3;
     let name = |edit: &Edit| match edit {
@@ -164,7 +166,8 @@ pub(crate) fn describe_consumer_problems(plan: &Plan, language: Language) -> Vec
     describe_counts(&counts, language)
 }
 
-/// Describes the side effects of a plan, each with its count, except for those that `describe_consumer_problems` covers.
+/// Describes the side effects of a plan, each with its count, except for those that
+/// `describe_consumer_problems` covers.
 fn describe_side_effects(plan: &Plan, language: Language) -> Vec<Sentence> {
     let effects = plan.expect.effects.unwrap_or_default();
     let counts = [
@@ -202,8 +205,8 @@ fn describe_side_effects(plan: &Plan, language: Language) -> Vec<Sentence> {
     sentences
 }
 
-/// Says that the broker starts faster with `plan`. Returns `None` unless `plan` reads fewer bytes than the best plan and loses equally many
-/// messages.
+/// Says that the broker starts faster with `plan`. Returns `None` unless `plan` reads fewer bytes
+/// than the best plan and loses equally many messages.
 pub fn describe_faster_startup(
     plan: &Plan,
     plans: &[Plan],
@@ -219,7 +222,8 @@ pub fn describe_faster_startup(
         .then(|| language.sentence("plan.why.quicker", &facts))
 }
 
-/// Returns the best plan that needs no backup, or `None` if that plan is to start the store unchanged. `plans` are ordered best first.
+/// Returns the best plan that needs no backup, or `None` if that plan is to start the store
+/// unchanged. `plans` are ordered best first.
 pub fn best_repair(plans: &[Plan]) -> Option<&Plan> {
     plans
         .iter()
@@ -227,7 +231,8 @@ pub fn best_repair(plans: &[Plan]) -> Option<&Plan> {
         .filter(|best| !best.is_unrepaired())
 }
 
-/// Returns how many user messages the best repair saves compared with starting the store unchanged, or `None` if it saves none.
+/// Returns how many user messages the best repair saves compared with starting the store unchanged,
+/// or `None` if it saves none.
 pub fn messages_saved(plans: &[Plan]) -> Option<u64> {
     let as_it_is = plans.iter().find(|plan| plan.is_unrepaired())?;
     Some(messages_saved_by(
@@ -242,7 +247,8 @@ fn messages_saved_by(repair: &ExpectedPlanResult, as_it_is: &ExpectedPlanResult)
     lost(as_it_is).saturating_sub(lost(repair))
 }
 
-/// Says why the best repair should be carried out before the broker is started. Returns `None` if no repair is advised.
+/// Says why the best repair should be carried out before the broker is started. Returns `None` if
+/// no repair is advised.
 pub fn explain_why_repair_first(plans: &[Plan], language: Language) -> Option<Sentence> {
     let as_it_is = plans.iter().find(|plan| plan.is_unrepaired())?;
     let better = best_repair(plans)?;
@@ -267,7 +273,8 @@ pub fn explain_why_repair_first(plans: &[Plan], language: Language) -> Option<Se
     Some(language.sentence(key, &facts! { lost = lost, saved = saved }))
 }
 
-/// Returns the complete advice, for output that does not list the plans: first any restore from a backup, then the best repair.
+/// Returns the complete advice, for output that does not list the plans: first any restore from a
+/// backup, then the best repair.
 pub fn restore_and_repair_advice(plans: &[Plan], language: Language) -> Option<Sentence> {
     let all = |first: Sentence, plan| {
         instructions(plan, language)
@@ -309,8 +316,8 @@ pub fn result_label(plan: &Plan, language: Language) -> (Sentence, Tone) {
     }
 }
 
-/// Returns a plan's losses as a percentage of the worst plan's. It is rounded up, so that a single message is visible. Returns `None` if
-/// the losses are unknown, or if no plan loses anything.
+/// Returns a plan's losses as a percentage of the worst plan's. It is rounded up, so that a single
+/// message is visible. Returns `None` if the losses are unknown, or if no plan loses anything.
 pub fn percent_lost(plan: &Plan, plans: &[Plan]) -> Option<u64> {
     let lost = |plan: &Plan| plan.expect.user_lost();
     let worst = plans.iter().filter_map(lost).max()?;
@@ -344,8 +351,9 @@ pub fn describe_caveats_and_side_effects(plan: &Plan, language: Language) -> Vec
         .collect()
 }
 
-/// Describes the plan with which recovery reads the fewest bytes, among those that lose no more messages than starting the store unchanged.
-/// Returns `None` if that plan saves less than 10% of the reading.
+/// Describes the plan with which recovery reads the fewest bytes, among those that lose no more
+/// messages than starting the store unchanged. Returns `None` if that plan saves less than 10% of
+/// the reading.
 pub fn describe_fastest_plan(plans: &[Plan], language: Language) -> Option<Sentence> {
     let as_it_is = &plans.iter().find(|plan| plan.is_unrepaired())?.expect;
     let loses_no_more = |expect: &ExpectedPlanResult| {

@@ -30,8 +30,8 @@ pub fn sentences(preview: &StartupPreview, language: Language) -> Vec<Sentence> 
     lines
 }
 
-/// Says whether the broker crashed or shut down cleanly. The step's short label is preferred, because the full text announces a recovery,
-/// and startup may still fail before recovery begins.
+/// Says whether the broker crashed or shut down cleanly. The step's short label is preferred,
+/// because the full text announces a recovery, and startup may still fail before recovery begins.
 fn describe_shutdown(step: &Step, language: Language) -> Sentence {
     let chip = format!("chip.{}", step.rule);
     match language.find(&chip) {

@@ -1,4 +1,5 @@
-//! Relates a view's own figures to those of the summary. Where two figures differ for a reason, the view names both.
+//! Relates a view's own figures to those of the summary. Where two figures differ for a reason, the
+//! view names both.
 
 use super::verdict::StatTile;
 use crate::contents::consumer_offsets::ConsumerOffsets;
@@ -13,7 +14,8 @@ fn unrepaired(plans: &[Plan]) -> Option<&ExpectedPlanResult> {
     Some(&plan.expect)
 }
 
-/// Returns the number of messages that the summary counts as lost although no row of the losses stands for them, if there are any.
+/// Returns the number of messages that the summary counts as lost although no row of the losses
+/// stands for them, if there are any.
 fn unlisted_losses(plans: &[Plan]) -> Option<u64> {
     Some(unrepaired(plans)?.effects?.unlisted_losses()).filter(|count| *count > 0)
 }
@@ -37,7 +39,8 @@ pub fn unlisted_losses_tile(plans: &[Plan], language: Language) -> Option<StatTi
     })
 }
 
-/// Names the lost and the redelivered messages that the summary counts, but that the committed offsets of the groups do not show.
+/// Names the lost and the redelivered messages that the summary counts, but that the committed
+/// offsets of the groups do not show.
 pub fn describe_consumer_totals(
     offsets: &ConsumerOffsets,
     plans: &[Plan],

@@ -1,4 +1,5 @@
-//! Estimates how long startup takes from the bytes that recovery reads, and explains why recovery begins where it does.
+//! Estimates how long startup takes from the bytes that recovery reads, and explains why recovery
+//! begins where it does.
 
 use crate::decode::num::long_of;
 use crate::facts;
@@ -10,7 +11,8 @@ use crate::view_model::common::steps;
 /// The default read speed in MB per second, which is that of an ordinary disk in a data centre.
 pub const DEFAULT_DISK_SPEED: u64 = 150;
 
-/// Describes a recovery that reads `bytes` at `speed` MB per second and rebuilds `entries` queue and index entries.
+/// Describes a recovery that reads `bytes` at `speed` MB per second and rebuilds `entries` queue
+/// and index entries.
 pub fn describe_startup_work_and_time(
     bytes: u64,
     entries: u64,

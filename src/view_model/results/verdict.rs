@@ -1,5 +1,5 @@
-//! The verdict of a recovery: whether the broker starts, what is truncated or lost, what was not checked, and what to do next. Operators
-//! ask these questions in that order.
+//! The verdict of a recovery: whether the broker starts, what is truncated or lost, what was not
+//! checked, and what to do next. Operators ask these questions in that order.
 
 pub use super::amounts::{Amounts, amounts};
 use super::losses;
@@ -25,7 +25,8 @@ pub struct Verdict {
     pub headline: Sentence,
     /// The reasons for the verdict, and its consequences.
     pub because: Vec<Sentence>,
-    /// What to do, based only on the simulated startup. [`crate::view_model::advice::sentence`] also takes the repair plans into account.
+    /// What to do, based only on the simulated startup. [`crate::view_model::advice::sentence`]
+    /// also takes the repair plans into account.
     pub next: Sentence,
     pub chips: Vec<ReasonChip>,
     pub tiles: Vec<StatTile>,
@@ -59,20 +60,21 @@ pub struct StatTile {
     pub tone: Tone,
 }
 
-/// The data for a verdict that takes a pass over all recovery steps and files. With this data, a verdict is quick to render in any
-/// language.
+/// The data for a verdict that takes a pass over all recovery steps and files. With this data, a
+/// verdict is quick to render in any language.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct VerdictData {
     pub amounts: Amounts,
     /// The number of the step that decides the verdict.
     pub deciding: u32,
-    /// The numbers of the steps that may get a label, in order: the step that decides the verdict, and the first step that applies each
-    /// recovery rule.
+    /// The numbers of the steps that may get a label, in order: the step that decides the verdict,
+    /// and the first step that applies each recovery rule.
     notable: Vec<u32>,
 }
 
 impl VerdictData {
-    /// Collects the data in one pass over the trace. `last` is the state of the store after the last recovery step.
+    /// Collects the data in one pass over the trace. `last` is the state of the store after the
+    /// last recovery step.
     pub fn new(outcome: &Outcome, last: &StoreStateAtStep) -> Self {
         let deciding = selection::deciding_step(outcome);
         let mut seen = foldhash::HashSet::default();
@@ -100,12 +102,14 @@ impl VerdictData {
     }
 }
 
-/// Computes and renders the verdict of an outcome. `last` is the state of the store after the last recovery step.
+/// Computes and renders the verdict of an outcome. `last` is the state of the store after the last
+/// recovery step.
 pub fn verdict(outcome: &Outcome, last: &StoreStateAtStep, language: Language) -> Verdict {
     VerdictData::new(outcome, last).verdict(outcome, language)
 }
 
-/// Returns two sentences for a finding about retention: what is deleted soon after startup, and how to prevent it.
+/// Returns two sentences for a finding about retention: what is deleted soon after startup, and how
+/// to prevent it.
 pub fn describe_retention(finding: &Finding, language: Language) -> [Sentence; 2] {
     ["headline", "next"]
         .map(|part| language.sentence(&format!("{part}.{}", finding.id), &finding.facts))
@@ -185,7 +189,8 @@ pub fn headline(outcome: &Outcome, amounts: &Amounts, language: Language) -> Sen
         (_, _, 0) => "verdict.cut.all-read",
         (_, _, _) => "verdict.cut.unread",
     };
-    // If files are missing, their contents are unknown, so the headline must not say that nothing is lost.
+    // If files are missing, their contents are unknown, so the headline must not say that nothing
+    // is lost.
     let is_complete = amounts.total > 0 && restore_advice(outcome, language).is_none();
     let log = match &outcome.losses {
         Some(count) if count.lost() > 0 || is_complete => {
@@ -193,8 +198,9 @@ pub fn headline(outcome: &Outcome, amounts: &Amounts, language: Language) -> Sen
         }
         _ => language.sentence(&broker_specific_text_key(outcome, key, language), &cut),
     };
-    // Something other than the log can prevent startup, such as one of two input folders of the same broker. In that case, report the
-    // obstacle and also what startup would do once the obstacle is removed.
+    // Something other than the log can prevent startup, such as one of two input folders of the
+    // same broker. In that case, report the obstacle and also what startup would do once the
+    // obstacle is removed.
     let starts = match outcome.hazards().find(|hazard| hazard.blocks_startup()) {
         Some(refused) => {
             let own = format!("starts.{}", refused.id);
@@ -219,7 +225,8 @@ pub fn headline(outcome: &Outcome, amounts: &Amounts, language: Language) -> Sen
         .then(describe_unchecked_parts(outcome, language))
 }
 
-/// Describes the first two hazards. A hazard is a harmful effect of startup that the broker itself does not report.
+/// Describes the first two hazards. A hazard is a harmful effect of startup that the broker itself
+/// does not report.
 fn describe_unreported_risks(outcome: &Outcome, language: Language) -> Sentence {
     let of_start = outcome.hazards().filter(|hazard| !hazard.blocks_startup());
     let described = of_start.filter_map(|hazard| {
@@ -288,8 +295,8 @@ fn verdict_reasons(outcome: &Outcome, basis: &VerdictData, language: Language) -
             output.push(language.sentence(key, &facts! { n = n }));
         }
     };
-    // The text `verdict.queue-cut` says that the queues were ahead of the log. Skip it if there is no log, because recovery then removes
-    // all queues for a different reason.
+    // The text `verdict.queue-cut` says that the queues were ahead of the log. Skip it if there is
+    // no log, because recovery then removes all queues for a different reason.
     if amounts.total > 0 {
         add("verdict.queue-cut", counts.queue_entries_cut);
     }
@@ -314,7 +321,8 @@ pub(crate) fn restore_advice(outcome: &Outcome, language: Language) -> Option<Se
     })
 }
 
-/// If the input may contain only the newest log files, tells the user which older files to copy before following any advice.
+/// If the input may contain only the newest log files, tells the user which older files to copy
+/// before following any advice.
 pub(crate) fn advice_to_copy_older_files(outcome: &Outcome, language: Language) -> Sentence {
     let advice = partial_log::partial_log_finding(outcome)
         .map(|relevant| language.sentence("next.older-files", &relevant.facts));
@@ -326,8 +334,8 @@ pub fn discards_intact_messages(outcome: &Outcome) -> bool {
     outcome.end.is_loaded() && outcome.losses.is_some_and(|losses| losses.readable > 0)
 }
 
-/// Says what to do when there is no repair plan to follow. The text never advises starting the broker, because that is only known to be
-/// safe after the repair plans have been assessed.
+/// Says what to do when there is no repair plan to follow. The text never advises starting the
+/// broker, because that is only known to be safe after the repair plans have been assessed.
 pub(crate) fn advice_without_plans(outcome: &Outcome, language: Language) -> Sentence {
     let mut findings = outcome.findings.iter();
     if findings.any(|finding| finding.id == crate::recovery::ids::ONLY_A_LOG) {
@@ -355,9 +363,10 @@ pub(crate) fn advice_without_plans(outcome: &Outcome, language: Language) -> Sen
     )
 }
 
-/// Returns the short reason labels (chips) of the verdict. First come those for an assumed release, for parts that were not simulated, and
-/// for harmful effects of startup (hazards). The rest are in step order: one for each recovery rule that has a short text, and one for the
-/// step that ends the scan or the startup.
+/// Returns the short reason labels (chips) of the verdict. First come those for an assumed release,
+/// for parts that were not simulated, and for harmful effects of startup (hazards). The rest are in
+/// step order: one for each recovery rule that has a short text, and one for the step that ends the
+/// scan or the startup.
 fn reason_chips(outcome: &Outcome, basis: &VerdictData, language: Language) -> Vec<ReasonChip> {
     let mut output = Vec::new();
     if outcome.broker.version_source() != VersionSource::Given {
@@ -396,7 +405,8 @@ fn reason_chips(outcome: &Outcome, basis: &VerdictData, language: Language) -> V
         } else {
             Tone::Plain
         };
-        // The scan of a healthy log also has a last step. That step gets a label with the end offset, but is not coloured as damage.
+        // The scan of a healthy log also has a last step. That step gets a label with the end
+        // offset, but is not coloured as damage.
         let is_end = decides && tone == Tone::Plain && step.phase == Phase::Scan;
         let text = match (language.find(&key), basis.amounts.process_offset) {
             (_, Some(offset)) if is_end => {
@@ -415,8 +425,8 @@ fn reason_chips(outcome: &Outcome, basis: &VerdictData, language: Language) -> V
     output
 }
 
-/// Returns the labelled numbers that are shown next to the verdict. There are none if recovery could not be simulated, because zeros would
-/// look like a result.
+/// Returns the labelled numbers that are shown next to the verdict. There are none if recovery
+/// could not be simulated, because zeros would look like a result.
 fn stat_tiles(outcome: &Outcome, amounts: &Amounts, language: Language) -> Vec<StatTile> {
     if outcome.end.kind == EndKind::Unreadable && outcome.end.rule.is_some() {
         return Vec::new();

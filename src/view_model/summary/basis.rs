@@ -1,4 +1,5 @@
-//! The parts of a summary that state what the advice rests on, and what to do where an unsettled premise decides the action.
+//! The parts of a summary that state what the advice rests on, and what to do where an unsettled
+//! premise decides the action.
 
 use super::{SummaryContext, join_sentences};
 use crate::facts;
@@ -32,8 +33,8 @@ pub fn stated_premises(basis: &Basis, language: Language) -> Vec<StatedPremise> 
         .collect()
 }
 
-/// Returns the action for each possible value of the decisive premises, and the option or command that settles them. Incomplete files
-/// need no branches, because they leave no advice at all.
+/// Returns the action for each possible value of the decisive premises, and the option or command
+/// that settles them. Incomplete files need no branches, because they leave no advice at all.
 pub(super) fn branches(context: &SummaryContext<'_>) -> Option<Sentence> {
     let Basis { role, version, .. } = &context.basis;
     if context.action == AdvisedAction::Unknown {

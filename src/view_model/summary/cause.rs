@@ -1,7 +1,7 @@
 //! Explains what is wrong with the store, in which file and at which offset.
 //!
-//! To explain losses, this module takes the most frequent kind of loss, picks the first lost message of that kind, and looks for the
-//! recovery step or finding that accounts for that message.
+//! To explain losses, this module takes the most frequent kind of loss, picks the first lost
+//! message of that kind, and looks for the recovery step or finding that accounts for that message.
 
 use super::SummaryContext;
 use crate::decode::num::long_of;
@@ -24,7 +24,8 @@ use crate::view_model::common::steps;
 use crate::view_model::layout::selection;
 use std::cmp::Reverse;
 
-/// The IDs of the findings that explain why intact messages cannot be consumed, the most specific first. Each has a text `cause.<id>`.
+/// The IDs of the findings that explain why intact messages cannot be consumed, the most specific
+/// first. Each has a text `cause.<id>`.
 pub(crate) const UNREACHABLE_FINDINGS: [&str; 16] = [
     ids::K_NOT_MIGRATED,
     ids::K_NO_TOPIC_ID,
@@ -77,7 +78,8 @@ impl From<Sentence> for ProblemExplanation {
     }
 }
 
-/// Explains why startup fails, loses messages or needs a repair. Returns `None` if nothing is wrong.
+/// Explains why startup fails, loses messages or needs a repair. Returns `None` if nothing is
+/// wrong.
 pub(super) fn find_cause(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
     if context.reason == AdviceReason::NoResult {
         return explain_no_result(context);
@@ -91,7 +93,8 @@ pub(super) fn find_cause(context: &SummaryContext<'_>) -> Option<ProblemExplanat
         .or_else(|| explain_other_problem(context))
 }
 
-/// Explains an incomplete metadata snapshot. It comes before the losses, because it causes those of the partitions that it lacks.
+/// Explains an incomplete metadata snapshot. It comes before the losses, because it causes those of
+/// the partitions that it lacks.
 fn explain_torn_snapshot(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
     let finding = finding_by_id(context.outcome, ids::K_SNAPSHOT_SHORT)?;
     Some(ProblemExplanation::from_finding(
@@ -144,7 +147,8 @@ fn explain_failure(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
     {
         sentence = sentence.then(context.sentence("cause.see", &facts! { path = &place.file }));
     }
-    // These findings only repeat that a file prevents startup. List them as covered by the cause, so that they do not become warnings.
+    // These findings only repeat that a file prevents startup. List them as covered by the cause,
+    // so that they do not become warnings.
     let repeats = outcome.findings.iter().filter(|finding| {
         finding.id == *rule || finding.id.ends_with("-stops") || finding.id == ids::FILE_STOPS_START
     });
@@ -161,7 +165,8 @@ fn explain_failure(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
     )
 }
 
-/// Explains a Kafka startup that fails in an intact partition, by the damaged file that took the directory offline before.
+/// Explains a Kafka startup that fails in an intact partition, by the damaged file that took the
+/// directory offline before.
 fn explain_offline_directory(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
     let outcome = context.outcome;
     let language = context.language;
@@ -175,7 +180,8 @@ fn explain_offline_directory(context: &SummaryContext<'_>) -> Option<ProblemExpl
     Some(capitalized(reason).into())
 }
 
-/// Returns REASON from a template such as "The broker will not start: REASON". The summary's headline already says that startup fails.
+/// Returns REASON from a template such as "The broker will not start: REASON". The summary's
+/// headline already says that startup fails.
 fn text_after_colon(template: &str) -> &str {
     let colons = [":** ", ": ", "：**", "："].into_iter();
     let splits = colons.filter_map(|colon| template.split_once(colon));
@@ -421,13 +427,15 @@ fn explain_metadata_truncation(context: &SummaryContext<'_>) -> Option<ProblemEx
     Some(name_damage(context, damage?.place.as_ref()).then(cause))
 }
 
-/// Returns the step at which the scan of a commit log meets damage, if recovery truncates anything there.
+/// Returns the step at which the scan of a commit log meets damage, if recovery truncates anything
+/// there.
 fn scan_stop_step(outcome: &Outcome) -> Option<&Step> {
     let ledger = outcome.ledger;
     let truncates = ledger.cut_readable.bytes > 0 || ledger.cut_unreadable.bytes > 0;
     let step = steps::step(&outcome.trace, selection::deciding_step(outcome));
     let invalid = step.filter(|step| step.phase == Phase::Scan && step.kind == StepKind::Reject);
-    // Every healthy log ends in zeros, so the step that finds zeros does not have the kind `Reject`. Find that step by its rule ID instead.
+    // Every healthy log ends in zeros, so the step that finds zeros does not have the kind
+    // `Reject`. Find that step by its rule ID instead.
     let zeros = || {
         outcome
             .trace
@@ -438,7 +446,8 @@ fn scan_stop_step(outcome: &Outcome) -> Option<&Step> {
     invalid.or_else(zeros).filter(|_| truncates)
 }
 
-/// Describes the step that makes recovery truncate a log. `others` counts the other truncated partitions.
+/// Describes the step that makes recovery truncate a log. `others` counts the other truncated
+/// partitions.
 fn explain_truncation(
     context: &SummaryContext<'_>,
     step: &Step,
@@ -459,7 +468,8 @@ fn explain_truncation(
     Some(name_damage(context, step.place.as_ref()).then(what.then(then).into()))
 }
 
-/// Says what happened to the bytes at the location of a step or a loss. The explanation is empty if that is not known.
+/// Says what happened to the bytes at the location of a step or a loss. The explanation is empty if
+/// that is not known.
 fn name_damage(context: &SummaryContext<'_>, place: Option<&Location>) -> ProblemExplanation {
     let mut known = context.unrepaired.iter().flat_map(|plan| &plan.damage);
     let named = known.find(|named| Some(&named.place) == place);
@@ -472,7 +482,8 @@ fn name_damage(context: &SummaryContext<'_>, place: Option<&Location>) -> Proble
     sentence.unwrap_or_default().into()
 }
 
-/// Explains a problem other than lost messages or a truncation. The explanation comes from a finding, or else from the advised repair.
+/// Explains a problem other than lost messages or a truncation. The explanation comes from a
+/// finding, or else from the advised repair.
 fn explain_other_problem(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
     let outcome = context.outcome;
     let is_serious = |finding: &&Finding| finding.severity < Severity::Info;
@@ -530,7 +541,8 @@ fn partition_folder(loss: &Loss) -> Option<String> {
     }
 }
 
-/// Returns the text arguments `path` and `offset`, which say where in the log a lost message is or was stored.
+/// Returns the text arguments `path` and `offset`, which say where in the log a lost message is or
+/// was stored.
 fn loss_location_facts(outcome: &Outcome, loss: &Loss) -> Option<Facts> {
     let Some(at) = loss
         .physical_offset
@@ -545,7 +557,8 @@ fn loss_location_facts(outcome: &Outcome, loss: &Loss) -> Option<Facts> {
     Some(facts! { path = path, offset = ungrouped_offset_text(at) })
 }
 
-/// Returns the path and start offset of the record that a step rejects. The step's own location covers only the invalid field.
+/// Returns the path and start offset of the record that a step rejects. The step's own location
+/// covers only the invalid field.
 fn rejected_record_facts(outcome: &Outcome, step: &Step) -> Option<Facts> {
     let mut facts = location_facts(outcome, step.place.as_ref()?);
     let name = if outcome.broker.has_records() {

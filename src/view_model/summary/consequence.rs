@@ -1,4 +1,5 @@
-//! Says what a startup would do, for a recovery that gets no advice: that of an edited copy, or of another version in a comparison.
+//! Says what a startup would do, for a recovery that gets no advice: that of an edited copy, or of
+//! another version in a comparison.
 
 use super::{SummaryContext, cause, warnings};
 use crate::facts;
@@ -9,7 +10,8 @@ use crate::view_model::results::{losses, verdict};
 
 const MAX_SIDE_EFFECTS: usize = 2;
 
-/// Returns why startup would fail or how many messages it would lose, and then its worst side effects. The count is that of the summary.
+/// Returns why startup would fail or how many messages it would lose, and then its worst side
+/// effects. The count is that of the summary.
 pub fn consequence(outcome: &Outcome, language: Language) -> Sentence {
     let context = SummaryContext::new(outcome, None, language);
     let failure = match outcome.end.kind {
@@ -35,7 +37,8 @@ fn describe_losses(context: &SummaryContext<'_>) -> Sentence {
     let language = context.language;
     let ledger = &outcome.ledger;
     let bytes = (ledger.cut_readable.bytes).saturating_add(ledger.cut_unreadable.bytes);
-    // The contents of a missing file are unknown, so its absence must not read as "no message will be lost".
+    // The contents of a missing file are unknown, so its absence must not read as "no message will
+    // be lost".
     let is_complete =
         ledger.total.bytes > 0 && verdict::restore_advice(outcome, language).is_none();
     match (context.lost_user_message_count(), &outcome.losses) {

@@ -5,7 +5,8 @@ use crate::facts;
 use crate::language::Sentence;
 use crate::recovery::result::plan::Plan;
 
-/// Returns the most serious way in which `plan` is worse than the advised plan, or `None` if `plan` loses more messages anyway.
+/// Returns the most serious way in which `plan` is worse than the advised plan, or `None` if `plan`
+/// loses more messages anyway.
 pub(super) fn drawback(context: &SummaryContext<'_>, plan: &Plan) -> Option<Sentence> {
     if !plan.is_served() {
         let key = if plan.expect.starts {
@@ -29,7 +30,8 @@ pub(super) fn drawback(context: &SummaryContext<'_>, plan: &Plan) -> Option<Sent
     Some(context.sentence(key, &facts! { n = n }))
 }
 
-/// Returns the text key and the amount of each kind of harm, in the order in which plans are ranked.
+/// Returns the text key and the amount of each kind of harm, in the order in which plans are
+/// ranked.
 fn harms(plan: &Plan) -> [(&'static str, u64); 13] {
     let expect = &plan.expect;
     let effects = expect.effects.unwrap_or_default();

@@ -12,15 +12,16 @@ use crate::view_model::results::verdict::{
     advice_to_copy_older_files, advice_without_plans, describe_unchecked_parts,
 };
 
-/// The IDs of notes that say when to choose a plan, such as "if this node is a slave". Such a note is shown only next to its plan, because
-/// the headline already has both branches.
+/// The IDs of notes that say when to choose a plan, such as "if this node is a slave". Such a note
+/// is shown only next to its plan, because the headline already has both branches.
 const OTHER_PLAN_NOTES: [&str; 3] = [
     ids::PLAN_IF_SLAVE,
     ids::PLAN_IF_FOLLOWER,
     ONLY_WITHOUT_REPLICAS,
 ];
-/// The IDs of findings that a repair can fix, so the summary does not advise restoring from a backup for them. If a plan leaves such a
-/// finding unfixed, the plan lists it as a prerequisite instead.
+/// The IDs of findings that a repair can fix, so the summary does not advise restoring from a
+/// backup for them. If a plan leaves such a finding unfixed, the plan lists it as a prerequisite
+/// instead.
 const REPAIRABLE_FINDINGS: [&str; 5] = [
     ids::K_METADATA_HOLE,
     ids::K_METADATA_CUT,
@@ -84,7 +85,8 @@ fn advise_repair(context: &SummaryContext<'_>, plan: &Plan) -> Vec<Sentence> {
         _ => vec![context.text("fix.repair")],
     };
     let saved = plans::messages_saved(context.plans).unwrap_or(0);
-    // If the user edited the store, no plan can save the messages that the edit destroyed. The plans do not count those, so add them here.
+    // If the user edited the store, no plan can save the messages that the edit destroyed. The
+    // plans do not count those, so add them here.
     let lost = plan.expect.user_lost().unwrap_or(0);
     let lost = lost.max(context.lost_user_message_count().saturating_sub(saved));
     let is_uncounted = plan
@@ -128,7 +130,8 @@ pub(super) fn advice_conditions(context: &SummaryContext<'_>) -> Vec<Sentence> {
     conditions
 }
 
-/// Returns the short forms of the conditions that come from the advised plan itself. The plan's own description has their full texts.
+/// Returns the short forms of the conditions that come from the advised plan itself. The plan's own
+/// description has their full texts.
 pub fn plan_conditions(plan: &Plan, language: Language) -> Vec<Sentence> {
     // The headline already says what blocks consumers if the store is started as it is.
     let mut conditions = if plan.is_unrepaired() {
@@ -151,7 +154,8 @@ pub fn plan_conditions(plan: &Plan, language: Language) -> Vec<Sentence> {
     conditions
 }
 
-/// Says what to do before a repair. A repair can hide that a file is missing, so the findings of the unrepaired store are checked too.
+/// Says what to do before a repair. A repair can hide that a file is missing, so the findings of
+/// the unrepaired store are checked too.
 fn step_before_repair(context: &SummaryContext<'_>, plan: &Plan) -> Option<Sentence> {
     let first = plan.prerequisite.as_ref();
     if let Some(urgent) = first.filter(|first| first.action != AdvisedAction::Start) {

@@ -1,4 +1,5 @@
-//! Says in one line what happened: how the broker stopped, how much recovery scans, where the log ends, and what is rebuilt and truncated.
+//! Says in one line what happened: how the broker stopped, how much recovery scans, where the log
+//! ends, and what is rebuilt and truncated.
 
 use crate::facts;
 use crate::language::{Language, Sentence};
@@ -13,7 +14,8 @@ const SHUTDOWN_RULES: [(&str, &str); 4] = [
     ("k.flag-absent", "happened.crash"),
     ("k.flag-present", "happened.clean"),
 ];
-/// The findings that say that the file which shows the kind of shutdown may have been left out of the input.
+/// The findings that say that the file which shows the kind of shutdown may have been left out of
+/// the input.
 const MARKER_OMITTED: [&str; 5] = [
     ids::STOP_OPEN,
     ids::STOP_ENDS,
@@ -22,7 +24,8 @@ const MARKER_OMITTED: [&str; 5] = [
     ids::K_HIDDEN_FILES_MISSING,
 ];
 
-/// Returns how the broker stopped and what its recovery will do, or `None` if recovery could not be simulated.
+/// Returns how the broker stopped and what its recovery will do, or `None` if recovery could not be
+/// simulated.
 pub fn what_happened(outcome: &Outcome, language: Language) -> Option<Sentence> {
     if outcome.end.kind == EndKind::Unreadable {
         return None;

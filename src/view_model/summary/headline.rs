@@ -1,4 +1,5 @@
-//! The first line of a summary, which gives the advised action and its consequence, and the colour of that line.
+//! The first line of a summary, which gives the advised action and its consequence, and the colour
+//! of that line.
 
 use super::SummaryContext;
 use crate::facts;
@@ -35,7 +36,8 @@ pub(super) fn headline(context: &SummaryContext<'_>) -> (Tone, Sentence) {
     }
 }
 
-/// Counts what blocks consumers: the locations at which their decoder fails, and the stuck transactions.
+/// Counts what blocks consumers: the locations at which their decoder fails, and the stuck
+/// transactions.
 fn count_consumer_blockers(expect: &ExpectedPlanResult) -> u64 {
     let transactions = expect.effects.unwrap_or_default().transactions_stuck;
     expect.decoder_failures().saturating_add(transactions)
@@ -71,7 +73,8 @@ fn can_start_headline(context: &SummaryContext<'_>, plan: &Plan) -> (Tone, Sente
     }
 }
 
-/// Returns the headline that advises against starting the broker. It names the worst consequence of starting the store unchanged.
+/// Returns the headline that advises against starting the broker. It names the worst consequence of
+/// starting the store unchanged.
 fn do_not_start_headline(context: &SummaryContext<'_>) -> Sentence {
     match context.outcome.end.kind {
         EndKind::Refused => return context.text("summary.wait.fails"),
@@ -97,7 +100,8 @@ fn do_not_start_headline(context: &SummaryContext<'_>) -> Sentence {
         0 => expect.permanently_lost().unwrap_or(0),
         _ => 0,
     };
-    // The headline names lost messages before other problems only if the advised repair or restore would save some of those messages.
+    // The headline names lost messages before other problems only if the advised repair or restore
+    // would save some of those messages.
     let is_reason =
         context.action == AdvisedAction::Restore || plans::messages_saved(context.plans).is_some();
     let consequences = [

@@ -8,7 +8,8 @@ use crate::recovery::{Finding, history};
 use crate::view_model::Tone;
 use crate::view_model::results::plans;
 
-/// The headline, cause and fix that a summary shows instead of the usual ones if an earlier startup has truncated the log.
+/// The headline, cause and fix that a summary shows instead of the usual ones if an earlier startup
+/// has truncated the log.
 pub(super) struct EarlierTruncationSummary<'r> {
     pub finding: &'r Finding,
     pub tone: Tone,
@@ -17,8 +18,9 @@ pub(super) struct EarlierTruncationSummary<'r> {
     pub fix: Option<Sentence>,
 }
 
-/// Describes a truncation by an earlier startup. Returns `None` if there was none. Also returns `None` if the next startup has a more
-/// urgent problem. The earlier truncation is then only listed as a warning.
+/// Describes a truncation by an earlier startup. Returns `None` if there was none. Also returns
+/// `None` if the next startup has a more urgent problem. The earlier truncation is then only listed
+/// as a warning.
 pub(super) fn summarize_earlier_truncation<'r>(
     context: &SummaryContext<'r>,
 ) -> Option<EarlierTruncationSummary<'r>> {

@@ -1,4 +1,5 @@
-//! The summary of a result: the action, the cause, the fix, then the numbers. The page, the terminal and the report all show it.
+//! The summary of a result: the action, the cause, the fix, then the numbers. The page, the
+//! terminal and the report all show it.
 
 mod basis;
 mod cause;
@@ -31,12 +32,14 @@ use crate::recovery::{Facts, Finding, Outcome, ids};
 #[derive(Clone, Debug, PartialEq)]
 pub struct Summary {
     pub action: AdvisedAction,
-    /// The colour of the headline. `Lost` means do not start. `Warn` means one of: start with losses, start only on a condition, or no
-    /// advice is possible. `Trusted` means start without losses, but take a precaution. `Verified` means start.
+    /// The colour of the headline. `Lost` means do not start. `Warn` means one of: start with
+    /// losses, start only on a condition, or no advice is possible. `Trusted` means start without
+    /// losses, but take a precaution. `Verified` means start.
     pub tone: Tone,
     /// The advised action and its consequence, in one line.
     pub headline: Sentence,
-    /// The rest of the headline, if an unsettled premise decides the action: what to do in each case, and how to settle it.
+    /// The rest of the headline, if an unsettled premise decides the action: what to do in each
+    /// case, and how to settle it.
     pub branches: Option<Sentence>,
     /// What is wrong, in which file and at which offset.
     pub cause: Option<Sentence>,
@@ -45,13 +48,16 @@ pub struct Summary {
     pub is_fix_export: bool,
     /// The conditions under which the advice holds, and what the advice does not cover.
     pub conditions: Vec<Sentence>,
-    /// One row for each plan, best first. It is empty if the only plan is to start the store as it is.
+    /// One row for each plan, best first. It is empty if the only plan is to start the store as it
+    /// is.
     pub options: Vec<PlanComparisonRow>,
     /// The number of user messages that applications lose if the store is started unchanged.
     pub lost: u64,
-    /// Labelled counts, such as lost or redelivered messages, for starting the store unchanged. Counts of zero are left out.
+    /// Labelled counts, such as lost or redelivered messages, for starting the store unchanged.
+    /// Counts of zero are left out.
     pub numbers: Vec<(Sentence, u64)>,
-    /// The warnings, the most severe first. The first warning of each kind comes before all repetitions.
+    /// The warnings, the most severe first. The first warning of each kind comes before all
+    /// repetitions.
     pub warnings: Vec<Warning>,
     /// What the advice rests on, in one or two lines.
     pub basis: Sentence,
@@ -63,7 +69,8 @@ pub struct PlanComparisonRow {
     /// The index of this row's plan in the list of plans.
     pub plan: usize,
     pub label: Sentence,
-    /// The number of lost user messages. `None` if the broker does not start this way, or if the number depends on a backup.
+    /// The number of lost user messages. `None` if the broker does not start this way, or if the
+    /// number depends on a backup.
     pub lost: Option<u64>,
     pub redelivered: Option<u64>,
     pub is_advised: bool,
@@ -100,8 +107,9 @@ pub struct Warning {
     pub finding: Finding,
 }
 
-/// Builds the summary. `plans` are ordered best first, and are `None` if the store has not been assessed. `hazards` are additional
-/// findings, not in `outcome`, about what can go wrong in the first hour after startup.
+/// Builds the summary. `plans` are ordered best first, and are `None` if the store has not been
+/// assessed. `hazards` are additional findings, not in `outcome`, about what can go wrong in the
+/// first hour after startup.
 pub fn summary(
     outcome: &Outcome,
     plans: Option<&[Plan]>,
@@ -160,12 +168,14 @@ pub fn summary(
     }
 }
 
-/// Returns the notice that heads every view and export of an edited store, or `None` if the files were recovered as they are.
+/// Returns the notice that heads every view and export of an edited store, or `None` if the files
+/// were recovered as they are.
 pub fn edited_notice(outcome: &Outcome, language: Language) -> Option<Sentence> {
     edited_notice_from_findings(&outcome.findings, language)
 }
 
-/// Returns the notice for an edited store if `findings`, the findings from opening it, say that it was edited.
+/// Returns the notice for an edited store if `findings`, the findings from opening it, say that it
+/// was edited.
 pub fn edited_notice_from_findings(findings: &[Finding], language: Language) -> Option<Sentence> {
     let is_edited = findings.iter().any(reports_edited_store);
     is_edited.then(|| language.sentence("summary.edited", &facts! {}))
@@ -189,7 +199,8 @@ struct SummaryContext<'r> {
     basis: Basis,
     /// The plan to start the store as it is.
     unrepaired: Option<&'r Plan>,
-    /// The messages that are lost if the store is started unchanged. All counts are zero if they are not known.
+    /// The messages that are lost if the store is started unchanged. All counts are zero if they
+    /// are not known.
     losses: LossCount,
     language: Language,
 }
@@ -213,8 +224,8 @@ impl<'r> SummaryContext<'r> {
         }
     }
 
-    /// Returns the localized text for `key`, filled with `facts`. If the text has a variant in the broker's own terms, that variant is
-    /// used.
+    /// Returns the localized text for `key`, filled with `facts`. If the text has a variant in the
+    /// broker's own terms, that variant is used.
     fn sentence(&self, key: &str, facts: &Facts) -> Sentence {
         let key = broker_specific_text_key(self.outcome, key, self.language);
         self.language.sentence(&key, facts)
@@ -229,7 +240,8 @@ impl<'r> SummaryContext<'r> {
         self.sentence(key, &facts! {})
     }
 
-    /// Returns the localized text `<prefix>.<finding ID>`, filled with the finding's values, or `None` if there is no such text.
+    /// Returns the localized text `<prefix>.<finding ID>`, filled with the finding's values, or
+    /// `None` if there is no such text.
     fn finding_text(&self, prefix: &str, finding: &Finding) -> Option<Sentence> {
         let key = format!("{prefix}.{}", finding.id);
         self.language.find(&key)?;

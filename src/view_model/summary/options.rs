@@ -1,4 +1,5 @@
-//! The tables of a summary: the plans side by side, and the numbers for starting the store as it is.
+//! The tables of a summary: the plans side by side, and the numbers for starting the store as it
+//! is.
 
 use super::drawback::drawback;
 use super::{PlanComparisonRow, SummaryContext};
@@ -27,8 +28,9 @@ pub(super) fn plan_comparison_rows(context: &SummaryContext<'_>) -> Vec<PlanComp
             label,
             lost: plan.expect.user_lost().filter(|_| plan.is_served()),
             redelivered: plan.expect.delivered_twice.filter(|_| plan.is_served()),
-            // The first plan is the best one. If it is to start the store unchanged, mark it as advised only if the advice really is to
-            // start. The advice may instead be to restore a file or change a setting first.
+            // The first plan is the best one. If it is to start the store unchanged, mark it as
+            // advised only if the advice really is to start. The advice may instead be to restore a
+            // file or change a setting first.
             is_advised: index == 0
                 && context.advised_plan().is_some()
                 && (!plan.is_unrepaired() || context.action == AdvisedAction::Start),

@@ -4,14 +4,15 @@ use super::{SummaryContext, Warning};
 use crate::recovery::{Finding, Severity};
 use std::collections::BTreeSet;
 
-/// Returns the warnings without duplicates, most severe first. `explained` holds the IDs of the findings that the cause already covers.
+/// Returns the warnings without duplicates, most severe first. `explained` holds the IDs of the
+/// findings that the cause already covers.
 pub(super) fn warnings(
     context: &SummaryContext<'_>,
     hazards: &[Finding],
     explained: &[String],
 ) -> Vec<Warning> {
-    // Include the finding that the plan lists as its prerequisite, which can warn about retention. The outcome itself has no retention
-    // finding unless a startup time was given.
+    // Include the finding that the plan lists as its prerequisite, which can warn about retention.
+    // The outcome itself has no retention finding unless a startup time was given.
     let prerequisite = context.advised_plan().or(context.unrepaired).into_iter();
     let prerequisite = prerequisite.filter_map(|plan| Some(&plan.prerequisite.as_ref()?.finding));
     let findings = context

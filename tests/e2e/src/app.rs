@@ -18,7 +18,8 @@ pub fn section_of(view: &str) -> Option<&'static str> {
 }
 
 impl Browser {
-    /// Starts a browser and opens a sample store. `rest` is appended to the URL fragment, as in `&view=plans`.
+    /// Starts a browser and opens a sample store. `rest` is appended to the URL fragment, as in
+    /// `&view=plans`.
     pub fn at_sample(id: &str, rest: &str) -> Result<Self> {
         let browser = Self::start()?;
         browser.goto(&format!("{}#sample={id}{rest}", Page::shared()?.url()))?;
@@ -37,8 +38,9 @@ impl Browser {
         )
     }
 
-    /// Calls `open` and waits until `is_open` returns true. On a busy machine a synthetic drag sometimes ends before the browser has
-    /// attached its files. The page then shows a failure, and `open` is called again.
+    /// Calls `open` and waits until `is_open` returns true. On a busy machine a synthetic drag
+    /// sometimes ends before the browser has attached its files. The page then shows a failure, and
+    /// `open` is called again.
     pub fn open_until(
         &self,
         open: impl Fn(&Self) -> Result<()>,
@@ -104,14 +106,16 @@ impl Browser {
         Ok(self.js(script, &json!([css]))?.as_u64().unwrap_or(0))
     }
 
-    /// Returns the attribute `data-NAME` of the first element that matches `css`, or an empty string.
+    /// Returns the attribute `data-NAME` of the first element that matches `css`, or an empty
+    /// string.
     pub fn data(&self, css: &str, name: &str) -> Result<String> {
         let script = "return document.querySelector(arguments[0])?.dataset[arguments[1]] ?? ''";
         let value = self.js(script, &json!([css, name]))?;
         Ok(value.as_str().unwrap_or("").to_owned())
     }
 
-    /// Waits until the first element that matches `css` has the given value in its attribute `data-NAME`.
+    /// Waits until the first element that matches `css` has the given value in its attribute
+    /// `data-NAME`.
     pub fn wait_data(&self, css: &str, name: &str, expected: &str) -> Result<()> {
         self.wait_for(&format!("{css} to have {name} {expected}"), |browser| {
             let now = browser.data(css, name)?;

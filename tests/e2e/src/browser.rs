@@ -13,7 +13,8 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// The longest wait for any condition. It is generous because the tests share their machine with builds.
+/// The longest wait for any condition. It is generous because the tests share their machine with
+/// builds.
 const TIMEOUT: Duration = Duration::from_secs(180);
 const POLL_INTERVAL: Duration = Duration::from_millis(30);
 
@@ -51,15 +52,18 @@ pub struct Browser {
     driver_output: BufReader<ChildStdout>,
     port: u16,
     session: String,
-    /// The `storescope open` process that serves the current store, if any. It stops with the browser.
+    /// The `storescope open` process that serves the current store, if any. It stops with the
+    /// browser.
     pub(crate) opened: RefCell<Option<Page>>,
 }
 
 /// Session management.
 impl Browser {
-    /// Starts a browser for a test. It uses `$CHROMEDRIVER` and `$CHROME` if they are set, and otherwise the chromedriver on the `PATH`.
+    /// Starts a browser for a test. It uses `$CHROMEDRIVER` and `$CHROME` if they are set, and
+    /// otherwise the chromedriver on the `PATH`.
     pub fn start() -> Result<Self> {
-        // Each test compiles the page's wasm again, and few run long enough to gain from the optimising compiler. It adds 50% to their time.
+        // Each test compiles the page's wasm again, and few run long enough to gain from the
+        // optimising compiler. It adds 50% to their time.
         Self::with_flags(&["--js-flags=--liftoff-only"])
     }
 
@@ -105,7 +109,8 @@ impl Browser {
         Ok(browser)
     }
 
-    /// Reads the port from chromedriver's output. The driver chooses a free one, so that tests do not collide.
+    /// Reads the port from chromedriver's output. The driver chooses a free one, so that tests do
+    /// not collide.
     fn read_port(&mut self) -> Result<u16> {
         let mut line = String::new();
         while self.driver_output.read_line(&mut line)? > 0 {
@@ -164,7 +169,8 @@ impl Browser {
         Ok(())
     }
 
-    /// Waits for an element and clicks its centre. It is an error if the element is hidden or covered.
+    /// Waits for an element and clicks its centre. It is an error if the element is hidden or
+    /// covered.
     pub fn click(&self, css: &str) -> Result<()> {
         self.wait_for(css, |browser| browser.exists(css))?;
         let element = self.find(css)?;
@@ -173,8 +179,8 @@ impl Browser {
         Ok(())
     }
 
-    /// Presses and releases a key wherever the focus is. Names are those of `KeyboardEvent.key`, with modifiers before
-    /// them: `j`, `Enter`, `Shift+ArrowRight`, `Control+k`.
+    /// Presses and releases a key wherever the focus is. Names are those of `KeyboardEvent.key`,
+    /// with modifiers before them: `j`, `Enter`, `Shift+ArrowRight`, `Control+k`.
     pub fn press(&self, name: &str) -> Result<()> {
         let key = Key::named(name).ok_or_else(|| format!("there is no key {name}"))?;
         self.cdp("Input.dispatchKeyEvent", &key.down())?;
@@ -195,7 +201,8 @@ impl Browser {
 
     /// Drops local files and directories on the centre of an element's visible part.
     ///
-    /// To the page this is a real drop: the events are trusted, and `webkitGetAsEntry` returns directories.
+    /// To the page this is a real drop: the events are trusted, and `webkitGetAsEntry` returns
+    /// directories.
     pub fn drop_paths(&self, css: &str, paths: &[impl AsRef<Path>]) -> Result<()> {
         let (x, y) = self.visible_middle(css)?;
         let files = absolute(paths)?;
@@ -231,13 +238,15 @@ impl Browser {
 
 /// Inspection of the page.
 impl Browser {
-    /// Runs `script` as the body of a function with the given `arguments`, and returns its result. A promise is awaited.
+    /// Runs `script` as the body of a function with the given `arguments`, and returns its result.
+    /// A promise is awaited.
     pub fn js(&self, script: &str, arguments: &Value) -> Result<Value> {
         let call = json!({"script": script, "args": arguments});
         self.post("/execute/sync", &call)
     }
 
-    /// Returns the WebDriver id of the first element that matches `css`. It is an error if there is none.
+    /// Returns the WebDriver id of the first element that matches `css`. It is an error if there is
+    /// none.
     pub fn find(&self, css: &str) -> Result<String> {
         let query = json!({"using": "css selector", "value": css});
         let element = self
@@ -264,8 +273,8 @@ impl Browser {
         string(&text).map_err(|_| format!("there is no {css}").into())
     }
 
-    /// Polls until `condition` returns true. An error counts as "not yet", because the page may be re-rendering the element.
-    /// A timeout reports the last error.
+    /// Polls until `condition` returns true. An error counts as "not yet", because the page may be
+    /// re-rendering the element. A timeout reports the last error.
     pub fn wait_for(
         &self,
         what: &str,
@@ -331,7 +340,8 @@ impl Browser {
         x.zip(y).ok_or_else(|| format!("there is no {css}").into())
     }
 
-    /// Saves a screenshot, and returns its path and the console messages for the report of a failed test.
+    /// Saves a screenshot, and returns its path and the console messages for the report of a failed
+    /// test.
     fn failure_report(&self) -> String {
         let png = screenshot_of_this_test();
         let picture = match self.screenshot(&png) {
@@ -346,7 +356,8 @@ impl Browser {
     }
 }
 
-/// Returns the screenshot path for the running test. The test harness names each thread after its test.
+/// Returns the screenshot path for the running test. The test harness names each thread after its
+/// test.
 fn screenshot_of_this_test() -> PathBuf {
     let thread = thread::current();
     let test = thread.name().unwrap_or("test").replace("::", "-");

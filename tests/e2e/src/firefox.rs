@@ -1,6 +1,8 @@
-//! A headless Firefox, driven over Marionette. That is the protocol that geckodriver uses, and Debian does not package geckodriver.
+//! A headless Firefox, driven over Marionette. That is the protocol that geckodriver uses, and
+//! Debian does not package geckodriver.
 //!
-//! A message is its length in decimal, a colon, and JSON. A command is `[0, id, name, parameters]`, and its reply `[1, id, error, result]`.
+//! A message is its length in decimal, a colon, and JSON. A command is `[0, id, name, parameters]`,
+//! and its reply `[1, id, error, result]`.
 
 use crate::{Result, TempDir};
 use serde_json::{Value, json};
@@ -13,7 +15,8 @@ use std::{env, fs, thread};
 const TIMEOUT: Duration = Duration::from_secs(180);
 const ELEMENT: &str = "element-6066-11e4-a52e-4f735466cecf";
 
-/// Firefox picks a free port and writes it into its profile. It resolves no names, so that it does not contact its own services.
+/// Firefox picks a free port and writes it into its profile. It resolves no names, so that it does
+/// not contact its own services.
 const PREFERENCES: &str = r#"
 user_pref("marionette.port", 0);
 user_pref("network.proxy.type", 0);

@@ -1,4 +1,5 @@
-//! Translates a key name such as `Shift+ArrowRight` into the key events of the Chrome DevTools Protocol.
+//! Translates a key name such as `Shift+ArrowRight` into the key events of the Chrome DevTools
+//! Protocol.
 
 use serde_json::{Value, json};
 
@@ -13,8 +14,8 @@ pub struct Key {
 }
 
 impl Key {
-    /// Parses a `KeyboardEvent.key` value with optional `Alt+`, `Control+`, `Meta+` and `Shift+` prefixes. A capital letter does not
-    /// imply Shift.
+    /// Parses a `KeyboardEvent.key` value with optional `Alt+`, `Control+`, `Meta+` and `Shift+`
+    /// prefixes. A capital letter does not imply Shift.
     pub fn named(name: &str) -> Option<Self> {
         let (modifiers, key) = split_modifiers(name)?;
         let (code, windows_code) = named_key_codes(key)
@@ -103,7 +104,8 @@ fn named_key_codes(key: &str) -> Option<(&'static str, u32)> {
     })
 }
 
-/// Returns the key codes of a single character. Only letters and digits have codes, because other keys depend on the layout.
+/// Returns the key codes of a single character. Only letters and digits have codes, because other
+/// keys depend on the layout.
 fn character_codes(key: &str) -> Option<(String, u32)> {
     let mut characters = key.chars();
     let (Some(character), None) = (characters.next(), characters.next()) else {

@@ -1,9 +1,11 @@
-//! Support code for testing the built page in a real browser. [`Page`] serves the page, and [`Browser`] drives Chromium through chromedriver.
+//! Support code for testing the built page in a real browser. [`Page`] serves the page, and
+//! [`Browser`] drives Chromium through chromedriver.
 //!
-//! The project has its own WebDriver client, because dropping a real directory on the page needs the Chrome DevTools Protocol. The rest of
-//! WebDriver is a few JSON requests to a local port.
+//! The project has its own WebDriver client, because dropping a real directory on the page needs
+//! the Chrome DevTools Protocol. The rest of WebDriver is a few JSON requests to a local port.
 //!
-//! The tests are in `tests/browser/`. In this library, only the module `app` knows the elements of the page.
+//! The tests are in `tests/browser/`. In this library, only the module `app` knows the elements of
+//! the page.
 
 mod app;
 mod browser;
@@ -19,5 +21,6 @@ pub use firefox::Firefox;
 pub use page::{Page, command_line};
 pub use temp_dir::TempDir;
 
-/// The result of a test step. An error is only ever printed, so it says what the test expected and what it found.
+/// The result of a test step. An error is only ever printed, so it says what the test expected and
+/// what it found.
 pub type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;

@@ -1,4 +1,5 @@
-//! Serves the built page with the project's own servers, so that the tests get the same headers as users do.
+//! Serves the built page with the project's own servers, so that the tests get the same headers as
+//! users do.
 
 use crate::Result;
 use serde_json::Value;
@@ -21,14 +22,16 @@ pub struct Page {
 impl Page {
     /// Returns the server that all tests in this process share. The first call builds the page.
     ///
-    /// A static is never dropped. The server still exits with this process, because its standard input closes.
+    /// A static is never dropped. The server still exits with this process, because its standard
+    /// input closes.
     pub fn shared() -> Result<&'static Self> {
         static PAGE: OnceLock<std::result::Result<Page, String>> = OnceLock::new();
         let page = PAGE.get_or_init(|| Self::serve().map_err(|error| error.to_string()));
         page.as_ref().map_err(|error| error.as_str().into())
     }
 
-    /// Builds the page and serves it on a free port. If `$PAGE_BUILT_BY` names an xtask executable, that has already built the page.
+    /// Builds the page and serves it on a free port. If `$PAGE_BUILT_BY` names an xtask executable,
+    /// that has already built the page.
     ///
     /// This runs xtask directly, because stopping `cargo xtask` would leave the server running.
     pub fn serve() -> Result<Self> {
@@ -102,7 +105,8 @@ impl Drop for Page {
     }
 }
 
-/// Returns the path of the storescope program: `$STORESCOPE` if it is set, and otherwise a build that the first call makes.
+/// Returns the path of the storescope program: `$STORESCOPE` if it is set, and otherwise a build
+/// that the first call makes.
 pub fn command_line() -> Result<PathBuf> {
     static BUILT: OnceLock<std::result::Result<PathBuf, String>> = OnceLock::new();
     if let Some(program) = env::var_os("STORESCOPE") {

@@ -8,7 +8,8 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 pub struct TempDir(pub PathBuf);
 
 impl TempDir {
-    /// Creates a directory and lets `write` fill it. Each call gets its own directory, even with the same `name`.
+    /// Creates a directory and lets `write` fill it. Each call gets its own directory, even with
+    /// the same `name`.
     pub fn new(name: &str, write: impl FnOnce(&Path)) -> Result<Self> {
         static MADE: AtomicUsize = AtomicUsize::new(0);
         let nth = MADE.fetch_add(1, Ordering::Relaxed);
@@ -20,7 +21,8 @@ impl TempDir {
         Ok(Self(folder))
     }
 
-    /// Returns the last component of the directory's path, which the page shows as the store's name.
+    /// Returns the last component of the directory's path, which the page shows as the store's
+    /// name.
     pub fn name(&self) -> String {
         let name = self.0.file_name().unwrap_or_default();
         name.to_string_lossy().into_owned()

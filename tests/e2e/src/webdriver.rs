@@ -5,7 +5,8 @@ use serde_json::Value;
 use std::{io::Read, time::Duration};
 use ureq::{Agent, http::Request};
 
-/// This is longer than any of chromedriver's own timeouts in these tests, so that its error message arrives first.
+/// This is longer than any of chromedriver's own timeouts in these tests, so that its error message
+/// arrives first.
 const TIMEOUT: Duration = Duration::from_secs(240);
 
 /// Sends one request, and returns the `value` of the response or the driver's error.
@@ -35,7 +36,8 @@ pub fn request(port: u16, method: &str, path: &str, body: Option<&Value>) -> Res
     }
 }
 
-/// Returns the first line of an error message. The others have only the driver's version and a native stack trace.
+/// Returns the first line of an error message. The others have only the driver's version and a
+/// native stack trace.
 fn first_line(message: &Value) -> &str {
     let message = message.as_str().unwrap_or_default();
     message.lines().next().unwrap_or_default()

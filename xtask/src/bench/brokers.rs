@@ -51,7 +51,8 @@ impl RealBroker {
         }
     }
 
-    /// Returns the directory of the Kafka release's jars, and downloads them first if they are missing.
+    /// Returns the directory of the Kafka release's jars, and downloads them first if they are
+    /// missing.
     pub fn kafka_jars() -> Result<PathBuf> {
         prerequisites::ensure_java()?;
         let harness = workspace::root().join("tests/brokers/kafka");
@@ -80,7 +81,8 @@ impl RealBroker {
     }
 }
 
-/// Copies a store, because a broker writes to the store that it loads. The log files are only linked, since an intact log is only read.
+/// Copies a store, because a broker writes to the store that it loads. The log files are only
+/// linked, since an intact log is only read.
 fn copy(store: &Store) -> Result<PathBuf> {
     let copy = workspace::target_dir()?.join("bench/copy");
     if copy.exists() {

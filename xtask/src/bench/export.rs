@@ -1,4 +1,5 @@
-//! Measures the speed and peak memory of `storescope export` on 4 GiB of log, and of `kafka-dump-log` on the same Kafka segments.
+//! Measures the speed and peak memory of `storescope export` on 4 GiB of log, and of
+//! `kafka-dump-log` on the same Kafka segments.
 
 use super::{
     brokers::RealBroker,
@@ -22,7 +23,8 @@ struct Measurement {
     peak_memory_mib: u64,
 }
 
-/// Prints the rows of `storescope export` for both brokers, and those of `kafka-dump-log` if `with_dump_log` is true.
+/// Prints the rows of `storescope export` for both brokers, and those of `kafka-dump-log` if
+/// `with_dump_log` is true.
 pub fn run(storescope: &Path, with_dump_log: bool) -> Result<()> {
     let export = |broker: &str, store: &Store| -> Result<Measurement> {
         let mut export = Command::new(storescope);

@@ -1,5 +1,6 @@
-//! Measures `recover` without `--broker`, on healthy and damaged logs of 1 and 10 GiB: its passes over the log, its CPU time relative to a
-//! single recovery, its memory, and how the time grows with the size.
+//! Measures `recover` without `--broker`, on healthy and damaged logs of 1 and 10 GiB: its passes
+//! over the log, its CPU time relative to a single recovery, its memory, and how the time grows
+//! with the size.
 
 use super::stores::{self, Store};
 use super::{ROUNDS, median, wait_for_peak_memory};
@@ -7,7 +8,8 @@ use crate::{Result, usage};
 use std::process::{Command, Stdio};
 use std::{env, fs, path::Path, path::PathBuf};
 
-/// Names the program whose `offsets` is the baseline, such as an earlier release. By default it is the measured program.
+/// Names the program whose `offsets` is the baseline, such as an earlier release. By default it is
+/// the measured program.
 const BASELINE_VARIABLE: &str = "STORESCOPE_BASELINE";
 const LARGE_GIB: u64 = 10;
 

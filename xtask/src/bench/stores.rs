@@ -1,5 +1,6 @@
-//! Generates the benchmark's stores, deterministically. Unless a function says otherwise, messages have 1 KiB, and the broker has crashed
-//! without a checkpoint or recovery point, so that recovery scans the entire log.
+//! Generates the benchmark's stores, deterministically. Unless a function says otherwise, messages
+//! have 1 KiB, and the broker has crashed without a checkpoint or recovery point, so that recovery
+//! scans the entire log.
 
 use super::files;
 use crate::{Result, workspace};
@@ -32,7 +33,8 @@ impl Store {
     }
 }
 
-/// Returns the directory of a store, and calls `make` if it does not exist yet. The directory gets its final name only when it is complete.
+/// Returns the directory of a store, and calls `make` if it does not exist yet. The directory gets
+/// its final name only when it is complete.
 fn cached(name: &str, make: impl FnOnce(&Path) -> Result<()>) -> Result<PathBuf> {
     let folder = workspace::target_dir()?.join("bench").join(name);
     if !folder.exists() {
@@ -112,7 +114,8 @@ pub fn rocketmq(gib: u64) -> Result<Store> {
     Store::new(folder, "commitlog")
 }
 
-/// Returns a store with only the log of `store`, so that recovery has to rebuild all queues and the index.
+/// Returns a store with only the log of `store`, so that recovery has to rebuild all queues and the
+/// index.
 pub fn without_queues(store: &Store) -> Result<Store> {
     let name = store
         .folder
@@ -131,7 +134,8 @@ pub fn without_queues(store: &Store) -> Result<Store> {
     Store::new(folder, "commitlog")
 }
 
-/// Returns a 1 GiB RocketMQ store whose second message is corrupt, so that recovery truncates all the others.
+/// Returns a 1 GiB RocketMQ store whose second message is corrupt, so that recovery truncates all
+/// the others.
 pub fn rocketmq_corrupt() -> Result<Store> {
     let folder = cached("rocketmq-1-cut", |folder| {
         copy_into(&rocketmq(1)?.folder, folder, &[])?;
@@ -160,7 +164,8 @@ pub fn with_zeroed_page(store: &Store) -> Result<Store> {
     Store::new(folder, &log.to_string_lossy())
 }
 
-/// Returns the store of a killed RocketMQ 5.3.3: 23 MB of messages in 2.5 GiB of files. One page in the middle of the messages is zeroed.
+/// Returns the store of a killed RocketMQ 5.3.3: 23 MB of messages in 2.5 GiB of files. One page in
+/// the middle of the messages is zeroed.
 pub fn incident() -> Result<PathBuf> {
     cached("incident", |folder| {
         let archive = workspace::root().join("tests/cases/incidents/rocketmq-5.3.3-killed.tar.zst");
@@ -194,7 +199,8 @@ pub fn as_tar(store: &Path) -> Result<PathBuf> {
     Ok(folder.join("store.tar"))
 }
 
-/// Returns a commit log that uses an eighth of its length on disk. Its 64 KiB messages have bodies of zeros, which are holes in the files.
+/// Returns a commit log that uses an eighth of its length on disk. Its 64 KiB messages have bodies
+/// of zeros, which are holes in the files.
 pub fn sparse_log(gib: u64) -> Result<PathBuf> {
     const MESSAGE: usize = 64 << 10;
     cached(&format!("sparse-{gib}"), |folder| {
@@ -222,8 +228,8 @@ pub fn sparse_log(gib: u64) -> Result<PathBuf> {
     })
 }
 
-/// Returns a commit log with four million messages per GiB, and no queue files. Sizes and queues (of 64) are random, so that the rebuilt
-/// entries follow no pattern.
+/// Returns a commit log with four million messages per GiB, and no queue files. Sizes and queues
+/// (of 64) are random, so that the rebuilt entries follow no pattern.
 pub fn small_messages(gib: u64) -> Result<PathBuf> {
     cached(&format!("small-messages-{gib}"), |folder| {
         fs::create_dir_all(folder.join("commitlog"))?;
@@ -252,8 +258,9 @@ pub fn small_messages(gib: u64) -> Result<PathBuf> {
     })
 }
 
-/// Returns a store of three files whose recovery has more than `count` steps. Its only queue file holds one entry. The broker therefore
-/// creates a file for each entry that it rebuilds, and each new file is a step.
+/// Returns a store of three files whose recovery has more than `count` steps. Its only queue file
+/// holds one entry. The broker therefore creates a file for each entry that it rebuilds, and each
+/// new file is a step.
 pub fn many_steps(count: u64) -> Result<PathBuf> {
     const MESSAGE: usize = 160;
     const QUEUES: u64 = 1000;
@@ -274,7 +281,8 @@ pub fn many_steps(count: u64) -> Result<PathBuf> {
     })
 }
 
-/// Returns a RocketMQ store with `count` queues. Each has 100 entries in a file of the default size.
+/// Returns a RocketMQ store with `count` queues. Each has 100 entries in a file of the default
+/// size.
 pub fn many_queues(count: u64) -> Result<PathBuf> {
     const MESSAGE: usize = 256;
     cached(&format!("queues-{count}"), |folder| {
@@ -334,7 +342,8 @@ impl Location {
     }
 }
 
-/// Returns a message as a RocketMQ 4.9 producer sends it, with a tag, a unique key and a random body.
+/// Returns a message as a RocketMQ 4.9 producer sends it, with a tag, a unique key and a random
+/// body.
 fn message(location: &Location, size: usize) -> Vec<u8> {
     let body = random_bytes(location.number, body_len(size));
     let (head, tail) = around_body(location, size, crc32fast::hash(&body));
@@ -415,7 +424,8 @@ pub fn kafka(gib: u64) -> Result<Store> {
     Store::new(folder, "bench-0")
 }
 
-/// Returns a Kafka log directory with 1 GiB of single-record batches, of which the second is corrupt.
+/// Returns a Kafka log directory with 1 GiB of single-record batches, of which the second is
+/// corrupt.
 pub fn kafka_corrupt() -> Result<Store> {
     let folder = cached("kafka-1-cut", |folder| {
         fs::create_dir_all(folder.join("bench-0"))?;
@@ -432,7 +442,8 @@ pub fn kafka_corrupt() -> Result<Store> {
     Store::new(folder, "bench-0")
 }
 
-/// Returns a Kafka log directory with `count` partitions. Each has 19 files, and six segments of one small batch.
+/// Returns a Kafka log directory with `count` partitions. Each has 19 files, and six segments of
+/// one small batch.
 pub fn many_partitions(count: usize) -> Result<PathBuf> {
     cached(&format!("partitions-{count}"), |folder| {
         let mut batch = batch(1, 100);

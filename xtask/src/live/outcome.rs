@@ -12,7 +12,8 @@ pub struct Outcome {
     pub seen: Observation,
     /// These acknowledged messages can no longer be read intact.
     pub missing: Items,
-    /// These messages exist, but their transaction hangs or was aborted against the producer's will.
+    /// These messages exist, but their transaction hangs or was aborted against the producer's
+    /// will.
     pub withheld: Items,
     /// These messages can be read, but a group that subscribes to them never received them.
     pub skipped: Items,
@@ -105,7 +106,8 @@ impl Outcome {
             self.withheld.insert(id.into());
         } else {
             self.missing.insert(id.into());
-            // RocketMQ's retention does not run in a trial. A queue that it rebuilds can start late too.
+            // RocketMQ's retention does not run in a trial. A queue that it rebuilds can start late
+            // too.
             if let Some((queue, offset)) = &message.acknowledged_at
                 && broker == Broker::Kafka
                 && self

@@ -120,7 +120,8 @@ pub struct Prediction {
 }
 
 impl Prediction {
-    /// Returns true if the advice, or the advised plan to restore, asks for the other nodes' stores.
+    /// Returns true if the advice, or the advised plan to restore, asks for the other nodes'
+    /// stores.
     pub fn asks_for_other_stores(&self) -> bool {
         let mut text = self.advice.sentence.clone();
         if self.advice.prefers_a_replica() {

@@ -255,9 +255,9 @@ impl Recorder<'_> {
         Ok(())
     }
 
-    /// Lets the controller see both nodes fail at once: it can elect no slave, and the master cannot
-    /// shrink the SyncStateSet. The controller must survive to see that. Otherwise the master would
-    /// restart in its old epoch, and no slave could find a common point with it.
+    /// Lets the controller see both nodes fail at once: it can elect no slave, and the master
+    /// cannot shrink the SyncStateSet. The controller must survive to see that. Otherwise the
+    /// master would restart in its old epoch, and no slave could find a common point with it.
     fn kill_slave_of_frozen_master(&mut self) -> Result<()> {
         self.nodes.get(&0).ok_or("there is no master")?.freeze()?;
         self.nodes.remove(&1);

@@ -208,7 +208,8 @@ impl Drop for Process {
     }
 }
 
-/// Reads the lines of `-Xlog:gc`, such as `GC(9) Pause Full (Allocation Failure) 742M->741M(742M) 3ms`.
+/// Reads the lines of `-Xlog:gc`, such as
+/// `GC(9) Pause Full (Allocation Failure) 742M->741M(742M) 3ms`.
 fn shows_full_heap(log: &str) -> bool {
     let kept_mib = |line: &str| -> Option<u32> {
         let (_, after) = line.split_once("Pause Full")?.1.split_once("M->")?;

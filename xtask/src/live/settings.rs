@@ -166,8 +166,8 @@ pub fn of_coordinator(setup: &Setup, directory: &Path) -> Settings {
 /// Returns the settings that make a store look after seconds as it would after minutes.
 pub fn for_recording(setup: &Setup) -> Settings {
     parse(&match setup.broker {
-        // Retention may run at any hour, and only DLedger has a preferred leader. The other settings
-        // have the reasons given in `for_restart`.
+        // Retention may run at any hour, and only DLedger has a preferred leader. The other
+        // settings have the reasons given in `for_restart`.
         Broker::RocketMq => format!(
             "deleteWhen={}
              cleanResourceInterval=1000

@@ -1,9 +1,11 @@
-//! The test results of a broker's releases. Each has a line in `docs/releases/BROKER.tsv`, which the page shows, and in `docs/versions.md`.
+//! The test results of a broker's releases. Each has a line in `docs/releases/BROKER.tsv`, which
+//! the page shows, and in `docs/versions.md`.
 
 use crate::{Result, oracle::Broker, workspace};
 use std::{fs, path::PathBuf};
 
-/// The column names. `lacks` is not generated: it names a missing Maven module without which the release cannot be run.
+/// The column names. `lacks` is not generated: it names a missing Maven module without which the
+/// release cannot be run.
 const COLUMNS: [&str; 6] = [
     "release",
     "rules of",

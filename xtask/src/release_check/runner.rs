@@ -92,7 +92,8 @@ impl Runner {
         let entry_point = config["process"]["args"][0].as_str();
         let root = bundle.join("rootfs");
         let mut command = vec![ensure_program("unshare", &["util-linux"])?.into()];
-        // Only root can become another user. Any other user needs a user namespace to change the root.
+        // Only root can become another user. Any other user needs a user namespace to change the
+        // root.
         let user = is_root().then_some(IMAGE_USER);
         match user.and_then(|user| user.split_once(':')) {
             Some((user, group)) => {

@@ -1,4 +1,5 @@
-//! Captures the files and folders that the user drops or picks. The application lists the contents of the folders later.
+//! Captures the files and folders that the user drops or picks. The application lists the contents
+//! of the folders later.
 
 use crate::js;
 use gloo::events::{EventListener, EventListenerOptions};
@@ -7,8 +8,9 @@ use wasm_bindgen::JsCast;
 use web_sys::{DataTransfer, DataTransferItem, DragEvent, Element, FileList};
 use yew::Callback;
 
-/// The raw result of a drop or a file picker: an array of `FileSystemEntry`s, an array of plain files, and a promise of
-/// the folder handles. The browser provides these only during the event, so they are captured first and walked later.
+/// The raw result of a drop or a file picker: an array of `FileSystemEntry`s, an array of plain
+/// files, and a promise of the folder handles. The browser provides these only during the event, so
+/// they are captured first and walked later.
 pub struct DroppedOrPickedFiles(pub Array);
 
 impl DroppedOrPickedFiles {
@@ -30,7 +32,8 @@ impl DroppedOrPickedFiles {
     }
 }
 
-/// Requests the handles of the dropped folders. This must be called while the drop event is handled.
+/// Requests the handles of the dropped folders. This must be called while the drop event is
+/// handled.
 fn request_folder_handles(folders: impl Iterator<Item = DataTransferItem>) -> Promise {
     let handle = |folder: DataTransferItem| {
         let ask: Function = js::get_property(&folder, "getAsFileSystemHandle")?
@@ -48,8 +51,9 @@ pub enum DropEvent {
     Dropped(DroppedOrPickedFiles),
 }
 
-/// Accepts drops anywhere in the window while `root` is in the document; the browser would otherwise navigate to the file. If both the
-/// landing program and the full application are listening, only the listener that was added first receives the event.
+/// Accepts drops anywhere in the window while `root` is in the document; the browser would
+/// otherwise navigate to the file. If both the landing program and the full application are
+/// listening, only the listener that was added first receives the event.
 pub fn listen_for_drops(root: &Element, on_drag: &Callback<DropEvent>) -> Vec<EventListener> {
     let Some(window) = web_sys::window() else {
         return Vec::new();
@@ -71,7 +75,8 @@ pub fn listen_for_drops(root: &Element, on_drag: &Callback<DropEvent>) -> Vec<Ev
     vec![
         listen("dragenter", |_| Some(DropEvent::Over)),
         listen("dragover", |_| Some(DropEvent::Over)),
-        // A `dragleave` event has no related target only when the pointer leaves the window. Ignore moves between elements of the page.
+        // A `dragleave` event has no related target only when the pointer leaves the window. Ignore
+        // moves between elements of the page.
         listen("dragleave", |event| {
             event.related_target().is_none().then_some(DropEvent::Left)
         }),

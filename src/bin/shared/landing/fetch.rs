@@ -6,8 +6,8 @@ use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Response, Window};
 
-/// Fetches the localized texts that are not compiled in, unless they are already loaded. These are all the Chinese texts, or the English
-/// texts that describe stores.
+/// Fetches the localized texts that are not compiled in, unless they are already loaded. These are
+/// all the Chinese texts, or the English texts that describe stores.
 pub async fn load_localized_texts(language: Language) -> Result<(), String> {
     if fetched::is_loaded(language) {
         return Ok(());
@@ -26,7 +26,8 @@ pub async fn fetch_text(file: &str) -> Result<String, String> {
     Ok(text.as_string().unwrap_or_default())
 }
 
-/// Returns the URL of one of the application's files. In the single-file build, `static/boot.js` provides the URLs.
+/// Returns the URL of one of the application's files. In the single-file build, `static/boot.js`
+/// provides the URLs.
 pub fn asset_url(file: &str) -> String {
     let parts = js::get_property(&js_sys::global(), "parts");
     let inside = parts.and_then(|parts| js::get_property(&parts, file)?.as_string());

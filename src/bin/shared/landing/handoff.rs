@@ -1,4 +1,5 @@
-//! The queue through which the small program of the landing page passes the user's files to the full application, which loads later.
+//! The queue through which the small program of the landing page passes the user's files to the
+//! full application, which loads later.
 
 use js_sys::{Array, Reflect};
 use wasm_bindgen::JsCast;

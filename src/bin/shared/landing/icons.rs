@@ -1,4 +1,5 @@
-//! The inline SVG icons of the header. They are hidden from screen readers, because each one accompanies a label.
+//! The inline SVG icons of the header. They are hidden from screen readers, because each one
+//! accompanies a label.
 
 use yew::prelude::*;
 

@@ -1,7 +1,8 @@
 //! The landing page, where the user drops a store or opens a sample.
 //!
-//! Two programs render it. The small `src/bin/first` loads at once and shows nothing else. The application loads in the background,
-//! replaces it (see [`handoff`]), and renders the same page when the user returns to it.
+//! Two programs render it. The small `src/bin/first` loads at once and shows nothing else. The
+//! application loads in the background, replaces it (see [`handoff`]), and renders the same page
+//! when the user returns to it.
 //!
 //! Both programs include this folder with `#[path]`, so it holds only what both of them use.
 
@@ -48,7 +49,8 @@ pub fn mount_root_component<C: BaseComponent<Properties = RootProps>>(id: &'stat
     });
 }
 
-/// Loads the localized texts of `language` and returns that language. Returns English instead if the texts cannot be fetched.
+/// Loads the localized texts of `language` and returns that language. Returns English instead if
+/// the texts cannot be fetched.
 pub async fn load_language_or_english(language: Language) -> Language {
     if language == Language::English {
         return language;
@@ -60,8 +62,9 @@ pub async fn load_language_or_english(language: Language) -> Language {
     language
 }
 
-/// Renders the landing page, with an optional example result. If the user followed a link to a local store that is not loaded, `awaited` is
-/// the name of that store, and the page asks the user to drop it.
+/// Renders the landing page, with an optional example result. If the user followed a link to a
+/// local store that is not loaded, `awaited` is the name of that store, and the page asks the user
+/// to drop it.
 pub fn render_landing_page(
     samples: &[Sample],
     example: Option<Html>,
@@ -113,7 +116,8 @@ pub fn render_landing_page(
     }
 }
 
-/// Renders the numbered lessons, the user's progress, and a button for the first lesson that is still open.
+/// Renders the numbered lessons, the user's progress, and a button for the first lesson that is
+/// still open.
 fn render_course(samples: &[Sample], language: Language, on_sample: &Callback<String>) -> Html {
     let lessons = || samples.iter().filter(|sample| sample.lesson.is_some());
     let is_done = |sample: &&Sample| preferences::is_lesson_answered(&sample.id);
@@ -157,7 +161,8 @@ fn render_sample_card(sample: &Sample, language: Language, on_sample: &Callback<
     }
 }
 
-/// Formats `rocketmq-4.9.3` as "RocketMQ 4.9". The patch version is left out because the files do not reveal it.
+/// Formats `rocketmq-4.9.3` as "RocketMQ 4.9". The patch version is left out because the files do
+/// not reveal it.
 fn release_label(release: &str) -> String {
     let line = release.rsplit_once('.').map_or(release, |(line, _)| line);
     line.replace("rocketmq-", "RocketMQ ")

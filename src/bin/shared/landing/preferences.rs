@@ -1,4 +1,5 @@
-//! Saves the user's language, theme and finished lessons in local storage. The browser's settings are the defaults.
+//! Saves the user's language, theme and finished lessons in local storage. The browser's settings
+//! are the defaults.
 
 use storescope::language::Language;
 use web_sys::{Element, Storage};
@@ -87,7 +88,8 @@ pub fn lesson_answered_storage_key(name: &str) -> String {
 
 fn set_document_language(language: Language) {
     if let Some(root) = document_root() {
-        // Ignore a failure to set `lang`, which only makes screen readers use the wrong pronunciation.
+        // Ignore a failure to set `lang`, which only makes screen readers use the wrong
+        // pronunciation.
         let _ = root.set_attribute("lang", language.tag());
     }
 }

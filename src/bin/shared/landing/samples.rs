@@ -19,13 +19,15 @@ pub struct Sample {
     /// The title of the lesson (a quiz about this sample's recovery), if the sample has one.
     #[serde(default)]
     pub lesson: Option<LessonTitle>,
-    /// True if a full broker with default settings wrote the store. Such a sample opens in the Result view, as a user's own store does.
+    /// True if a full broker with default settings wrote the store. Such a sample opens in the
+    /// Result view, as a user's own store does.
     #[serde(default)]
     pub default_settings: bool,
 }
 
 impl Sample {
-    /// Returns the URL fragment that opens the sample with the release that wrote it. A lesson opens at its question.
+    /// Returns the URL fragment that opens the sample with the release that wrote it. A lesson
+    /// opens at its question.
     pub fn url_fragment(&self) -> String {
         let Self { id, release, .. } = self;
         let at = self.at.map(|at| format!("&at={at}")).unwrap_or_default();

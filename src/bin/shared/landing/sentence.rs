@@ -3,7 +3,8 @@
 use storescope::language::{Sentence, TextStyle};
 use yew::prelude::*;
 
-/// Renders each span as plain, bold or monospace text. A rounded value gets its exact value as a tooltip.
+/// Renders each span as plain, bold or monospace text. A rounded value gets its exact value as a
+/// tooltip.
 pub fn render_sentence(sentence: &Sentence) -> Html {
     sentence
         .0

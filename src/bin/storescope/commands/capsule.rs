@@ -1,5 +1,6 @@
-//! The `capsule` command saves a store's analysis in one small, shareable `.zip` or `.html` file, called a capsule.
-//! Topic and group names are replaced by aliases, and the real names are written to a second file.
+//! The `capsule` command saves a store's analysis in one small, shareable `.zip` or `.html` file,
+//! called a capsule. Topic and group names are replaced by aliases, and the real names are written
+//! to a second file.
 
 use super::report::evidence_and_outcome;
 use crate::args::Args;
@@ -14,7 +15,8 @@ use storescope::Analysis;
 use storescope::capsule::pack::pack;
 use storescope::recovery::result::outcome::EndKind;
 
-/// Returns the web page as one HTML file, into which a saved analysis (a capsule) can be embedded. `build.rs` builds the file.
+/// Returns the web page as one HTML file, into which a saved analysis (a capsule) can be embedded.
+/// `build.rs` builds the file.
 #[cfg(feature = "page")]
 pub fn standalone_page() -> Result<&'static str, String> {
     Ok(include_str!(concat!(env!("OUT_DIR"), "/alone.html")))
@@ -34,7 +36,8 @@ pub fn standalone_page() -> Result<&'static str, String> {
     }
 }
 
-/// Analyses the store and saves the analysis as one shareable `.zip` or `.html` file (a capsule) at the `-o` path.
+/// Analyses the store and saves the analysis as one shareable `.zip` or `.html` file (a capsule) at
+/// the `-o` path.
 pub fn run(args: &Args, mut analysis: Analysis) -> ExitCode {
     let Some(output) = &args.output else {
         return usage_error("capsule needs -o FILE.zip or FILE.html");

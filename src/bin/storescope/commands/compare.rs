@@ -1,4 +1,5 @@
-//! The `compare` command shows two recoveries side by side. For two stores it also compares their logs.
+//! The `compare` command shows two recoveries side by side. For two stores it also compares their
+//! logs.
 
 use crate::args::Args;
 use crate::exit::{fail, usage_error};
@@ -75,7 +76,8 @@ fn recover_both_sides(args: &Args, left: &OpenedStore) -> Result<ComparedSides, 
     };
     let right = open_store(path, &mut options)?;
     report_unreadable(&right);
-    // A saved analysis (a capsule) usually omits the log files, so the logs are compared only if both inputs include them.
+    // A saved analysis (a capsule) usually omits the log files, so the logs are compared only if
+    // both inputs include them.
     let has_log = |opened: &OpenedStore| {
         opened
             .capsule
@@ -109,7 +111,8 @@ fn recover_side(opened: &OpenedStore, options: &RecoveryOptions) -> Result<Outco
     };
     let recovered = what_if.recover(&opened.store, &mut |_| {});
     let mut recovered = recovered.map_err(|bad| bad.to_string())?;
-    // If counting the lost messages fails, print the error and continue, because the rest of the comparison is still useful.
+    // If counting the lost messages fails, print the error and continue, because the rest of the
+    // comparison is still useful.
     if let Err(error) = record_losses(&opened.store, &mut recovered, options) {
         terminal::print_error(&error.to_string());
     }

@@ -34,7 +34,8 @@ pub fn run(args: &Args, analysis: Analysis) -> ExitCode {
     }
 }
 
-/// Warns on standard error when the dump stops at damage in a file that has more data. The broker's own reader stops there too.
+/// Warns on standard error when the dump stops at damage in a file that has more data. The broker's
+/// own reader stops there too.
 struct SkippedDataReporter<'s> {
     store: &'s Store,
     /// The Kafka segment whose lines are being printed.

@@ -57,7 +57,7 @@ fn read_and_explain(args: &Args) -> Result<ExplainedInput, String> {
             files.insert(name, file.clone());
         }
     }
-    with_read_progress(|progress| brokers::SUPPORTED.explain_logs(files, &args.request, progress))
+    with_read_progress(|progress| brokers::SUPPORTED.explain_logs(files, &args.options, progress))
         .map_err(|error| error.to_string())
 }
 

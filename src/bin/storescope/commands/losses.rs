@@ -1,4 +1,5 @@
-//! The `losses` command lists every message that consumers will not receive as it was stored, one per line.
+//! The `losses` command lists every message that consumers will not receive as it was stored, one
+//! per line.
 
 use super::recovery::severe_hazard_lines;
 use crate::args::Args;
@@ -38,7 +39,8 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
         _ if args.user_messages && !loss.is_lost_user_message() => {}
         Some(_) if args.excel => output.write_line(&spreadsheet_row(&loss)),
         Some(lines) => output.write_line(&lines.row(&loss)),
-        // Messages that retention deleted are not losses, so the text output omits them. JSON and CSV list them with that reason.
+        // Messages that retention deleted are not losses, so the text output omits them. JSON and
+        // CSV list them with that reason.
         None if !loss.fate.is_loss() => {}
         None => output.write_line(&line(&loss)),
     };

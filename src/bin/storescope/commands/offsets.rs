@@ -1,4 +1,5 @@
-//! The `offsets` command shows where each consumer group resumes. For two nodes it shows what is lost if either one is kept.
+//! The `offsets` command shows where each consumer group resumes. For two nodes it shows what is
+//! lost if either one is kept.
 
 use super::replicas;
 use crate::args::Args;
@@ -59,7 +60,8 @@ pub fn compare_nodes(args: &Args, other: &Path) -> ExitCode {
         Ok(pair) => pair,
         Err(error) => return fail(&error),
     };
-    // The saved output of `offsets --json` holds no messages, so message content is compared only if both paths are stores.
+    // The saved output of `offsets --json` holds no messages, so message content is compared only
+    // if both paths are stores.
     let stores = replicas::open_nodes(args).ok();
     let content = stores.and_then(|stores| replicas::compare_replica_logs(args, &stores).ok());
     let differing = content
@@ -75,7 +77,8 @@ pub fn compare_nodes(args: &Args, other: &Path) -> ExitCode {
         let [left, right] = [&args.path, other].map(|path| path.display().to_string());
         let mut lines = nodes::lines(&pair, [&left, &right], args.language);
         if let Some(content) = differing {
-            // Replace the conclusions drawn from the end offsets with the comparison of message content, because the two would contradict.
+            // Replace the conclusions drawn from the end offsets with the comparison of message
+            // content, because the two would contradict.
             let conclusions = nodes::sentences(&pair, [&left, &right], args.language).len();
             lines.splice(..conclusions, replicas::lines(args, content));
         }

@@ -1,4 +1,5 @@
-//! The `plan` command simulates each way to start the broker and lists them, best first. With `--sh` it prints one as a script.
+//! The `plan` command simulates each way to start the broker and lists them, best first. With
+//! `--sh` it prints one as a script.
 
 use super::recovery::severe_hazard_lines;
 use crate::args::Args;
@@ -79,7 +80,8 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
     };
     let language = args.language;
     let result = summary(outcome, Some(plans), &[], language);
-    // If the advice is to repair, omit the summary's suggested fix, because the numbered plans printed below describe the repair.
+    // If the advice is to repair, omit the summary's suggested fix, because the numbered plans
+    // printed below describe the repair.
     let fix = result
         .fix
         .filter(|_| advice.action != AdvisedAction::Repair);
@@ -206,7 +208,8 @@ fn plan_lines(
     lines
 }
 
-/// Prints the script for the plan that `--plan` names, or else for the best one that needs no backup.
+/// Prints the script for the plan that `--plan` names, or else for the best one that needs no
+/// backup.
 fn print_repair_script(
     args: &Args,
     opened: &OpenedStore,
@@ -265,7 +268,8 @@ enum NoScript {
     Unavailable(String),
 }
 
-/// Returns the directories that the script for a plan copies. A script needs every one of their files on disk.
+/// Returns the directories that the script for a plan copies. A script needs every one of their
+/// files on disk.
 fn script_layout<'s>(
     args: &Args,
     opened: &'s OpenedStore,
@@ -294,7 +298,8 @@ fn script_layout<'s>(
     }
 }
 
-/// Returns the store's folder on this host, or the folder above its directories. Returns `None` if the store came from an archive.
+/// Returns the store's folder on this host, or the folder above its directories. Returns `None` if
+/// the store came from an archive.
 fn store_location(args: &Args, opened: &OpenedStore) -> Option<PathBuf> {
     let mut folder = args.input_root();
     if !opened.store.has_several_directories() {

@@ -11,7 +11,8 @@ use storescope::Analysis;
 use storescope::view_model::results::preview;
 use storescope::view_model::text;
 
-/// Simulates the next startup and prints its summary, or the full outcome with `--verbose` or `--json`.
+/// Simulates the next startup and prints its summary, or the full outcome with `--verbose` or
+/// `--json`.
 pub fn run(args: &Args, analysis: Analysis) -> ExitCode {
     // Scanning a large log is slow, so first print the preview, which needs no scan.
     let preview = args.verbose.then(|| analysis.preview());

@@ -13,7 +13,8 @@ use storescope::recovery::result::outcome::{EndKind, Outcome};
 use storescope::view_model::summary::summary;
 use storescope::view_model::text;
 
-/// Simulates recovery, queues a note for anything that makes the result incomplete, and then runs `command` on the result.
+/// Simulates recovery, queues a note for anything that makes the result incomplete, and then runs
+/// `command` on the result.
 pub fn run_after_startup(
     args: &Args,
     analysis: &Analysis,
@@ -36,7 +37,8 @@ pub fn run_after_startup(
         return ExitCode::from(EXIT_FAILED);
     }
     note_ignored_input(args, outcome);
-    // Skip these notes for the text output of `plan`, because its summary already reports a failed startup or an incomplete result.
+    // Skip these notes for the text output of `plan`, because its summary already reports a failed
+    // startup or an incomplete result.
     if args.command != Command::Plan || args.json || args.sh {
         if outcome.end.fails() {
             text::verdict_lines(outcome, language)
@@ -54,8 +56,8 @@ pub fn run_after_startup(
     command(args, analysis, outcome)
 }
 
-/// Returns one line for each error-level risk of starting the broker.
-/// `losses` and `plan` print these lines separately, because the loss counts and the repair plans do not cover those risks.
+/// Returns one line for each error-level risk of starting the broker. `losses` and `plan` print
+/// these lines separately, because the loss counts and the repair plans do not cover those risks.
 pub fn severe_hazard_lines(outcome: &Outcome, language: Language) -> impl Iterator<Item = String> {
     let gravest = outcome.hazards();
     let gravest = gravest.filter(|finding| finding.severity == Severity::Error);

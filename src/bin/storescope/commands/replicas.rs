@@ -38,7 +38,8 @@ pub fn run(args: &Args) -> ExitCode {
     }
 }
 
-/// Opens each path as the store of one node. If only one path is given, it is searched for the stores of several nodes.
+/// Opens each path as the store of one node. If only one path is given, it is searched for the
+/// stores of several nodes.
 pub fn open_nodes(args: &Args) -> Result<Vec<Node>, String> {
     if args.open.others.is_empty() {
         let files = input::read(&args.path)?;

@@ -27,7 +27,8 @@ pub fn run(args: &Args, mut analysis: Analysis) -> ExitCode {
         ));
     };
     report_unreadable(analysis.opened());
-    // A Markdown report links to an SVG file next to it. The extension is appended so that no other report's file is overwritten.
+    // A Markdown report links to an SVG file next to it. The extension is appended so that no other
+    // report's file is overwritten.
     let picture = (format == Format::Markdown).then(|| output.with_added_extension("svg"));
     let place = |path: &PathBuf| OutputFile::new_outside_stores(&args.paths, path);
     let (place, picture) = match (place(output), picture.as_ref().map(place).transpose()) {
@@ -76,7 +77,8 @@ pub fn evidence_and_outcome(
     with_read_progress(|progress| Ok((analysis.evidence(progress)?, analysis.outcome(progress)?)))
 }
 
-/// Returns the Markdown link target of a report's picture. The angle brackets allow spaces in the name.
+/// Returns the Markdown link target of a report's picture. The angle brackets allow spaces in the
+/// name.
 fn svg_markdown_link_target(text: &Path) -> String {
     let picture = text.with_added_extension("svg");
     let name = picture.file_name().unwrap_or_default().to_string_lossy();

@@ -1,4 +1,5 @@
-//! Lays out the summary of a result on one screen: the action, the cause, the fix, the numbers, and the command to type next.
+//! Lays out the summary of a result on one screen: the action, the cause, the fix, the numbers, and
+//! the command to type next.
 
 use crate::args::Args;
 use crate::wrap;
@@ -19,8 +20,8 @@ const MAX_LINES: usize = 30;
 const MAX_COLUMNS: usize = 100;
 const LABEL_COLUMNS: usize = 10;
 
-/// Returns the lines of the summary.
-/// `is_capsule` is true if the input is a saved analysis instead of a store, so that no repair script can be offered.
+/// Returns the lines of the summary. `is_capsule` is true if the input is a saved analysis instead
+/// of a store, so that no repair script can be offered.
 pub fn summary_lines(
     args: &Args,
     outcome: &Outcome,
@@ -87,7 +88,8 @@ struct SummaryScreen {
 }
 
 impl SummaryScreen {
-    /// Returns `text` wrapped into lines, with the translated `label` in the left column of the first line.
+    /// Returns `text` wrapped into lines, with the translated `label` in the left column of the
+    /// first line.
     fn wrap_with_label(&self, label: Option<&'static str>, text: &str) -> Vec<String> {
         let label = label.map_or("", |key| self.language.text(key));
         wrap::wrap_after_label(&wrap::pad_to_width(label, LABEL_COLUMNS), text, self.width)
@@ -200,7 +202,8 @@ impl SummaryScreen {
             _ if has_options => ("screen.next.plan", "plan", &[]),
             _ => ("screen.next.again", "recover", &[]),
         };
-        // The suggested command shows a placeholder instead of a pipe's path, because a pipe cannot be read a second time.
+        // The suggested command shows a placeholder instead of a pipe's path, because a pipe cannot
+        // be read a second time.
         let paths = args.paths.iter().map(|path| {
             if crate::stream::is_stream(path) {
                 "STORE".to_owned()
@@ -220,7 +223,8 @@ impl SummaryScreen {
         lines
     }
 
-    /// Joins the words of a shell command into lines that fit the width. Continued lines end in a backslash, so the command can be pasted.
+    /// Joins the words of a shell command into lines that fit the width. Continued lines end in a
+    /// backslash, so the command can be pasted.
     fn wrap_shell_command(&self, words: impl Iterator<Item = String>) -> Vec<String> {
         let mut lines = Vec::new();
         let mut line = " ".to_owned();

@@ -12,7 +12,8 @@ pub fn encode_frame(message: &str, attachment: &[u8]) -> Option<Vec<u8>> {
     Some([&length, message.as_bytes(), attachment].concat())
 }
 
-/// Splits a frame into its JSON message and its text attachment. Returns `None` if the frame is malformed.
+/// Splits a frame into its JSON message and its text attachment. Returns `None` if the frame is
+/// malformed.
 pub fn decode_frame(frame: &[u8]) -> Option<(&str, &str)> {
     let (length, rest) = frame.split_first_chunk()?;
     let length = usize::try_from(u32::from_le_bytes(*length)).ok()?;

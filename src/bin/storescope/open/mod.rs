@@ -1,5 +1,5 @@
-//! The `open` command serves the page for a store that stays on its host. The server listens only on loopback, under a random URL.
-//! It reads the store in place and writes nothing.
+//! The `open` command serves the page for a store that stays on its host. The server listens only
+//! on loopback, under a random URL. It reads the store in place and writes nothing.
 //!
 //! | file | what it does |
 //! |---|---|
@@ -69,8 +69,9 @@ pub fn run(args: &Args) -> ExitCode {
     }
 }
 
-/// Returns the name under which the web page shows each store. A suffix distinguishes served stores from folders that the user drops onto
-/// the page. Stores with the same folder name are prefixed with parent folders until they differ.
+/// Returns the name under which the web page shows each store. A suffix distinguishes served stores
+/// from folders that the user drops onto the page. Stores with the same folder name are prefixed
+/// with parent folders until they differ.
 fn unique_store_display_names(nodes: &[PathBuf]) -> Vec<String> {
     let deepest = nodes.iter().map(|node| node.components().count()).max();
     let names = |parts: usize| {
@@ -88,14 +89,16 @@ fn unique_store_display_names(nodes: &[PathBuf]) -> Vec<String> {
     distinct.unwrap_or_else(|| names(deepest))
 }
 
-/// Joins the last `parts` components of a path: two parts of `/data/broker-a/store` give `broker-a:store`.
+/// Joins the last `parts` components of a path: two parts of `/data/broker-a/store` give
+/// `broker-a:store`.
 fn join_last_path_components(node: &Path, parts: usize) -> String {
     let all: Vec<_> = node.iter().map(|part| part.to_string_lossy()).collect();
     let above = all.len().saturating_sub(parts);
     all.get(above..).unwrap_or(&all).join(":")
 }
 
-/// Returns the URL fragment to open: the result for one store, and the comparison of consumer offsets for several nodes.
+/// Returns the URL fragment to open: the result for one store, and the comparison of consumer
+/// offsets for several nodes.
 fn initial_url_fragment(names: &[String], options: &RecoveryOptions) -> String {
     let [first, others @ ..] = names else {
         return String::new();

@@ -1,10 +1,12 @@
-//! Extracts the page's files from the single-file build (`build/site/standalone.rs`), which embeds each of them as gzip in base64.
+//! Extracts the page's files from the single-file build (`build/site/standalone.rs`), which embeds
+//! each of them as gzip in base64.
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use std::collections::BTreeMap;
 
-/// The URL prefix under which the unmodified `boot.js` and `worker.js` are served. Their usual URLs serve wrappers that load them.
+/// The URL prefix under which the unmodified `boot.js` and `worker.js` are served. Their usual URLs
+/// serve wrappers that load them.
 const ORIGINAL_PREFIX: &str = "original-";
 
 /// The files of the page, ready to be served.
@@ -24,8 +26,8 @@ pub struct StaticFile<'p> {
 }
 
 impl PageFiles {
-    /// Prepares the page's files for serving.
-    /// `nodes` names the served stores, which the page opens as if the user had dropped them onto it.
+    /// Prepares the page's files for serving. `nodes` names the served stores, which the page opens
+    /// as if the user had dropped them onto it.
     pub fn new(html: &'static str, nodes: &[String]) -> Self {
         let nodes = serde_json::Value::from(nodes);
         Self {
@@ -73,7 +75,8 @@ fn uncompressed_file<'p>(kind: &'p str, text: &'p str) -> StaticFile<'p> {
     }
 }
 
-/// Parses the embedded files. Each has the form `<script type="text/plain" data-part="web.js" data-type="text/javascript">…</script>`.
+/// Parses the embedded files. Each has the form `<script type="text/plain" data-part="web.js"
+/// data-type="text/javascript">…</script>`.
 fn parse_embedded_files(
     page: &'static str,
 ) -> impl Iterator<Item = (&'static str, (&'static str, Vec<u8>))> {

@@ -1,4 +1,5 @@
-//! The HTTP server of `open`. It listens only on loopback, requires the token in every URL, and rejects requests from other origins.
+//! The HTTP server of `open`. It listens only on loopback, requires the token in every URL, and
+//! rejects requests from other origins.
 
 use super::page::{PageFiles, StaticFile};
 use axum::Router;
@@ -62,13 +63,15 @@ pub fn serve(
         .build()?;
     runtime.block_on(async {
         let listener = tokio::net::TcpListener::from_std(listener)?;
-        // Disable Nagle's algorithm, because the page needs replies within one animation frame. A failure here only adds latency.
+        // Disable Nagle's algorithm, because the page needs replies within one animation frame. A
+        // failure here only adds latency.
         let listener = listener.tap_io(|socket| drop(socket.set_nodelay(true)));
         axum::serve(listener, app).await
     })
 }
 
-/// Rejects a foreign `Host` or `Origin` header to prevent DNS rebinding and cross-site requests, and adds security headers.
+/// Rejects a foreign `Host` or `Origin` header to prevent DNS rebinding and cross-site requests,
+/// and adds security headers.
 async fn check_origin(request: Request, next: Next) -> Response {
     let headers = request.headers();
     let Some(host) = header_text(headers, header::HOST).filter(|host| is_loopback(host)) else {
@@ -108,8 +111,8 @@ fn header_text(headers: &HeaderMap, name: HeaderName) -> Option<&str> {
     headers.get(name)?.to_str().ok()
 }
 
-/// Returns true if the `Host` header names loopback. Any port is accepted, because an SSH tunnel may use a different one.
-/// Such a tunnel also listens on IPv6 loopback.
+/// Returns true if the `Host` header names loopback. Any port is accepted, because an SSH tunnel
+/// may use a different one. Such a tunnel also listens on IPv6 loopback.
 fn is_loopback(host: &str) -> bool {
     let name = host.rsplit_once(':').map_or(host, |(name, _)| name);
     host == "[::1]" || matches!(name, "127.0.0.1" | "localhost" | "[::1]")
@@ -136,7 +139,8 @@ async fn serve_file(
         .unwrap_or_default()
 }
 
-/// The size limit of a WebSocket message. It must exceed the largest requests, which carry a pasted server log or the page's own HTML.
+/// The size limit of a WebSocket message. It must exceed the largest requests, which carry a pasted
+/// server log or the page's own HTML.
 const MAX_MESSAGE_BYTES: usize = 1 << 30;
 
 async fn upgrade_worker_socket(
@@ -157,8 +161,9 @@ async fn upgrade_worker_socket(
         })
 }
 
-/// Returns the path of this executable. `/proc/self/exe` works even if the file on disk has been replaced.
-/// Without `/proc`, as in a bare chroot, the last resort is the name under which the program was invoked.
+/// Returns the path of this executable. `/proc/self/exe` works even if the file on disk has been
+/// replaced. Without `/proc`, as in a bare chroot, the last resort is the name under which the
+/// program was invoked.
 fn own_executable() -> PathBuf {
     let running = Path::new("/proc/self/exe");
     if running.exists() {
@@ -167,7 +172,8 @@ fn own_executable() -> PathBuf {
     env::current_exe().unwrap_or_else(|_| env::args_os().next().unwrap_or_default().into())
 }
 
-/// The interval between WebSocket pings. It is under a minute, because proxies and tunnels commonly close a connection idle for that long.
+/// The interval between WebSocket pings. It is under a minute, because proxies and tunnels commonly
+/// close a connection idle for that long.
 const PING_INTERVAL: Duration = Duration::from_secs(20);
 
 /// Keeps an idle socket open. Returns when the socket is closed.
@@ -181,7 +187,8 @@ async fn send_pings(socket: &Mutex<impl Sink<Message> + Unpin>, interval: Durati
     }
 }
 
-/// Relays frames between a worker's WebSocket and a new child process. When either side ends, so does the other.
+/// Relays frames between a worker's WebSocket and a new child process. When either side ends, so
+/// does the other.
 async fn relay_to_worker_process(socket: WebSocket, paths: &[PathBuf]) -> io::Result<()> {
     let mut process = Command::new(own_executable())
         .args(["open", "--reader", "--"])
@@ -196,7 +203,8 @@ async fn relay_to_worker_process(socket: WebSocket, paths: &[PathBuf]) -> io::Re
     };
     let (to_page, mut from_page) = socket.split();
     let to_page = Mutex::new(to_page);
-    // A busy child does not read its pipe. Requests queue here, so that the socket is still read and a closed page is noticed.
+    // A busy child does not read its pipe. Requests queue here, so that the socket is still read
+    // and a closed page is noticed.
     let (waiting, mut next) = mpsc::unbounded_channel();
     let read_socket = async {
         while let Some(Ok(message)) = from_page.next().await {

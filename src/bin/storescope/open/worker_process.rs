@@ -1,5 +1,6 @@
-//! Runs the library's request handler as a child process. Requests arrive on standard input and responses leave on standard output,
-//! each as a length-prefixed frame. The server starts one process for each worker of the page, and kills it when the worker ends.
+//! Runs the library's request handler as a child process. Requests arrive on standard input and
+//! responses leave on standard output, each as a length-prefixed frame. The server starts one
+//! process for each worker of the page, and kills it when the worker ends.
 
 use super::frame::{decode_frame, encode_frame};
 use crate::clock::now_ms;
@@ -43,7 +44,8 @@ fn read_frame(from: &mut impl Read) -> io::Result<Vec<u8>> {
     Ok(bytes)
 }
 
-/// While a store's files are listed, a progress message is sent to the page after each batch of this many files.
+/// While a store's files are listed, a progress message is sent to the page after each batch of
+/// this many files.
 const FILES_PER_PROGRESS_REPORT: usize = 2000;
 
 /// Gives the request handler access to the local disk and to standard output.
@@ -91,12 +93,14 @@ fn write_response(response: &Response, file: Option<DownloadBuffer>) {
         out.flush()
     });
     if posted.is_err() {
-        // Exit quietly, because a failed write means that the server which started this process is gone.
+        // Exit quietly, because a failed write means that the server which started this process is
+        // gone.
         std::process::exit(0);
     }
 }
 
-/// Buffers a download in memory. Its size is limited, so that a copy of a large store cannot exhaust the host's memory.
+/// Buffers a download in memory. Its size is limited, so that a copy of a large store cannot
+/// exhaust the host's memory.
 #[derive(Default)]
 struct DownloadBuffer(Vec<u8>);
 

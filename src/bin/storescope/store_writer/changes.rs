@@ -1,7 +1,8 @@
 //! The state of each file and folder that a repair affects, before and after it.
 //!
-//! A repair is recorded as two states instead of a list of steps, so that either state can be reached from any mixture of them. These
-//! types are serialised in undo files, which later releases must still read.
+//! A repair is recorded as two states instead of a list of steps, so that either state can be
+//! reached from any mixture of them. These types are serialised in undo files, which later releases
+//! must still read.
 
 use super::attributes::Attributes;
 use super::content::{merged, overlap, relative_to, without, zeros};
@@ -45,7 +46,8 @@ impl<T> States<T> {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Changes {
     pub files: Vec<FileChange>,
-    /// The folders that are created or removed, or whose entries change. A folder comes before those inside it.
+    /// The folders that are created or removed, or whose entries change. A folder comes before
+    /// those inside it.
     pub folders: Vec<FolderChange>,
 }
 
@@ -73,9 +75,11 @@ pub struct FileState {
     pub path: RelativePath,
     pub length: u64,
     pub attributes: Attributes,
-    /// The target, if this is a symbolic link that the repair deletes. The file that it leads to is not touched.
+    /// The target, if this is a symbolic link that the repair deletes. The file that it leads to is
+    /// not touched.
     pub link: Option<String>,
-    /// The content in the patches and after the shared length, in order. The rest of those ranges is holes.
+    /// The content in the patches and after the shared length, in order. The rest of those ranges
+    /// is holes.
     pub extents: Vec<Extent>,
 }
 
@@ -101,7 +105,8 @@ impl Changes {
         files.map(|state| &state.path).chain(folders)
     }
 
-    /// Returns true if the ranges of a state are in order, inside their files, and inside `saved_length` saved bytes.
+    /// Returns true if the ranges of a state are in order, inside their files, and inside
+    /// `saved_length` saved bytes.
     pub fn is_consistent(&self, side: Side, saved_length: u64) -> bool {
         let are_ordered = |ranges: &mut dyn Iterator<Item = &Range<u64>>, end: u64| {
             let offsets = ranges.flat_map(|range| [range.start, range.end]);

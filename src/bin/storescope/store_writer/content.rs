@@ -6,7 +6,8 @@ use std::io::{Read, Seek, SeekFrom};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
-/// The size in which changes are recorded. File systems allocate blocks of this size, so a page is a hole or data.
+/// The size in which changes are recorded. File systems allocate blocks of this size, so a page is
+/// a hole or data.
 pub const PAGE: u64 = 4096;
 /// The most bytes in one read or write.
 const CHUNK: u64 = 1 << 20;
@@ -62,7 +63,8 @@ impl Input {
         Ok(Vec::from_iter(overlap(&range, &(0..self.length()?))))
     }
 
-    /// Returns the CRC-32 of the bytes in `ranges`. Pages of zeros are left out, so that holes need not be read.
+    /// Returns the CRC-32 of the bytes in `ranges`. Pages of zeros are left out, so that holes need
+    /// not be read.
     pub fn checksum(&self, ranges: &[Range<u64>]) -> Result<u32> {
         let mut hasher = crc32fast::Hasher::new();
         for range in ranges {

@@ -1,6 +1,7 @@
 //! Makes a repaired copy of a store. It only reads the original.
 //!
-//! The copy is built in a hidden folder inside its destination, and moved up when it is complete. No broker can start on half a copy.
+//! The copy is built in a hidden folder inside its destination, and moved up when it is complete.
+//! No broker can start on half a copy.
 
 use super::StoreLocation;
 use super::attributes::Attributes;
@@ -72,7 +73,8 @@ pub fn ensure_empty(destination: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Copies `original` into `destination`, and applies `steps` to the copy. After an error, nothing of the copy stays.
+/// Copies `original` into `destination`, and applies `steps` to the copy. After an error, nothing
+/// of the copy stays.
 pub fn write_repaired_copy(
     disk: &mut dyn Disk,
     original: &Original<'_>,
@@ -165,7 +167,8 @@ fn remove_tree(disk: &mut dyn Disk, folder: &Path) -> Result<()> {
 }
 
 impl Tree {
-    /// Lists a store on disk. Symbolic links are followed, so that no write to the copy can reach the original.
+    /// Lists a store on disk. Symbolic links are followed, so that no write to the copy can reach
+    /// the original.
     fn of_directories(location: &StoreLocation) -> Result<Self> {
         let (root, mut tree) = (&location.root, Self::default());
         for directory in &location.directories {
@@ -199,7 +202,8 @@ impl Tree {
         Ok(tree)
     }
 
-    /// Lists a store in an archive. Its files keep their times, and belong to the user who makes the copy.
+    /// Lists a store in an archive. Its files keep their times, and belong to the user who makes
+    /// the copy.
     fn of_archive(directories: &[(RelativePath, &Store)]) -> Result<Self> {
         let mut tree = Self::default();
         for (directory, store) in directories {
@@ -259,7 +263,8 @@ impl Tree {
         let total: u64 = self.files.iter().map(|file| file.size).sum();
         for file in &self.files {
             let path = file.path.under(root);
-            // Whether reflinks work depends on the file systems of both files, so it is tried for each.
+            // Whether reflinks work depends on the file systems of both files, so it is tried for
+            // each.
             let is_cloned = matches!(&file.content, Content::OnDisk(source) if disk.perform(&path, Operation::CloneFrom(source)).is_ok());
             if !is_cloned {
                 if !std::mem::replace(&mut is_space_checked, true) {
@@ -286,7 +291,8 @@ impl Tree {
 }
 
 impl Content {
-    /// Writes a new file. Pages of zeros become holes. `progress` receives the offset that has been reached.
+    /// Writes a new file. Pages of zeros become holes. `progress` receives the offset that has been
+    /// reached.
     fn write(&self, disk: &mut dyn Disk, path: &Path, progress: &mut dyn FnMut(u64)) -> Result<()> {
         disk.run(path, Operation::CreateFile)?;
         let mut write = |chunk: Range<u64>, bytes: &[u8]| -> Result<()> {

@@ -1,4 +1,5 @@
-//! Every operation with which a repair changes a file system. Tests implement [`Disk`] to stop or fail each of them in turn.
+//! Every operation with which a repair changes a file system. Tests implement [`Disk`] to stop or
+//! fail each of them in turn.
 
 use super::attributes::Attributes;
 use super::error::{AtPath, Result};
@@ -13,7 +14,8 @@ use std::path::{Path, PathBuf};
 pub enum Operation<'a> {
     /// Creates an empty file that only its owner can read. It fails if the path exists.
     CreateFile,
-    /// Creates a file that shares its blocks with this one. It fails unless the file system has reflinks.
+    /// Creates a file that shares its blocks with this one. It fails unless the file system has
+    /// reflinks.
     CloneFrom(&'a Path),
     CreateFolder,
     /// Creates a symbolic link to this target.
@@ -47,9 +49,11 @@ pub trait Disk {
 /// The file systems of this host.
 #[derive(Default)]
 pub struct HostDisk {
-    /// The file that is being written. It is synced through the same handle, which reports any delayed write error.
+    /// The file that is being written. It is synced through the same handle, which reports any
+    /// delayed write error.
     open: Option<(PathBuf, File)>,
-    /// The paths whose owner, mode or time this user was not allowed to set. Their contents are right, so that is no failure.
+    /// The paths whose owner, mode or time this user was not allowed to set. Their contents are
+    /// right, so that is no failure.
     pub unset_attributes: Vec<PathBuf>,
 }
 

@@ -14,7 +14,8 @@ use std::fs::{self, Metadata};
 use std::ops::Range;
 use std::path::Path;
 
-/// One step of a plan, with a path on this host. It has the meaning of the [`storescope::recovery::edit::Edit`] of the same name.
+/// One step of a plan, with a path on this host. It has the meaning of the
+/// [`storescope::recovery::edit::Edit`] of the same name.
 #[derive(Clone, Debug)]
 pub enum Step {
     Delete(RelativePath),
@@ -40,7 +41,8 @@ impl SavedBytes for Draft {
 }
 
 impl Draft {
-    /// Works out what `steps` do to the files below `root`. The attributes of `also_folders` are recorded too.
+    /// Works out what `steps` do to the files below `root`. The attributes of `also_folders` are
+    /// recorded too.
     pub fn new(root: &Path, steps: &[Step], also_folders: &[RelativePath]) -> Result<Self> {
         let mut tree = EditedTree {
             root,
@@ -189,8 +191,9 @@ impl EditedTree<'_> {
         Ok(&mut unknown.insert(EditedPath { was_file, now }).now)
     }
 
-    /// Deletes what is on disk at and below a path, and returns true if nothing stays there. A folder that is a mount point or a symbolic
-    /// link is only emptied, so that the broker keeps using the disk that the operator chose. `visited` are the real paths above it.
+    /// Deletes what is on disk at and below a path, and returns true if nothing stays there. A
+    /// folder that is a mount point or a symbolic link is only emptied, so that the broker keeps
+    /// using the disk that the operator chose. `visited` are the real paths above it.
     fn delete_on_disk(
         &mut self,
         path: &RelativePath,
@@ -221,7 +224,8 @@ impl EditedTree<'_> {
         Ok(is_removed)
     }
 
-    /// Pairs the states of each file. A rename stays one only if neither of its paths is used again; otherwise the content is rewritten.
+    /// Pairs the states of each file. A rename stays one only if neither of its paths is used
+    /// again; otherwise the content is rewritten.
     fn pairs(&self) -> Vec<Pair<'_>> {
         let is_vacated = |path: &&RelativePath| self.files[*path].now.is_none();
         let mut pairs = Vec::new();
@@ -424,7 +428,8 @@ fn changed_pages(file: &EditedFile, source: &Input) -> Result<Vec<Range<u64>>> {
     Ok(merged(changed))
 }
 
-/// Adds a range after the last extent, or extends that one. Saved bytes are appended in order, so adjacent ones are contiguous.
+/// Adds a range after the last extent, or extends that one. Saved bytes are appended in order, so
+/// adjacent ones are contiguous.
 fn append_extent(extents: &mut Vec<Extent>, range: Range<u64>, saved: Option<u64>) {
     match extents.last_mut() {
         Some(last) if last.range.end == range.start && last.saved.is_some() == saved.is_some() => {
@@ -441,8 +446,9 @@ fn existing_folder_attributes(root: &Path, folder: &RelativePath) -> Result<Attr
     Ok(Attributes::of(&fs::metadata(existing).at(existing)?))
 }
 
-/// Returns the owner and mode that most files in a folder have, or else those that the folder suggests. The top of a volume often
-/// belongs to root, although the broker's user owns everything in it.
+/// Returns the owner and mode that most files in a folder have, or else those that the folder
+/// suggests. The top of a volume often belongs to root, although the broker's user owns everything
+/// in it.
 pub(super) fn attributes_for_new_file(root: &Path, folder: &RelativePath) -> Result<Attributes> {
     let host = folder.under(root);
     let mut counts: BTreeMap<Attributes, usize> = BTreeMap::new();

@@ -1,6 +1,7 @@
 //! Repairs a store in place, completes an interrupted repair, or reverts one.
 //!
-//! The store is changed only from an undo file that has been synced and read back, and only while the broker's locks are held.
+//! The store is changed only from an undo file that has been synced and read back, and only while
+//! the broker's locks are held.
 
 use super::StoreLocation;
 use super::changes::{Changes, Side};
@@ -95,7 +96,8 @@ pub fn revert(disk: &mut dyn Disk, root: &Path, undo: &UndoFile) -> Result<()> {
 }
 
 fn lock_and_move_to(side: Side, disk: &mut dyn Disk, root: &Path, undo: &UndoFile) -> Result<()> {
-    // A running broker is reported as such, and no lock file is created in a folder that is not this store.
+    // A running broker is reported as such, and no lock file is created in a folder that is not
+    // this store.
     drop(Locks::shared(root, &undo.manifest.lock_files)?);
     ensure_same_store(root, undo)?;
     Locks::exclusively(disk, root, &undo.manifest.lock_files, |disk, locks| {
@@ -117,7 +119,8 @@ fn move_to(
         return Err(foreign_change_error(undo, &difference));
     }
     if side == Side::Repaired {
-        // An earlier run may have stopped after it named the undo file, but before it synced that name.
+        // An earlier run may have stopped after it named the undo file, but before it synced that
+        // name.
         let path = std::path::absolute(undo.path()).at(undo.path())?;
         disk.run(path.parent().unwrap_or(&path), Operation::Sync)?;
     }
@@ -140,7 +143,8 @@ fn move_to(
     })
 }
 
-/// Fails if any file that the repair does not affect has changed. Every startup of a broker changes some.
+/// Fails if any file that the repair does not affect has changed. Every startup of a broker changes
+/// some.
 fn ensure_same_store(root: &Path, undo: &UndoFile) -> Result<()> {
     let Manifest {
         directories,

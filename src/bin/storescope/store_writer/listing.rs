@@ -1,4 +1,5 @@
-//! The sizes and times of a store's files. Two listings show whether something has changed the store between them.
+//! The sizes and times of a store's files. Two listings show whether something has changed the
+//! store between them.
 
 use super::attributes::Attributes;
 use super::error::Result;
@@ -77,7 +78,8 @@ impl Listing {
         Some(format!("{path} {change}"))
     }
 
-    /// Fails if the files in `directories` differ from this listing, which was read before the analysis.
+    /// Fails if the files in `directories` differ from this listing, which was read before the
+    /// analysis.
     pub(super) fn ensure_unchanged(
         &self,
         root: &Path,

@@ -1,6 +1,7 @@
 //! Holds the lock files of a broker, in the way that Java's `FileChannel#tryLock` does.
 //!
-//! On Unix a process loses such a lock when it closes any handle of the file. No other code may open a lock file while it is held.
+//! On Unix a process loses such a lock when it closes any handle of the file. No other code may
+//! open a lock file while it is held.
 
 use super::attributes::Attributes;
 use super::disk::{Disk, Operation, open_for_writing};
@@ -20,7 +21,8 @@ pub struct Locks {
 }
 
 impl Locks {
-    /// Takes the existing locks for reading. That keeps a broker out, and needs no write permission.
+    /// Takes the existing locks for reading. That keeps a broker out, and needs no write
+    /// permission.
     pub fn shared(root: &Path, lock_files: &[RelativePath]) -> Result<Self> {
         let mut locks = Self::default();
         for path in lock_files.iter().map(|path| path.under(root)) {
@@ -56,7 +58,8 @@ impl Locks {
         root: &Path,
         lock_files: &[RelativePath],
     ) -> Result<()> {
-        // The existing files come first, so that nothing is created in the store of a running broker.
+        // The existing files come first, so that nothing is created in the store of a running
+        // broker.
         let mut missing = Vec::new();
         for lock in lock_files {
             let path = lock.under(root);
@@ -70,7 +73,8 @@ impl Locks {
         }
         for lock in missing {
             let path = lock.under(root);
-            // If the process is killed and the file stays, the broker must still be able to open it.
+            // If the process is killed and the file stays, the broker must still be able to open
+            // it.
             let attributes = attributes_for_new_file(root, &lock.parent())?;
             keeping_folder_time(disk, &path, Operation::CreateFile)?;
             let owned = disk.run(&path, Operation::SetAttributes(attributes));
@@ -105,7 +109,8 @@ fn keeping_folder_time(disk: &mut dyn Disk, path: &Path, operation: Operation<'_
     disk.run(folder, Operation::SetAttributes(time))
 }
 
-/// Returns false if another process holds the lock. Java uses `fcntl`, whose locks are independent of those of `File::try_lock`.
+/// Returns false if another process holds the lock. Java uses `fcntl`, whose locks are independent
+/// of those of `File::try_lock`.
 #[cfg(unix)]
 fn try_lock(file: &File, is_exclusive: bool) -> io::Result<bool> {
     use rustix::fs::FlockOperation::{NonBlockingLockExclusive, NonBlockingLockShared};

@@ -1,4 +1,5 @@
-//! The only code that changes a store. It serves the `repair` command, and knows nothing about brokers.
+//! The only code that changes a store. It serves the `repair` command, and knows nothing about
+//! brokers.
 //!
 //! | module | responsibility |
 //! |---|---|

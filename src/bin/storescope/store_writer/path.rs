@@ -1,6 +1,7 @@
 //! Paths below a store's root, and their text form in an undo file.
 //!
-//! The text has `/` between names. A `%`, and each byte outside printable ASCII, is written as `%XX`, so any name survives.
+//! The text has `/` between names. A `%`, and each byte outside printable ASCII, is written as
+//! `%XX`, so any name survives.
 
 use super::error::{Error, Result};
 use percent_encoding::{AsciiSet, CONTROLS, percent_decode_str, percent_encode};
@@ -11,7 +12,8 @@ use std::path::{Component, Path, PathBuf};
 
 const ESCAPED: &AsciiSet = &CONTROLS.add(b'%');
 
-/// A path that cannot lead out of the folder that it is joined to, except through a symbolic link. The default is that folder itself.
+/// A path that cannot lead out of the folder that it is joined to, except through a symbolic link.
+/// The default is that folder itself.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(into = "String", try_from = "String")]
 pub struct RelativePath(PathBuf);
@@ -41,7 +43,8 @@ impl RelativePath {
         root.iter().chain(&self.0).collect()
     }
 
-    /// Returns the path on this host, with the symbolic links in its folders resolved as far as those folders exist.
+    /// Returns the path on this host, with the symbolic links in its folders resolved as far as
+    /// those folders exist.
     pub(super) fn resolved(&self, root: &Path) -> PathBuf {
         let resolve = |folder: Self| {
             let real = folder.under(root).canonicalize().ok()?;
@@ -77,7 +80,8 @@ impl RelativePath {
         self.0.file_name().unwrap_or_default()
     }
 
-    /// Returns true for the folder that `fsck` keeps at the top of a volume. No broker uses it, and only root can read it.
+    /// Returns true for the folder that `fsck` keeps at the top of a volume. No broker uses it, and
+    /// only root can read it.
     pub(super) fn is_lost_and_found(&self) -> bool {
         self.0.iter().any(|name| name == "lost+found")
     }

@@ -1,4 +1,5 @@
-//! Checks permissions and free space before the first change, so that a repair that cannot finish does not begin.
+//! Checks permissions and free space before the first change, so that a repair that cannot finish
+//! does not begin.
 
 use super::changes::{Changes, FileState, Side};
 use super::content::without;
@@ -66,7 +67,8 @@ fn allocated_bytes(state: Option<&FileState>) -> i128 {
         .sum()
 }
 
-/// Fails unless this user can change every affected file and folder, and changing them affects nothing outside the store.
+/// Fails unless this user can change every affected file and folder, and changing them affects
+/// nothing outside the store.
 pub fn ensure_writable(root: &Path, changes: &Changes) -> Result<()> {
     let denied = |path: &Path, error: std::io::Error| {
         format!(

@@ -1,6 +1,8 @@
-//! Moves the files of a store to the original or the repaired state, from any state that an interruption can leave.
+//! Moves the files of a store to the original or the repaired state, from any state that an
+//! interruption can leave.
 //!
-//! Nothing records how far an earlier run came. Each file is examined and then written if it must be, so every step can be repeated.
+//! Nothing records how far an earlier run came. Each file is examined and then written if it must
+//! be, so every step can be repeated.
 
 use super::changes::{Changes, FileChange, FileState, SavedBytes, Side};
 use super::content::{Input, chunks, merged, overlap, without};
@@ -18,7 +20,8 @@ pub struct Transition<'a> {
 }
 
 impl Transition<'_> {
-    /// Moves all files and folders to one state, and syncs them. Deletions come first, because they make room on a full disk.
+    /// Moves all files and folders to one state, and syncs them. Deletions come first, because they
+    /// make room on a full disk.
     pub fn move_to(&self, side: Side, disk: &mut dyn Disk) -> Result<()> {
         for file in &self.changes.files {
             if file.states.get(side).is_none()
@@ -99,7 +102,8 @@ impl Transition<'_> {
         disk.run(&path, Operation::Sync)
     }
 
-    /// Returns the path at which a file is now. A folder there is the other state of that path, and so is not the file.
+    /// Returns the path at which a file is now. A folder there is the other state of that path, and
+    /// so is not the file.
     fn current_path<'f>(&self, file: &'f FileChange) -> Result<Option<&'f RelativePath>> {
         for state in file.states.iter() {
             let path = state.path.under(self.root);
@@ -146,7 +150,8 @@ impl Transition<'_> {
         Ok(true)
     }
 
-    /// Describes the first file that is in a state which neither a repair nor a revert can have left.
+    /// Describes the first file that is in a state which neither a repair nor a revert can have
+    /// left.
     pub fn find_foreign_change(&self) -> Result<Option<String>> {
         for file in &self.changes.files {
             let paths: Vec<_> = file.states.iter().map(|state| &state.path).collect();
@@ -165,8 +170,8 @@ impl Transition<'_> {
         Ok(None)
     }
 
-    /// Returns true if the untouched bytes of a file are intact, and every other byte is that of either state, or zero. A power failure
-    /// can keep any subset of the writes.
+    /// Returns true if the untouched bytes of a file are intact, and every other byte is that of
+    /// either state, or zero. A power failure can keep any subset of the writes.
     fn is_between_states(&self, file: &FileChange, path: &RelativePath) -> Result<bool> {
         let path = path.under(self.root);
         if let Some(target) = file.states.iter().find_map(|state| state.link.as_ref()) {

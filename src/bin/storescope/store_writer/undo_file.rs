@@ -1,4 +1,5 @@
-//! The undo file: a zip file whose entries are not compressed, each with its CRC-32. It is never changed after it was written.
+//! The undo file: a zip file whose entries are not compressed, each with its CRC-32. It is never
+//! changed after it was written.
 //!
 //! | entry | content |
 //! |---|---|
@@ -88,7 +89,8 @@ impl Contents<'_> {
         copied + (self.plan.len() + self.repaired_bytes.len()) as u64
     }
 
-    /// Writes the file under a temporary name, and gives it the name `path` when it is complete and synced.
+    /// Writes the file under a temporary name, and gives it the name `path` when it is complete and
+    /// synced.
     pub fn write(&self, disk: &mut dyn Disk, path: &Path) -> Result<()> {
         let temporary = path.with_added_extension("storescope-unfinished");
         if temporary.is_file() {
@@ -107,7 +109,8 @@ impl Contents<'_> {
                 .at(path)
         });
         if result.is_err() {
-            // The first error is the one to report, and the next run removes the file if this fails too.
+            // The first error is the one to report, and the next run removes the file if this fails
+            // too.
             let _ = disk.perform(&temporary, Operation::RemoveFile);
         }
         result
@@ -256,7 +259,8 @@ impl SavedBytes for UndoFile {
     }
 }
 
-/// Returns the range of each entry in the file. A compressed entry fails the check of its length and checksum.
+/// Returns the range of each entry in the file. A compressed entry fails the check of its length
+/// and checksum.
 fn verified_entries(
     path: &Path,
 ) -> std::result::Result<BTreeMap<String, Range<u64>>, rawzip::Error> {

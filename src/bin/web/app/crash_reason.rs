@@ -10,8 +10,8 @@ pub enum CrashReason {
 }
 
 impl CrashReason {
-    /// Classifies a crash that sent no panic message. Rust aborts without a message only when allocation fails, which the browser
-    /// reports as `unreachable`.
+    /// Classifies a crash that sent no panic message. Rust aborts without a message only when
+    /// allocation fails, which the browser reports as `unreachable`.
     pub(super) fn from_browser_error(browser: &str) -> Self {
         if browser.contains("unreachable") {
             Self::OutOfMemory

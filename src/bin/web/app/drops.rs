@@ -25,7 +25,8 @@ pub(super) struct LatestDrop {
 }
 
 impl App {
-    /// Returns the user's own files that the page shows or is loading, if files can be added to them.
+    /// Returns the user's own files that the page shows or is loading, if files can be added to
+    /// them.
     pub(super) fn earlier_input(&self, action: Option<DropAction>) -> Option<EarlierInput> {
         let store = match (self.work.as_ref().filter(|work| !work.hidden), &self.screen) {
             (Some(work), _) => {
@@ -47,7 +48,8 @@ impl App {
         })
     }
 
-    /// Returns the input to open after a drop: the dropped files alone, or together with the earlier ones.
+    /// Returns the input to open after a drop: the dropped files alone, or together with the
+    /// earlier ones.
     pub(super) fn apply_drop(&mut self, token: u32, dropped: Rc<InputFiles>) -> Rc<InputFiles> {
         let is_current = self.work.as_ref().is_some_and(|work| work.token == token);
         let earlier = self.before_drop.take_if(|_| is_current);
@@ -88,7 +90,8 @@ impl App {
         self.on_files_ready(token, Ok(latest.alternative));
     }
 
-    /// Keeps the view, the version and the settings when files are added. Steps and edits refer to the earlier files, so they are reset.
+    /// Keeps the view, the version and the settings when files are added. Steps and edits refer to
+    /// the earlier files, so they are reset.
     fn keep_view_for(&mut self, files: &InputFiles) {
         if !matches!(self.screen, Screen::Recovery(_)) {
             return;

@@ -49,7 +49,8 @@ fn write_history(route: &Route, write: impl Fn(&History, &str) -> Result<(), JsV
 fn route_url(window: &Window, route: &Route) -> String {
     let fragment = route.fragment();
     if fragment.is_empty() {
-        // A URL that ends in a bare "#" would scroll the page to the top, so use the path without a fragment.
+        // A URL that ends in a bare "#" would scroll the page to the top, so use the path without a
+        // fragment.
         let path = window.location().pathname();
         return path.unwrap_or_else(|_| "./".to_owned());
     }

@@ -1,4 +1,5 @@
-//! Loads a store: collects its files, sends them to the workers, and starts or repeats the recovery.
+//! Loads a store: collects its files, sends them to the workers, and starts or repeats the
+//! recovery.
 
 use super::crash_reason::CrashReason;
 use super::input::{self, FolderWalkProgress, InputFiles};
@@ -30,7 +31,8 @@ impl App {
         self.cancel_slow_queries();
         self.cancel_recovery();
         self.send_comparison_worker_command(ComparisonWorkerCommand::Stop);
-        // Keep the result for the unmodified store. If the next load is an edited copy of that store, the page shows both results.
+        // Keep the result for the unmodified store. If the next load is an edited copy of that
+        // store, the page shows both results.
         let is_plain = |current: &PtrEqRc<LoadedStore>| current.request.has_no_store_edits();
         self.unmodified = self
             .current
@@ -60,8 +62,8 @@ impl App {
         token
     }
 
-    /// Loads the files and folders that the user dropped or picked. Without an `action`, their names decide whether they are added to the
-    /// open store.
+    /// Loads the files and folders that the user dropped or picked. Without an `action`, their
+    /// names decide whether they are added to the open store.
     pub(super) fn load_dropped_files(
         &mut self,
         ctx: &Context<Self>,
@@ -84,8 +86,8 @@ impl App {
         });
     }
 
-    /// Starts computing a preview of the result from the file listing. A separate worker does this, so that the regular workers still have
-    /// the previous store if the user cancels the load.
+    /// Starts computing a preview of the result from the file listing. A separate worker does this,
+    /// so that the regular workers still have the previous store if the user cancels the load.
     pub(super) fn start_listing_preview(
         &mut self,
         ctx: &Context<Self>,
@@ -98,7 +100,8 @@ impl App {
             return;
         }
         let link = ctx.link().clone();
-        // Forward only the preview of the result. The recovery worker will send all the other responses again.
+        // Forward only the preview of the result. The recovery worker will send all the other
+        // responses again.
         let on_event = Callback::from(move |event| {
             if let WorkerEvent::Response(response) = event
                 && let Response::Foreseen(preview) = *response
@@ -123,7 +126,8 @@ impl App {
             });
     }
 
-    /// Stores the preview of the result that was computed from the file listing, unless the recovery worker has already sent a better one.
+    /// Stores the preview of the result that was computed from the file listing, unless the
+    /// recovery worker has already sent a better one.
     pub(super) fn on_listing_preview(&mut self, token: u32, preview: Option<Box<StartupPreview>>) {
         if let Some(work) = self.work.as_mut().filter(|work| work.token == token) {
             self.preview_worker = None;
@@ -252,8 +256,8 @@ impl App {
         });
     }
 
-    /// Opens a sample, an exported analysis or a local store with the given options. Reuses the current recovery or its files where
-    /// possible.
+    /// Opens a sample, an exported analysis or a local store with the given options. Reuses the
+    /// current recovery or its files where possible.
     pub(super) fn open_store_source(
         &mut self,
         ctx: &Context<Self>,
@@ -302,13 +306,15 @@ impl App {
                     let token = self.begin_load(ctx, source, options);
                     self.await_input_files(ctx, token, async { Ok(files) });
                 }
-                // The page does not have the files of this local store, so the landing page asks the user to drop them again.
+                // The page does not have the files of this local store, so the landing page asks
+                // the user to drop them again.
                 None => self.screen = Screen::Landing,
             },
         }
     }
 
-    /// Repeats the recovery with another release, other settings or another store folder. The workers reuse the files that they have.
+    /// Repeats the recovery with another release, other settings or another store folder. The
+    /// workers reuse the files that they have.
     pub(super) fn recover_again(
         &mut self,
         ctx: &Context<Self>,
@@ -326,7 +332,8 @@ impl App {
         if let Some(work) = &mut self.work {
             work.stage = LoadStage::Starting;
         }
-        // Start with the summary of the current store. The worker sends a new summary only if it opens a different store.
+        // Start with the summary of the current store. The worker sends a new summary only if it
+        // opens a different store.
         self.opened = Some(current.opened.clone());
         if let Err(why) = self.workers.recover(&options) {
             self.fail_load(FailureCause::WorkerCrash(CrashReason::Error(why)));

@@ -1,4 +1,5 @@
-//! The application. [`App`] holds the state and talks to the workers, and the views render what `storescope::view_model` computes.
+//! The application. [`App`] holds the state and talks to the workers, and the views render what
+//! `storescope::view_model` computes.
 //!
 //! Workers read the files. Nothing here may run for long, so that the page stays responsive.
 
@@ -118,40 +119,46 @@ struct App {
     example: Option<PtrEqRc<LoadedStore>>,
     /// The recovery of the store that the workers have open.
     current: Option<PtrEqRc<LoadedStore>>,
-    /// The progress of checking that the files' unused space holds only zeros, as (checked, total) bytes. Until that
-    /// check ends, the result is provisional.
+    /// The progress of checking that the files' unused space holds only zeros, as (checked, total)
+    /// bytes. Until that check ends, the result is provisional.
     verifying: Option<(u64, u64)>,
-    /// True if file space that was assumed to hold only zeros turned out to hold data. The worker's next outcome then replaces the shown
-    /// one.
+    /// True if file space that was assumed to hold only zeros turned out to hold data. The worker's
+    /// next outcome then replaces the shown one.
     is_revised: bool,
     /// The recovery of the unmodified store, while an edited copy is open.
     unmodified: Option<PtrEqRc<LoadedStore>>,
-    /// Earlier inputs and the stores that `storescope open` serves, by name, so that links and the back button can return to them.
+    /// Earlier inputs and the stores that `storescope open` serves, by name, so that links and the
+    /// back button can return to them.
     inputs: BTreeMap<String, Rc<InputFiles>>,
     /// The unanswered queries, by id.
     pending: BTreeMap<u32, worker_events::PendingQuery>,
     /// The error of a failed query, until the user dismisses it.
     query_error: Option<FailureCause>,
-    /// A counter that is part of the views' Yew key. Incrementing it recreates the views, so that they repeat their queries.
+    /// A counter that is part of the views' Yew key. Incrementing it recreates the views, so that
+    /// they repeat their queries.
     view_generation: u32,
     /// The receiver of the comparison worker's next reply.
     comparing: Option<Callback<ComparisonWorkerEvent<Answer>>>,
     workers: Workers,
-    /// The worker that computes a preview from a large folder's listing, while the browser is still opening the files.
+    /// The worker that computes a preview from a large folder's listing, while the browser is still
+    /// opening the files.
     preview_worker: Option<WorkerConnection>,
     dragging: bool,
     last_token: u32,
     route: Route,
-    /// The timer that delays the update of the address bar. Browsers rate-limit history changes, and dragging a slider causes many.
+    /// The timer that delays the update of the address bar. Browsers rate-limit history changes,
+    /// and dragging a slider causes many.
     address_bar_timer: Option<Timeout>,
     _listeners: Vec<EventListener>,
     timer: Option<Timeout>,
     partial: Rc<RefCell<PartialOutcome>>,
     /// Sends queries that do not come from a view.
     on_query: QuerySender,
-    /// True if the user cancelled a slow query and thereby terminated the worker that recovered the open store.
+    /// True if the user cancelled a slow query and thereby terminated the worker that recovered the
+    /// open store.
     is_cancelled: bool,
-    /// The open dialog. The root component holds it, because the header opens dialogs and a sibling component renders them.
+    /// The open dialog. The root component holds it, because the header opens dialogs and a sibling
+    /// component renders them.
     dialog: Option<Dialog>,
 }
 
@@ -288,7 +295,8 @@ impl Component for App {
                 self.update_address_bar();
                 return false;
             }
-            // Cancelling a load returns to the previous screen, if that is the landing page or the workers still hold the previous store.
+            // Cancelling a load returns to the previous screen, if that is the landing page or the
+            // workers still hold the previous store.
             AppMsg::Cancel if self.workers.has_outcome() || self.screen == Screen::Landing => {
                 self.cancel_recovery();
                 self.work = None;
@@ -348,7 +356,8 @@ impl Component for App {
             AppMsg::CancelQueries => {
                 self.cancel_slow_queries();
                 self.is_cancelled = !self.workers.is_running(WorkerRole::Recover);
-                // Navigate away from the view that was waiting for the reply, or it would send its query again.
+                // Navigate away from the view that was waiting for the reply, or it would send its
+                // query again.
                 let view = match self.route.view {
                     View::Recovery => View::Recovery,
                     _ => View::Result,
@@ -482,7 +491,8 @@ impl App {
         }
     }
 
-    /// Navigates within the application and updates the address bar. Returns true if the route changed.
+    /// Navigates within the application and updates the address bar. Returns true if the route
+    /// changed.
     fn navigate(&mut self, ctx: &Context<Self>, go: Navigation) -> bool {
         let is_new_history_entry = matches!(go, Navigation::To(_));
         let next = self.route.navigate(go);
@@ -528,8 +538,8 @@ impl App {
     }
 }
 
-/// Fetches the outcome's JSON as the command line prints it. It can be a gigabyte long, so it is built on demand.
-/// Returns `None` if the worker ends or another outcome arrives first.
+/// Fetches the outcome's JSON as the command line prints it. It can be a gigabyte long, so it is
+/// built on demand. Returns `None` if the worker ends or another outcome arrives first.
 async fn fetch_outcome_json(ask: QuerySender) -> Option<String> {
     let (sender, receiver) = oneshot::channel();
     let sender = Cell::new(Some(sender));
@@ -542,7 +552,8 @@ async fn fetch_outcome_json(ask: QuerySender) -> Option<String> {
     receiver.await.ok()
 }
 
-/// Defines `window.storescope`, which gives tests and the browser console the outcome's JSON and the worker's memory use.
+/// Defines `window.storescope`, which gives tests and the browser console the outcome's JSON and
+/// the worker's memory use.
 fn expose_outcome_to_js(ask: QuerySender, memory: f64) {
     let get_json = Closure::<dyn Fn() -> js_sys::Promise>::new(move || {
         let json = fetch_outcome_json(ask.clone());

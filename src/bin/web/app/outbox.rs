@@ -1,5 +1,5 @@
-//! Sends messages to a worker in order. A large store or outcome takes hundreds of messages, so they are sent in time slices, between
-//! which the page can render and handle input.
+//! Sends messages to a worker in order. A large store or outcome takes hundreds of messages, so
+//! they are sent in time slices, between which the page can render and handle input.
 
 use crate::js;
 use gloo::timers::callback::Timeout;

@@ -1,6 +1,7 @@
 //! The queries that the page sends to its workers, each tied to the type of its reply.
 //!
-//! On the wire, a query is a [`Question`] and a reply is an [`Answer`]. This module is the only place that pairs their variants.
+//! On the wire, a query is a [`Question`] and a reply is an [`Answer`]. This module is the only
+//! place that pairs their variants.
 
 use storescope::broker::salvage::{ExportSelection, ExportSummary};
 use storescope::broker::{LogRecordSpan, RecoveryOptions};
@@ -34,7 +35,8 @@ use storescope::store::{ReadError, StorePath};
 use storescope::view_model::compare::side_by_side::RecoveryComparison;
 use storescope::what_if::{OutcomeSummary, WhatIf};
 
-/// A query for a worker. Each query is sent as a [`Question`] variant, and the documentation of that variant explains what it asks for.
+/// A query for a worker. Each query is sent as a [`Question`] variant, and the documentation of
+/// that variant explains what it asks for.
 pub trait Query: PartialEq + 'static {
     /// What the worker replies with.
     type Reply: PartialEq;
@@ -42,11 +44,13 @@ pub trait Query: PartialEq + 'static {
     /// Converts the query to its wire form.
     fn into_question(self) -> Question;
 
-    /// Extracts the reply from its wire form. Returns `None` if the answer belongs to another kind of query.
+    /// Extracts the reply from its wire form. Returns `None` if the answer belongs to another kind
+    /// of query.
     fn reply_from(answer: Answer) -> Option<Self::Reply>;
 }
 
-/// Defines a type and its [`Query`] implementation for each row: `Name { fields } = question => answer variant(reply type);`.
+/// Defines a type and its [`Query`] implementation for each row:
+/// `Name { fields } = question => answer variant(reply type);`.
 macro_rules! queries {
     (@struct $name:ident) => {
         #[derive(PartialEq)]

@@ -9,8 +9,9 @@ use yew::Callback;
 pub struct QuerySender(pub(super) Callback<QueryWithReplyCallback>);
 
 impl QuerySender {
-    /// Sends a query. A newer query does not cancel an older one, so the view must discard stale replies.
-    /// If the worker fails, `on_reply` is never called and the application shows the error.
+    /// Sends a query. A newer query does not cancel an older one, so the view must discard stale
+    /// replies. If the worker fails, `on_reply` is never called and the application shows the
+    /// error.
     pub fn send<Q: Query>(&self, query: Q, on_reply: impl Fn(Q::Reply) + 'static) {
         self.0.emit(QueryWithReplyCallback {
             question: query.into_question(),
@@ -23,7 +24,8 @@ impl QuerySender {
     }
 }
 
-/// A query and its reply handler, converted to the protocol's general `Question` and `Answer` types.
+/// A query and its reply handler, converted to the protocol's general `Question` and `Answer`
+/// types.
 pub struct QueryWithReplyCallback {
     pub question: Question,
     pub reply: Callback<Answer>,
@@ -34,7 +36,8 @@ pub struct QueryWithReplyCallback {
 pub struct ComparisonWorkerHandle(pub(super) Callback<ComparisonWorkerCommand>);
 
 impl ComparisonWorkerHandle {
-    /// Sends a query. `on_event` receives its progress and its end, with the reply converted by `convert`.
+    /// Sends a query. `on_event` receives its progress and its end, with the reply converted by
+    /// `convert`.
     pub fn send<Q: Query, R: 'static>(
         &self,
         query: Q,
@@ -62,7 +65,8 @@ impl ComparisonWorkerHandle {
     }
 }
 
-/// A command for the worker that runs comparisons. It uses the protocol's general `Question` and `Answer` types.
+/// A command for the worker that runs comparisons. It uses the protocol's general `Question` and
+/// `Answer` types.
 pub enum ComparisonWorkerCommand {
     Ask(Box<Question>, Callback<ComparisonWorkerEvent<Answer>>),
     /// Cancels the running query.
@@ -75,7 +79,8 @@ pub enum ComparisonWorkerEvent<R> {
         bytes: u64,
         of: u64,
     },
-    /// The worker has replied. The value is `None` if the reply belongs to an earlier query of another kind.
+    /// The worker has replied. The value is `None` if the reply belongs to an earlier query of
+    /// another kind.
     Finished(Option<R>),
     Failed(String),
     Stopped,

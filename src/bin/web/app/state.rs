@@ -1,4 +1,5 @@
-//! The application's state: the current screen, the load in progress, and the finished recovery with the data derived from it.
+//! The application's state: the current screen, the load in progress, and the finished recovery
+//! with the data derived from it.
 
 use super::crash_reason::CrashReason;
 use super::input::{FolderWalkProgress, InputFiles};
@@ -98,8 +99,8 @@ pub enum LoadStage {
     },
 }
 
-/// A recovery outcome that is still arriving from the worker in chunks. Its steps are replayed chunk by chunk, so
-/// that the page is never blocked for long.
+/// A recovery outcome that is still arriving from the worker in chunks. Its steps are replayed
+/// chunk by chunk, so that the page is never blocked for long.
 #[derive(Default)]
 pub struct PartialOutcome {
     outcome: Option<Outcome>,
@@ -111,7 +112,8 @@ impl PartialOutcome {
     /// Adds a chunk. Its JSON is kept so that it can be forwarded to other workers.
     pub fn add_chunk(&mut self, part: OutcomeChunk, json: JsValue) {
         if matches!(part, OutcomeChunk::Head(_)) {
-            // This is the first chunk of a new outcome, so discard any chunks of a cancelled recovery.
+            // This is the first chunk of a new outcome, so discard any chunks of a cancelled
+            // recovery.
             *self = Self::default();
         }
         self.chunks.push((part.detail_level(), json));
@@ -131,8 +133,8 @@ impl PartialOutcome {
         self.into_loaded_store(work.token, &work.source, &work.request, opened, overview)
     }
 
-    /// Completes a corrected outcome that replaces the provisional result `old`. The store source and recovery options are copied from
-    /// `old`.
+    /// Completes a corrected outcome that replaces the provisional result `old`. The store source
+    /// and recovery options are copied from `old`.
     pub fn finish_corrected_outcome(
         self,
         old: &LoadedStore,
@@ -191,8 +193,8 @@ pub struct LoadedStore {
     /// The JSON chunks of the outcome, kept for forwarding to other workers.
     pub chunks: Rc<[(OutcomeDetail, JsValue)]>,
     pub outcome: Outcome,
-    /// Findings about the data that retention would delete within an hour if the broker started now. They are kept apart from the outcome,
-    /// which does not depend on the clock.
+    /// Findings about the data that retention would delete within an hour if the broker started
+    /// now. They are kept apart from the outcome, which does not depend on the clock.
     pub first_hour: Vec<Finding>,
     pub replay: Rc<ReplayCache>,
     pub layout: Rc<TimelineLayout>,
@@ -205,13 +207,14 @@ pub struct LoadedStore {
 }
 
 impl LoadedStore {
-    /// Returns true for the user's own store, where a broker may be started now and retention by the current time therefore matters.
-    /// Returns false for a sample or an exported analysis.
+    /// Returns true for the user's own store, where a broker may be started now and retention by
+    /// the current time therefore matters. Returns false for a sample or an exported analysis.
     pub fn is_users_live_store(&self) -> bool {
         matches!(self.source, StoreSource::Own(_)) && self.opened.capsule.is_none()
     }
 
-    /// Returns false for an exported analysis that omits the files. Nothing can then be repaired, exported or simulated again.
+    /// Returns false for an exported analysis that omits the files. Nothing can then be repaired,
+    /// exported or simulated again.
     pub fn has_file_contents(&self) -> bool {
         (self.opened.capsule.as_ref()).is_none_or(|capsule| capsule.is_whole)
     }
@@ -221,7 +224,8 @@ impl LoadedStore {
         (self.opened.capsule.as_ref()).is_none_or(|capsule| capsule.is_whole || capsule.with_names)
     }
 
-    /// Returns true if a view applies to this store. For example, an edited copy has no view of repair plans.
+    /// Returns true if a view applies to this store. For example, an edited copy has no view of
+    /// repair plans.
     pub fn has_view(&self, view: View) -> bool {
         match view {
             View::Partitions => !self.outcome.partitions.is_empty(),
@@ -233,7 +237,8 @@ impl LoadedStore {
         }
     }
 
-    /// Returns the view that opens first. A sample with a lesson opens at its quiz question, so that the result is not given away.
+    /// Returns the view that opens first. A sample with a lesson opens at its quiz question, so
+    /// that the result is not given away.
     pub fn initial_view(&self) -> View {
         match self.opened.lesson {
             Some(_) => View::Lesson,
@@ -254,7 +259,8 @@ impl LoadedStore {
             .filter(|view| self.has_view(*view))
     }
 
-    /// Returns the view to show: the requested one, or the timeline if the requested view does not apply to this store.
+    /// Returns the view to show: the requested one, or the timeline if the requested view does not
+    /// apply to this store.
     pub fn requested_view_or_fallback(&self, requested: View) -> View {
         let has_view = |section| {
             self.available_views_in_section(section)
@@ -288,8 +294,8 @@ impl LoadedStore {
         }
     }
 
-    /// Returns the step at which the timeline opens: the step that a sample's description highlights, or else the
-    /// step that decides the verdict.
+    /// Returns the step at which the timeline opens: the step that a sample's description
+    /// highlights, or else the step that decides the verdict.
     pub fn initial_step(&self) -> u32 {
         let watched = match &self.source {
             StoreSource::Sample(id) if self.request.has_no_store_edits() => {
@@ -321,7 +327,8 @@ impl LoadedStore {
         counted
     }
 
-    /// Returns true if this recovery is of an edited copy of the store that `other` recovered unmodified, with the same release.
+    /// Returns true if this recovery is of an edited copy of the store that `other` recovered
+    /// unmodified, with the same release.
     pub fn is_edited_copy_of(&self, other: &LoadedStore) -> bool {
         self.source == other.source
             && self.request.store == other.request.store

@@ -1,5 +1,5 @@
-//! Takes over from the small program that shows the landing page while this application loads. It receives the files that the user has
-//! already chosen, and removes that program's screen.
+//! Takes over from the small program that shows the landing page while this application loads. It
+//! receives the files that the user has already chosen, and removes that program's screen.
 
 use crate::landing::drag_drop::DroppedOrPickedFiles;
 use crate::landing::handoff::{HANDOFF_KEY, queued_files_for_main_app};
@@ -9,7 +9,8 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 use yew::Callback;
 
-/// Calls `on_files` for the files that the landing program has already queued, and for all that it queues later.
+/// Calls `on_files` for the files that the landing program has already queued, and for all that it
+/// queues later.
 pub fn listen_for_landing_page_files(
     on_files: Callback<DroppedOrPickedFiles>,
 ) -> Option<EventListener> {
@@ -27,16 +28,16 @@ pub fn listen_for_landing_page_files(
     Some(EventListener::new(&window, HANDOFF_KEY, move |_| take()))
 }
 
-/// Removes the landing program's screen, unless one of its buttons is being pressed. The focus moves to the same
-/// control in the application.
+/// Removes the landing program's screen, unless one of its buttons is being pressed. The focus
+/// moves to the same control in the application.
 pub fn remove_landing_screen() {
     let document = web_sys::window().and_then(|window| window.document());
     let Some(document) = document else { return };
     let Ok(Some(landing)) = document.query_selector("#first:not(:active)") else {
         return;
     };
-    // Also keep the landing screen while files are dragged over it. The browser sends the drop to the last element under the pointer, and
-    // the event is lost if that element has been removed.
+    // Also keep the landing screen while files are dragged over it. The browser sends the drop to
+    // the last element under the pointer, and the event is lost if that element has been removed.
     if let Ok(Some(_)) = landing.query_selector(".drop-veil") {
         return;
     }

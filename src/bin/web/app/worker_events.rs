@@ -20,8 +20,8 @@ use storescope::view_model::navigation::route::{Route, View};
 use storescope::view_model::results::overview::Overview;
 use yew::{Callback, Context};
 
-/// Returns the callback for worker events. It adds outcome chunks to `partial` directly instead of sending them as Yew messages, because
-/// Yew would process hundreds of them in one long task.
+/// Returns the callback for worker events. It adds outcome chunks to `partial` directly instead of
+/// sending them as Yew messages, because Yew would process hundreds of them in one long task.
 pub(super) fn worker_event_callback(
     ctx: &Context<App>,
     partial: Rc<RefCell<PartialOutcome>>,
@@ -39,7 +39,8 @@ pub(super) fn worker_event_callback(
 pub(super) struct PendingQuery {
     role: WorkerRole,
     reply: Callback<Answer>,
-    /// The timer that marks the query as slow, so that its progress is shown. It is `None` once the timer has fired.
+    /// The timer that marks the query as slow, so that its progress is shown. It is `None` once the
+    /// timer has fired.
     slow_timer: Option<Timeout>,
     /// The latest progress, if the worker reports any.
     pub progress: Option<Progress>,
@@ -88,7 +89,8 @@ impl App {
                 }
                 None => false,
             },
-            // Outcome chunks never get here. They arrive as `WorkerEvent::Part`, together with their JSON.
+            // Outcome chunks never get here. They arrive as `WorkerEvent::Part`, together with
+            // their JSON.
             Response::Part(_) => false,
             Response::Verifying { bytes, of } => {
                 self.verifying = Some((bytes, of));
@@ -112,7 +114,8 @@ impl App {
             }
             Response::Recovered { overview, memory } => {
                 if self.on_recovered(*overview, memory) {
-                    // Render in a separate task. With thousands of partitions, loading and rendering are each long enough to block input.
+                    // Render in a separate task. With thousands of partitions, loading and
+                    // rendering are each long enough to block input.
                     let link = ctx.link().clone();
                     self.timer = Some(Timeout::new(0, move || link.send_message(AppMsg::Draw)));
                 }
@@ -157,8 +160,8 @@ impl App {
         }
     }
 
-    /// Handles a crashed worker or a failed request. During recovery this shows the failure screen. Otherwise the page shows a notice
-    /// and continues, and the next query starts a new worker.
+    /// Handles a crashed worker or a failed request. During recovery this shows the failure screen.
+    /// Otherwise the page shows a notice and continues, and the next query starts a new worker.
     fn on_worker_failure(&mut self, role: WorkerRole, error: FailureCause) -> bool {
         match &self.work {
             Some(work) if role == WorkerRole::Recover && work.hidden => self.work = None,
@@ -195,7 +198,8 @@ impl App {
     pub(super) fn on_recovered(&mut self, overview: Overview, memory: f64) -> bool {
         let partial = self.partial.take();
         let (Some(work), Some(opened)) = (self.work.take(), self.opened.take()) else {
-            // No load is in progress: a restarted worker has repeated the recovery, and the page already has that outcome.
+            // No load is in progress: a restarted worker has repeated the recovery, and the page
+            // already has that outcome.
             return false;
         };
         let Some(loaded) = partial.finish(&work, opened, overview) else {
@@ -225,8 +229,9 @@ impl App {
         true
     }
 
-    /// Replaces the provisional outcome with the corrected one, after the files' supposedly unused space turned out to hold data. The views
-    /// and the other workers are restarted, because they hold the old outcome.
+    /// Replaces the provisional outcome with the corrected one, after the files' supposedly unused
+    /// space turned out to hold data. The views and the other workers are restarted, because they
+    /// hold the old outcome.
     fn on_outcome_revised(&mut self, overview: Overview) -> bool {
         self.is_revised = false;
         let partial = self.partial.take();
@@ -241,8 +246,9 @@ impl App {
 
     /// Adds the count of lost messages to the outcome.
     fn on_losses_counted(&mut self, losses: Option<LossCount>, sentence: String) -> bool {
-        // Leave the worker marked as busy while it still checks that the files' unused space holds only zeros. A new load terminates a busy
-        // worker, which prevents a late correction of the old outcome.
+        // Leave the worker marked as busy while it still checks that the files' unused space holds
+        // only zeros. A new load terminates a busy worker, which prevents a late correction of the
+        // old outcome.
         if self.verifying.is_none() {
             self.workers.mark_idle();
         }
@@ -252,7 +258,8 @@ impl App {
         })
     }
 
-    /// Adds information that arrived after the result was first shown. `update` returns `None` if nothing changes.
+    /// Adds information that arrived after the result was first shown. `update` returns `None` if
+    /// nothing changes.
     fn update_loaded_store(
         &mut self,
         update: impl FnOnce(&LoadedStore) -> Option<LoadedStore>,
@@ -310,8 +317,8 @@ impl App {
             .find(|pending| pending.slow_timer.is_none())
     }
 
-    /// Returns the slow query whose progress should be shown. For a small store, the Result and Timeline views show none, because they send
-    /// their queries without the user asking.
+    /// Returns the slow query whose progress should be shown. For a small store, the Result and
+    /// Timeline views show none, because they send their queries without the user asking.
     pub(super) fn visible_slow_query(&self) -> Option<&PendingQuery> {
         let (Screen::Recovery(loaded), None) = (&self.screen, &self.work) else {
             return None;
@@ -321,7 +328,8 @@ impl App {
             .filter(|_| !is_small || !matches!(self.route.view, View::Recovery | View::Result))
     }
 
-    /// Terminates the workers that have a slow query, because a busy worker cannot receive a request to cancel.
+    /// Terminates the workers that have a slow query, because a busy worker cannot receive a
+    /// request to cancel.
     pub(super) fn cancel_slow_queries(&mut self) {
         while let Some(pending) = self.first_slow_query() {
             self.workers.terminate(pending.role);
@@ -341,7 +349,8 @@ impl App {
             .retain(|_, pending| self.workers.is_running(pending.role));
     }
 
-    /// Starts a new worker for this role if the previous one was terminated. Does nothing while another store is being loaded.
+    /// Starts a new worker for this role if the previous one was terminated. Does nothing while
+    /// another store is being loaded.
     fn ensure_worker(&mut self, role: WorkerRole) -> Result<(), String> {
         match self.work {
             Some(_) => Ok(()),

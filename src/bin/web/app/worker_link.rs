@@ -1,4 +1,5 @@
-//! The page's connection to one web worker. A crash is reported once, after which the link must be dropped.
+//! The page's connection to one web worker. A crash is reported once, after which the link must be
+//! dropped.
 
 use super::crash_reason::CrashReason;
 use super::input::InputFiles;
@@ -29,10 +30,12 @@ pub enum WorkerEvent {
     Crashed(CrashReason),
 }
 
-/// How long to wait before reporting a worker's error event. A more informative panic message may still arrive in that time.
+/// How long to wait before reporting a worker's error event. A more informative panic message may
+/// still arrive in that time.
 const PANIC_MESSAGE_WAIT_MS: u32 = 100;
 
-/// Owns a web worker and tracks which data it has received. Dropping the link terminates the worker.
+/// Owns a web worker and tracks which data it has received. Dropping the link terminates the
+/// worker.
 pub struct WorkerConnection {
     worker: Worker,
     outbox: Rc<WorkerSendQueue>,
@@ -98,7 +101,8 @@ impl WorkerConnection {
         }
     }
 
-    /// Forwards the outcome of another worker's recovery, unless this worker already has the `needed` parts.
+    /// Forwards the outcome of another worker's recovery, unless this worker already has the
+    /// `needed` parts.
     pub fn send_outcome(
         &mut self,
         loaded: &LoadedStore,
@@ -130,8 +134,8 @@ impl WorkerConnection {
         });
     }
 
-    /// Sends the offset at which each file's zero-filled unused space starts, so that the worker need not read that space. Does nothing if
-    /// the worker already has these offsets.
+    /// Sends the offset at which each file's zero-filled unused space starts, so that the worker
+    /// need not read that space. Does nothing if the worker already has these offsets.
     pub fn send_unused_space_offsets(&mut self, tails: Rc<TrailingZeroOffsets>) {
         let previous = self.zero_tails.replace(tails.clone());
         if previous.is_none_or(|previous| !Rc::ptr_eq(&previous, &tails)) {
@@ -141,13 +145,14 @@ impl WorkerConnection {
         }
     }
 
-    /// Records that the worker's copy of the outcome is valid only up to the detail level `still_true`, so that the
-    /// rest is sent again when needed.
+    /// Records that the worker's copy of the outcome is valid only up to the detail level
+    /// `still_true`, so that the rest is sent again when needed.
     pub fn invalidate_outcome_above_detail(&mut self, still_true: OutcomeDetail) {
         self.outcome_detail = self.outcome_detail.min(still_true);
     }
 
-    /// Sends a query to a worker that was started for this query only. The reply therefore needs no unique id.
+    /// Sends a query to a worker that was started for this query only. The reply therefore needs no
+    /// unique id.
     pub fn send_single_query(&self, query: impl Query) {
         let question = query.into_question();
         self.send(Request::Ask { id: 0, question });

@@ -1,8 +1,9 @@
-//! Manages the three web workers. The recovery worker simulates the recovery. The inspection worker answers queries in the meantime. The
-//! comparison worker is started on demand, to simulate other releases or edits.
+//! Manages the three web workers. The recovery worker simulates the recovery. The inspection worker
+//! answers queries in the meantime. The comparison worker is started on demand, to simulate other
+//! releases or edits.
 //!
-//! Only the recovery worker has the files as they are after recovery, so it answers queries about that state. The
-//! inspection worker answers all other queries.
+//! Only the recovery worker has the files as they are after recovery, so it answers queries about
+//! that state. The inspection worker answers all other queries.
 
 use super::input::InputFiles;
 use super::state::{LoadedStore, PtrEqRc};
@@ -22,7 +23,8 @@ pub enum WorkerRole {
 }
 
 impl WorkerRole {
-    /// Returns the worker that can answer a query. Only the recovery worker has the files as they are after recovery.
+    /// Returns the worker that can answer a query. Only the recovery worker has the files as they
+    /// are after recovery.
     pub fn for_query(question: &Question) -> Self {
         match question.required_snapshot() {
             StoreSnapshotPoint::AfterLoad | StoreSnapshotPoint::AfterReput => Self::Recover,
@@ -30,7 +32,8 @@ impl WorkerRole {
         }
     }
 
-    /// Returns the worker's name. `static/worker.js` recognises the recovery worker by it, and debuggers show it.
+    /// Returns the worker's name. `static/worker.js` recognises the recovery worker by it, and
+    /// debuggers show it.
     fn name(self) -> &'static str {
         match self {
             Self::Recover => "recover",
@@ -67,7 +70,8 @@ impl Workers {
             busy: false,
             last_id: 0,
         };
-        // Start the workers now, so that they have loaded by the time they are needed. A failure is reported when the worker is first used.
+        // Start the workers now, so that they have loaded by the time they are needed. A failure is
+        // reported when the worker is first used.
         let _ = workers.get_or_start(WorkerRole::Recover);
         let _ = workers.get_or_start(WorkerRole::Inspect);
         workers
@@ -106,8 +110,8 @@ impl Workers {
         Ok(())
     }
 
-    /// Records a new or extended outcome. The inspection and comparison workers keep their copy of the previous outcome only up to the
-    /// detail level `still_true`.
+    /// Records a new or extended outcome. The inspection and comparison workers keep their copy of
+    /// the previous outcome only up to the detail level `still_true`.
     pub fn set_outcome(&mut self, loaded: PtrEqRc<LoadedStore>, still_true: OutcomeDetail) {
         self.loaded = Some(loaded);
         for link in self.inspect.iter_mut().chain(&mut self.compare) {
@@ -115,7 +119,8 @@ impl Workers {
         }
     }
 
-    /// Records where each file's zero-filled unused space starts, so that the inspection and comparison workers need not read that space.
+    /// Records where each file's zero-filled unused space starts, so that the inspection and
+    /// comparison workers need not read that space.
     pub fn set_unused_space_offsets(&mut self, tails: TrailingZeroOffsets) {
         self.zero_tails = Some(tails.into());
     }
@@ -160,7 +165,8 @@ impl Workers {
         };
         self.get_or_start(role)?.open_store(files);
         match role {
-            // The recovered state of the files was lost with the old worker, so the new worker repeats the recovery before it answers.
+            // The recovered state of the files was lost with the old worker, so the new worker
+            // repeats the recovery before it answers.
             WorkerRole::Recover => self.recover(&loaded.request),
             WorkerRole::Inspect | WorkerRole::Compare => Ok(()),
         }
@@ -180,8 +186,9 @@ impl Workers {
         if let Some(loaded) = self.loaded.clone().filter(|_| role != WorkerRole::Recover) {
             self.get_or_start(role)?
                 .send_outcome(&loaded, &loaded.request, question.needs());
-            // Tell the worker where each file's zero-filled unused space starts, so that it can skip that space. The comparison worker
-            // builds downloads, which must be exact, so it is told only after the zeros have been verified.
+            // Tell the worker where each file's zero-filled unused space starts, so that it can
+            // skip that space. The comparison worker builds downloads, which must be exact, so it
+            // is told only after the zeros have been verified.
             let tails = self.zero_tails.clone();
             if let Some(tails) = tails.filter(|tails| tails.verified || role == WorkerRole::Inspect)
             {

@@ -24,7 +24,8 @@ impl LogSegment {
         find_batch_for_offset(&mut batches, &path, offset, &broker.policy, self.size)
     }
 
-    /// Returns the offset at which a read of `offset` begins, or `None` if this segment has no batch for it.
+    /// Returns the offset at which a read of `offset` begins, or `None` if this segment has no
+    /// batch for it.
     pub fn resolve_fetch_start_offset(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -42,7 +43,8 @@ impl LogSegment {
         batches.base_offset(&batch).map(Some)
     }
 
-    /// Reproduces `read`: returns the byte range `(start, end)` from the batch for `offset`, limited by `max_size` and `max_position`.
+    /// Reproduces `read`: returns the byte range `(start, end)` from the batch for `offset`,
+    /// limited by `max_size` and `max_position`.
     pub fn byte_range_for_fetch(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -68,7 +70,8 @@ impl LogSegment {
         Ok(Some((start, end)))
     }
 
-    /// Returns the offset after the segment's last batch, scanning from the last index entry (`readNextOffset`).
+    /// Returns the offset after the segment's last batch, scanning from the last index entry
+    /// (`readNextOffset`).
     pub fn read_next_offset(&mut self, broker: &mut StartupContext<'_>) -> StartupResult<i64> {
         let from = self.offset_index.get(&mut broker.disk)?.last.0;
         let size = self.size;
@@ -90,7 +93,8 @@ impl LogSegment {
     }
 }
 
-/// Scans from the reader's position for the first batch that reaches `offset`, with the release's search algorithm.
+/// Scans from the reader's position for the first batch that reaches `offset`, with the release's
+/// search algorithm.
 pub fn find_batch_for_offset(
     batches: &mut BatchReader<'_>,
     path: &StorePath,
@@ -113,7 +117,8 @@ pub fn find_batch_for_offset(
     Ok(None)
 }
 
-/// Reproduces `searchForOffsetFromPosition` (4.x), which compares base offsets and reads a last offset only when it must.
+/// Reproduces `searchForOffsetFromPosition` (4.x), which compares base offsets and reads a last
+/// offset only when it must.
 fn find_batch_by_base_offset(
     batches: &mut BatchReader<'_>,
     path: &StorePath,
@@ -139,7 +144,8 @@ fn find_batch_by_base_offset(
     }
 }
 
-/// Reproduces `FileMessageSet.searchFor` (up to 0.10.1). It can find an incomplete message, and a length below the minimum ends loading.
+/// Reproduces `FileMessageSet.searchFor` (up to 0.10.1). It can find an incomplete message, and a
+/// length below the minimum ends loading.
 fn find_legacy_message_by_offset(
     batches: &mut BatchReader<'_>,
     path: &StorePath,

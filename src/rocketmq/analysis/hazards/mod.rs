@@ -1,13 +1,14 @@
-//! Finds hazards: harm that the broker's own startup logic causes silently, or with a log line that is easy to miss. Each hazard is a
-//! finding that names the affected messages, the recovery step that causes it and the releases that behave this way.
+//! Finds hazards: harm that the broker's own startup logic causes silently, or with a log line that
+//! is easy to miss. Each hazard is a finding that names the affected messages, the recovery step
+//! that causes it and the releases that behave this way.
 //!
 //! | module | finds |
 //! |---|---|
 //! | [`unqueued`] | scanned messages that end up in no queue, or at the wrong queue offset |
 //! | this one | hazards that the recovery steps and the files show directly |
 //!
-//! Truncation is not a hazard: the verdict reports it. Damage that recovery never reads is reported by [`crate::rocketmq::check`]. Messages
-//! in files that recovery does not scan are not counted.
+//! Truncation is not a hazard: the verdict reports it. Damage that recovery never reads is reported
+//! by [`crate::rocketmq::check`]. Messages in files that recovery does not scan are not counted.
 
 pub(crate) mod unqueued;
 
@@ -32,8 +33,8 @@ use crate::rocketmq::startup::recover::RecoveryMode;
 use crate::store::ReadError;
 use unqueued::{RecoveredQueueReader, UnqueuedMessages};
 
-/// Returns the findings about harm that startup causes silently (hazards), after a successful `load()`. Existing `load_findings` that
-/// describe such harm are marked in place.
+/// Returns the findings about harm that startup causes silently (hazards), after a successful
+/// `load()`. Existing `load_findings` that describe such harm are marked in place.
 pub(crate) fn find_hazards(
     broker: &StartupContext<'_>,
     end: &StartupEnd,
@@ -65,7 +66,8 @@ pub(crate) fn find_hazards(
     Ok(collector.findings)
 }
 
-/// Marks the problems that `load()` tolerated in DLedger's log and in compacted topics as hazards (harm that startup causes silently).
+/// Marks the problems that `load()` tolerated in DLedger's log and in compacted topics as hazards
+/// (harm that startup causes silently).
 fn mark_dledger_and_compaction_hazards(load_findings: &mut [Finding]) {
     for finding in load_findings {
         let rule = match finding.id.as_str() {
@@ -80,15 +82,17 @@ fn mark_dledger_and_compaction_hazards(load_findings: &mut [Finding]) {
     }
 }
 
-/// Collects the hazards of one startup: harm that the broker causes silently. Most methods check for one kind of harm.
+/// Collects the hazards of one startup: harm that the broker causes silently. Most methods check
+/// for one kind of harm.
 struct HazardCollector<'b, 's> {
     broker: &'b StartupContext<'s>,
     findings: Vec<Finding>,
 }
 
 impl HazardCollector<'_, '_> {
-    /// Returns a warning about silent harm, linked to the recovery step that causes the harm. `causes` lists the recovery branches that
-    /// may be responsible. The link goes to the last step of the first listed branch that ran.
+    /// Returns a warning about silent harm, linked to the recovery step that causes the harm.
+    /// `causes` lists the recovery branches that may be responsible. The link goes to the last step
+    /// of the first listed branch that ran.
     fn hazard(
         &self,
         id: &str,
@@ -151,14 +155,16 @@ impl HazardCollector<'_, '_> {
         self.steps().iter().filter(|step| step.rule == *rule.id)
     }
 
-    /// Reports a dispatch that hangs: the process stays alive, but no message after that offset reaches a queue.
+    /// Reports a dispatch that hangs: the process stays alive, but no message after that offset
+    /// reaches a queue.
     fn report_dispatch_hang(&mut self, end: &StartupEnd) {
         let rule = end.rule.as_ref();
         let rule = rule.and_then(|rule| rules::ALL.iter().find(|release| rule == release.id));
         let (EndKind::Hangs, Some(rule)) = (end.kind, rule) else {
             return;
         };
-        // A DLedger node that seems to hang is only waiting to become master. The startup result already says so, so no finding is needed.
+        // A DLedger node that seems to hang is only waiting to become master. The startup result
+        // already says so, so no finding is needed.
         if self.broker.dledger.is_some() {
             return;
         }
@@ -174,7 +180,8 @@ impl HazardCollector<'_, '_> {
         );
     }
 
-    /// Reports that with `duplicationEnable` the running broker never advances `confirmOffset`, so new messages are not dispatched.
+    /// Reports that with `duplicationEnable` the running broker never advances `confirmOffset`, so
+    /// new messages are not dispatched.
     fn report_new_messages_held_back(&mut self, end: &StartupEnd) {
         if self.broker.settings.duplication_enable && end.kind == EndKind::Started {
             let causes = [&rules::SCAN_DUPLICATION, &rules::SCAN_UNCONFIRMED];
@@ -196,7 +203,8 @@ impl HazardCollector<'_, '_> {
         self.add_hazard(id, &causes, releases, Some(&affected.messages), facts);
     }
 
-    /// Reports queues that are rebuilt from the middle of the log. Their earlier entries are replaced by blank ones.
+    /// Reports queues that are rebuilt from the middle of the log. Their earlier entries are
+    /// replaced by blank ones.
     fn report_leading_blank_entries(&mut self) {
         let log = &self.broker.log;
         let dispatched = &self.broker.observations.dispatched;
@@ -231,8 +239,8 @@ impl HazardCollector<'_, '_> {
         self.add_hazard(ids::HAZARD_FRONT, &causes, all_releases(), None, facts);
     }
 
-    /// Reports queue entries whose messages DLedger truncated. These entries will point into the new messages that overwrite the truncated
-    /// part of the log.
+    /// Reports queue entries whose messages DLedger truncated. These entries will point into the
+    /// new messages that overwrite the truncated part of the log.
     fn report_queues_ahead_of_dledger(&mut self) {
         let (ahead, end) = (
             self.broker.queues.max_physic_offset(),
@@ -251,8 +259,8 @@ impl HazardCollector<'_, '_> {
         }
     }
 
-    /// Reports that recovery deletes all queues because there is no commit log. The queues restart at 0, so every committed offset is too
-    /// high.
+    /// Reports that recovery deletes all queues because there is no commit log. The queues restart
+    /// at 0, so every committed offset is too high.
     fn report_destroyed_queues(&mut self) {
         if !self.broker.scan.no_log || self.last_step_applying_rule(&rules::NO_LOG).is_none() {
             return;
@@ -271,8 +279,8 @@ impl HazardCollector<'_, '_> {
         }
     }
 
-    /// Marks the findings about gaps between log files as silent harm. The broker scans the files in name order and does not check that
-    /// they are contiguous.
+    /// Marks the findings about gaps between log files as silent harm. The broker scans the files
+    /// in name order and does not check that they are contiguous.
     fn mark_log_gaps(&mut self, load_findings: &mut [Finding]) {
         let step = self.last_step_applying_rule(&rules::SCAN_NEXT_FILE);
         let depends_on = step.map(|step| StepReference {
@@ -291,8 +299,9 @@ impl HazardCollector<'_, '_> {
         }
     }
 
-    /// Reports intact records whose `physicalOffset` is not their real offset. Most are leftovers of an earlier truncation. The broker
-    /// accepts them because it does not check `physicalOffset`.
+    /// Reports intact records whose `physicalOffset` is not their real offset. Most are leftovers
+    /// of an earlier truncation. The broker accepts them because it does not check
+    /// `physicalOffset`.
     fn report_stale_records(&mut self) {
         let affected = &self.broker.scan.misplaced;
         if affected.messages > 0 {
@@ -327,8 +336,8 @@ impl HazardCollector<'_, '_> {
         }
     }
 
-    /// Reports delayed messages that become due immediately. Releases 4.9.2 to 4.9.8 load the delay levels only after recovery, so the
-    /// queue entries that recovery rebuilds have no delay.
+    /// Reports delayed messages that become due immediately. Releases 4.9.2 to 4.9.8 load the delay
+    /// levels only after recovery, so the queue entries that recovery rebuilds have no delay.
     fn report_early_delivery(&mut self) {
         let affected = &self.broker.observations.due_at_once;
         if affected.messages > 0 {
@@ -348,7 +357,8 @@ impl HazardCollector<'_, '_> {
         }
     }
 
-    /// Reports that the delay offsets are lost. The broker then delivers every delay queue again from its first message.
+    /// Reports that the delay offsets are lost. The broker then delivers every delay queue again
+    /// from its first message.
     fn report_delay_redelivery(&mut self) {
         if !self.broker.observations.delay_offsets_lost {
             return;
@@ -371,8 +381,9 @@ impl HazardCollector<'_, '_> {
         }
     }
 
-    /// Reports queue entries that point to no message. They remain because the broker never checks the size field of the first entry in a
-    /// queue's last file, and so keeps even an all-zero entry.
+    /// Reports queue entries that point to no message. They remain because the broker never checks
+    /// the size field of the first entry in a queue's last file, and so keeps even an all-zero
+    /// entry.
     fn report_phantom_entries(&mut self) -> Result<(), ReadError> {
         let mut reader = RecoveredQueueReader::new(self.broker);
         let mut affected = Vec::new();
@@ -419,7 +430,8 @@ impl HazardCollector<'_, '_> {
         });
     }
 
-    /// Reports queues whose minimum offset the broker fails to correct, because all entries of their first file point to deleted log files.
+    /// Reports queues whose minimum offset the broker fails to correct, because all entries of
+    /// their first file point to deleted log files.
     fn report_stuck_min_offset(&mut self) {
         let stuck: Vec<&Step> = self.steps_with_rule(&rules::MIN_OFFSET_NONE).collect();
         let Some(first) = stuck.first() else {
@@ -460,7 +472,8 @@ fn releases_with_rule(rule: &Rule) -> Vec<SupportedRelease> {
     releases_where(|release| rule.is_in(release.number()))
 }
 
-/// Formats releases for display. Consecutive tested releases become a range (`4.9.3–5.1.4`), and others a list (`5.3.3, 5.5.1`).
+/// Formats releases for display. Consecutive tested releases become a range (`4.9.3–5.1.4`), and
+/// others a list (`5.3.3, 5.5.1`).
 fn format_release_ranges(releases: &[SupportedRelease]) -> String {
     let place = |release: &SupportedRelease| {
         SupportedRelease::PROVED

@@ -1,7 +1,9 @@
-//! Finds messages that the recovery scan accepted but that are in no queue when the broker is ready.
+//! Finds messages that the recovery scan accepted but that are in no queue when the broker is
+//! ready.
 //!
-//! A cheap comparison comes first: the set of (log offset, queue offset) pairs that the scan saw, against the queue entries that point
-//! into the same range of the log. That range is read again, message by message, only if the two sets differ.
+//! A cheap comparison comes first: the set of (log offset, queue offset) pairs that the scan saw,
+//! against the queue entries that point into the same range of the log. That range is read again,
+//! message by message, only if the two sets differ.
 
 use super::{all_releases, releases_where, releases_with_rule};
 use crate::decode::Cursor;
@@ -29,19 +31,24 @@ use std::ops::Range;
 /// The reason why a message is missing from its queue, or is at the wrong queue offset.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum UnqueuedReason {
-    /// The message is the first one after the last queued message. After a clean shutdown, dispatch skips exactly this message.
+    /// The message is the first one after the last queued message. After a clean shutdown, dispatch
+    /// skips exactly this message.
     LeftOut,
-    /// The message follows the last queued message, and this release dispatches nothing after a clean shutdown.
+    /// The message follows the last queued message, and this release dispatches nothing after a
+    /// clean shutdown.
     LagStays,
-    /// Another queue points to a later commit log offset. Dispatch resumes only from that offset, so it skips this message.
+    /// Another queue points to a later commit log offset. Dispatch resumes only from that offset,
+    /// so it skips this message.
     OtherQueueAhead,
-    /// The message was dispatched, but the queue rejected it as a duplicate or because another entry has its slot.
+    /// The message was dispatched, but the queue rejected it as a duplicate or because another
+    /// entry has its slot.
     Refused,
     /// The message is after `confirmOffset`, and `duplicationEnable` is set.
     HeldBack,
     /// Dispatch hangs before it reaches the message.
     NotReached,
-    /// The message is in its queue, but not at the queue offset that is stored in the message's header.
+    /// The message is in its queue, but not at the queue offset that is stored in the message's
+    /// header.
     Misplaced,
     /// The message's queue will assign the same queue offset to the next new message.
     OffsetAgain,
@@ -65,7 +72,8 @@ impl UnqueuedReason {
         }
     }
 
-    /// Returns the branches of the broker's recovery code that can leave a message out of its queue for this reason, the most likely first.
+    /// Returns the branches of the broker's recovery code that can leave a message out of its queue
+    /// for this reason, the most likely first.
     pub fn rules(self) -> Vec<&'static Rule> {
         match self {
             Self::LeftOut => vec![&rules::SCAN_BEHIND_QUEUES, &rules::REPUT_FROM_CONFIRM],
@@ -157,7 +165,8 @@ struct ScannedMessage<'r> {
     topic: &'r str,
 }
 
-/// Compares the scanned messages with the recovered queues, and returns those that are missing or misplaced.
+/// Compares the scanned messages with the recovered queues, and returns those that are missing or
+/// misplaced.
 pub fn find_unqueued(
     broker: &StartupContext<'_>,
     end: &StartupEnd,
@@ -169,8 +178,8 @@ pub fn find_unqueued(
     };
     let mut queues = RecoveredQueueReader::new(broker);
     let scanned = first.from..to;
-    // Stop early if the queues have exactly the entries that the scan expects. DLedger's recovery scan decodes no messages, so with DLedger
-    // the expected entries are unknown.
+    // Stop early if the queues have exactly the entries that the scan expects. DLedger's recovery
+    // scan decodes no messages, so with DLedger the expected entries are unknown.
     if broker.dledger.is_none()
         && queues.digest_of_entries_into_range(&scanned)? == scan.to_be_queued
     {
@@ -271,8 +280,8 @@ fn for_each_scanned_message(
                     at = end;
                     continue;
                 }
-                // The recovery scan accepted these bytes. They can fail here only if that scan was simulated with one of its checks
-                // disabled.
+                // The recovery scan accepted these bytes. They can fail here only if that scan was
+                // simulated with one of its checks disabled.
                 _ => break,
             };
             let length = pos_of(i64::from(request.msg_size));
@@ -308,7 +317,8 @@ pub struct RecoveredQueueReader<'b, 's> {
     broker: &'b StartupContext<'s>,
     /// For each queue, the file that was read last.
     windows: HashMap<usize, (usize, ReadWindow<'b>)>,
-    /// For each queue, the last observed difference between an entry's position in the queue and the queue offset stored in its message.
+    /// For each queue, the last observed difference between an entry's position in the queue and
+    /// the queue offset stored in its message.
     shifts: HashMap<usize, i64>,
 }
 
@@ -322,7 +332,8 @@ impl<'b, 's> RecoveredQueueReader<'b, 's> {
         }
     }
 
-    /// Returns an order-independent hash of the queue entries that point into a range of the commit log.
+    /// Returns an order-independent hash of the queue entries that point into a range of the commit
+    /// log.
     fn digest_of_entries_into_range(
         &mut self,
         log: &Range<i64>,
@@ -417,7 +428,8 @@ impl<'b, 's> RecoveredQueueReader<'b, 's> {
         Ok(EntryMatch::Nowhere)
     }
 
-    /// Finds by binary search the first entry that points at or after `log_offset`. Entries are in log order.
+    /// Finds by binary search the first entry that points at or after `log_offset`. Entries are in
+    /// log order.
     fn first_entry_from_log_offset(
         &mut self,
         no: usize,
@@ -453,7 +465,8 @@ impl<'b, 's> RecoveredQueueReader<'b, 's> {
             let wrote = i64::from(file.wrote.max(0));
             (file.from..file.from.saturating_add(wrote)).contains(&at)
         };
-        // Try first the file that would hold the entry if all files were contiguous, which is the usual case.
+        // Try first the file that would hold the entry if all files were contiguous, which is the
+        // usual case.
         let begin = files.first().map_or(0, |file| file.from);
         let likely = java_div(
             at.wrapping_sub(begin),

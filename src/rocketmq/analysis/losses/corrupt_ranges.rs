@@ -1,5 +1,5 @@
-//! Tracks the corrupt or missing ranges of the log. If a message is known to have existed but the log has no record of it, it must have
-//! been in one of these ranges.
+//! Tracks the corrupt or missing ranges of the log. If a message is known to have existed but the
+//! log has no record of it, it must have been in one of these ranges.
 
 use std::ops::Range;
 

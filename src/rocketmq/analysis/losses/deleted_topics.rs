@@ -1,7 +1,8 @@
 //! Recognises the messages of a topic that an operator has deleted.
 //!
-//! Deleting a topic removes its queues, but its messages stay in the commit log until retention deletes them. They are no loss. If the
-//! topic was created again, dispatching them would even displace the new messages, which have the same queue offsets.
+//! Deleting a topic removes its queues, but its messages stay in the commit log until retention
+//! deletes them. They are no loss. If the topic was created again, dispatching them would even
+//! displace the new messages, which have the same queue offsets.
 
 use super::queues::QueueBeforeAndAfterRecovery;
 use super::records::{self, Record};
@@ -17,15 +18,17 @@ pub struct DeletedTopics<'s> {
     input: &'s Store,
     /// The topics in `topics.json`, if that file can be trusted to list all of them.
     configured: Option<BTreeSet<String>>,
-    /// For each topic that is known to have been created again, the log offset of a message with which a new queue begins.
+    /// For each topic that is known to have been created again, the log offset of a message with
+    /// which a new queue begins.
     recreated: BTreeMap<String, i64>,
-    /// For each queue that was examined, whether its first entry points to the first message of a new queue.
+    /// For each queue that was examined, whether its first entry points to the first message of a
+    /// new queue.
     has_restarted: BTreeMap<QueueKey, bool>,
 }
 
 impl<'s> DeletedTopics<'s> {
-    /// Reads the configured topics. They are trusted if the broker has no need for the file's backup, and if they include a user topic
-    /// and every other one that has a queue.
+    /// Reads the configured topics. They are trusted if the broker has no need for the file's
+    /// backup, and if they include a user topic and every other one that has a queue.
     pub fn new(input: &'s Store, release: SupportedRelease) -> Result<Self, ReadError> {
         let loaded = config::load(input, release)?;
         let file = loaded.iter().find(|file| {
@@ -52,20 +55,23 @@ impl<'s> DeletedTopics<'s> {
         })
     }
 
-    /// Returns true if `record` belongs to a deleted topic with the name of `queue`. Records must be passed in log order.
+    /// Returns true if `record` belongs to a deleted topic with the name of `queue`. Records must
+    /// be passed in log order.
     pub fn contains(
         &mut self,
         queue: &mut QueueBeforeAndAfterRecovery<'_>,
         record: &Record<'_>,
         is_truncated: bool,
     ) -> Result<bool, ReadError> {
-        // The records of a deleted topic come before all others of the queue, and are never added to it.
+        // The records of a deleted topic come before all others of the queue, and are never added
+        // to it.
         let topic = queue.key.topic.as_str();
         if !queue.runs.is_empty() || topics::is_internal(topic) {
             return Ok(false);
         }
         if queue.original.numbers().is_empty() {
-            // A power failure can undo both the queues and the configuration of a new topic, so its truncated messages still count.
+            // A power failure can undo both the queues and the configuration of a new topic, so its
+            // truncated messages still count.
             let is_unknown = !is_truncated
                 && self
                     .configured

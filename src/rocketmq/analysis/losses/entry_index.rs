@@ -1,7 +1,8 @@
 //! Finds the entries of one queue by the log offsets that they point to.
 //!
-//! Entries are in log order unless the queue is damaged. The index therefore stores only ascending runs, and uses a binary search within
-//! a run. A healthy queue is a single run, however long it is.
+//! Entries are in log order unless the queue is damaged. The index therefore stores only ascending
+//! runs, and uses a binary search within a run. A healthy queue is a single run, however long it
+//! is.
 
 use crate::decode::Cursor;
 use crate::decode::num::{java_div, long_of, pos_of, usize_of};
@@ -11,14 +12,16 @@ use crate::store::find::end_of_data_before;
 use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
 use std::ops::Range;
 
-/// The entries of one queue, searchable by number and by log offset. An entry's number is its byte offset divided by 20.
+/// The entries of one queue, searchable by number and by log offset. An entry's number is its byte
+/// offset divided by 20.
 #[derive(Default)]
 pub struct QueueEntryLookup<'s> {
     files: Vec<QueueFile<'s>>,
     ascending_runs: Vec<AscendingEntryRange>,
     /// The file that was read last.
     window: Option<(usize, ReadWindow<'s>)>,
-    /// The number of the entry after the one that was found last. A caller that reads the log in order usually wants this entry next.
+    /// The number of the entry after the one that was found last. A caller that reads the log in
+    /// order usually wants this entry next.
     next_expected: i64,
     /// The highest commit log offset at which the message of any indexed queue entry ends.
     pub furthest: i64,
@@ -43,7 +46,8 @@ struct AscendingEntryRange {
 }
 
 impl<'s> QueueEntryLookup<'s> {
-    /// Creates an empty index. `queues` is the number of queues that are read at the same time, which limits the read buffer.
+    /// Creates an empty index. `queues` is the number of queues that are read at the same time,
+    /// which limits the read buffer.
     pub fn with_queue_count(queues: usize) -> Self {
         Self {
             queue_count: queues,
@@ -51,7 +55,8 @@ impl<'s> QueueEntryLookup<'s> {
         }
     }
 
-    /// Adds the next file of the queue, up to the position `written`. Entries that point past `log_end` are not indexed.
+    /// Adds the next file of the queue, up to the position `written`. Entries that point past
+    /// `log_end` are not indexed.
     pub fn add_file(
         &mut self,
         path: &StorePath,
@@ -129,7 +134,8 @@ impl<'s> QueueEntryLookup<'s> {
         first..end
     }
 
-    /// Returns the numbers of the indexed queue entries, split into ranges within which the entries' log offsets ascend.
+    /// Returns the numbers of the indexed queue entries, split into ranges within which the
+    /// entries' log offsets ascend.
     pub fn ascending_entry_ranges(&self) -> impl Iterator<Item = Range<i64>> {
         self.ascending_runs.iter().map(|run| run.numbers.clone())
     }
@@ -142,7 +148,8 @@ impl<'s> QueueEntryLookup<'s> {
                 continue;
             };
             let numbers = run.numbers.clone();
-            // Before searching, try the entry after the last hit, and then the last hit itself, because a caller may repeat a lookup.
+            // Before searching, try the entry after the last hit, and then the last hit itself,
+            // because a caller may repeat a lookup.
             for likely in [self.next_expected, self.next_expected.saturating_sub(1)] {
                 if numbers.contains(&likely) && self.points_to(likely, offset)? {
                     return Ok(Some(self.remember_last_found_entry(likely)));
@@ -156,15 +163,17 @@ impl<'s> QueueEntryLookup<'s> {
         Ok(None)
     }
 
-    /// Finds by binary search the first entry in `numbers` that points to the log offset `offset` or later. Returns the end of `numbers` if
-    /// there is none. The entries' log offsets must ascend.
+    /// Finds by binary search the first entry in `numbers` that points to the log offset `offset`
+    /// or later. Returns the end of `numbers` if there is none. The entries' log offsets must
+    /// ascend.
     fn first_entry_at_log_offset(
         &mut self,
         mut numbers: Range<i64>,
         offset: i64,
     ) -> Result<i64, ReadError> {
         while numbers.start < numbers.end {
-            // A damaged file name can make the entry numbers negative. `midpoint` would then round up, and the loop would never end.
+            // A damaged file name can make the entry numbers negative. `midpoint` would then round
+            // up, and the loop would never end.
             let half = numbers.end.abs_diff(numbers.start) / 2;
             let middle = numbers.start.saturating_add_unsigned(half);
             match self.entry(middle)? {
@@ -175,8 +184,8 @@ impl<'s> QueueEntryLookup<'s> {
         Ok(numbers.start)
     }
 
-    /// Drops the entries that point before the log offset `offset`. The last of them in each ascending range is kept, because that entry
-    /// shows which queue offset comes next.
+    /// Drops the entries that point before the log offset `offset`. The last of them in each
+    /// ascending range is kept, because that entry shows which queue offset comes next.
     pub fn forget_before(&mut self, offset: i64) -> Result<(), ReadError> {
         let mut runs = std::mem::take(&mut self.ascending_runs);
         for run in runs.iter_mut().filter(|run| run.first < offset) {

@@ -1,5 +1,6 @@
-//! Finds commit log files that have the wrong name. Both the file name and each message state the log offset. If the name is wrong,
-//! queue entries point to the wrong bytes, or the broker does not start.
+//! Finds commit log files that have the wrong name. Both the file name and each message state the
+//! log offset. If the name is wrong, queue entries point to the wrong bytes, or the broker does not
+//! start.
 
 use super::records;
 use crate::decode::num::long_of;
@@ -7,8 +8,8 @@ use crate::recovery::edit::Edit;
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 
-/// Returns the edits that give each misnamed log file the start offset stored in its messages. A file is renamed only if the new name is
-/// free and makes the file adjacent to another log file.
+/// Returns the edits that give each misnamed log file the start offset stored in its messages. A
+/// file is renamed only if the new name is free and makes the file adjacent to another log file.
 pub(crate) fn misnamed_file_rename_edits(store: &Store) -> Result<Vec<Edit>, ReadError> {
     let layout = Layout::of(store);
     let log: Vec<(Option<i64>, i64, &StorePath)> = layout
@@ -28,7 +29,8 @@ pub(crate) fn misnamed_file_rename_edits(store: &Store) -> Result<Vec<Edit>, Rea
     };
     let mut edits = Vec::new();
     for (named, length, path) in &log {
-        // A name that makes the file adjacent to another log file is correct, so the file need not be read.
+        // A name that makes the file adjacent to another log file is correct, so the file need not
+        // be read.
         if named.is_some_and(|start| is_adjacent(start, *length)) {
             continue;
         }
@@ -51,7 +53,8 @@ pub(crate) fn misnamed_file_rename_edits(store: &Store) -> Result<Vec<Edit>, Rea
     Ok(edits)
 }
 
-/// Returns the log offset of a file according to its first two messages. Both must agree, because one alone may be corrupt.
+/// Returns the log offset of a file according to its first two messages. Both must agree, because
+/// one alone may be corrupt.
 fn start_offset_from_messages(
     file: &dyn ReadAt,
     path: &StorePath,

@@ -1,8 +1,10 @@
-//! Recognises the stored forms of one message: staged in a delay, timer or transaction topic, delivered, and retried.
+//! Recognises the stored forms of one message: staged in a delay, timer or transaction topic,
+//! delivered, and retried.
 //!
-//! `UNIQ_KEY` alone is not enough. All messages of a 5.x batch share one, and a `Message` object that is forwarded or sent again keeps
-//! its own. The broker copies the body, keys and tag unchanged, so they are part of the identity. Two sends can agree even in those, so a
-//! record counts as a later form only if it also shows that the broker wrote it.
+//! `UNIQ_KEY` alone is not enough. All messages of a 5.x batch share one, and a `Message` object
+//! that is forwarded or sent again keeps its own. The broker copies the body, keys and tag
+//! unchanged, so they are part of the identity. Two sends can agree even in those, so a record
+//! counts as a later form only if it also shows that the broker wrote it.
 
 use super::records::Record;
 use crate::rocketmq::format::message::{self, Transaction};
@@ -12,7 +14,8 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, Hash};
 
-/// The number of equal staged messages that are searched for the best match. It keeps a reused message from costing quadratic time.
+/// The number of equal staged messages that are searched for the best match. It keeps a reused
+/// message from costing quadratic time.
 const MAX_CANDIDATES: usize = 256;
 
 /// What a record shows about the message that it stores. Texts are kept as hashes, to save memory.
@@ -21,14 +24,16 @@ pub(crate) struct MessageForm {
     uniq_key: u64,
     /// The hash of the body's checksum, the keys and the tag.
     content: u64,
-    /// The hash of the topic that consumers will read it from, unless it passes through another of the broker's own topics first.
+    /// The hash of the topic that consumers will read it from, unless it passes through another of
+    /// the broker's own topics first.
     destination: Option<u64>,
     /// The hash of the delay level and the due time.
     due: u64,
     /// The hash of the staging topic that holds the record.
     staging_topic: Option<u64>,
     is_compressed: bool,
-    /// True if the broker delivered this record from a staging topic, or put it into the same staging topic again.
+    /// True if the broker delivered this record from a staging topic, or put it into the same
+    /// staging topic again.
     pub is_broker_copy: bool,
     /// True if the message is on its way to a retry or dead-letter topic, or is in one.
     pub is_retry: bool,
@@ -92,7 +97,8 @@ impl MessageForm {
         hash((self.uniq_key, self.content))
     }
 
-    /// Returns a hash that identifies the message as it was sent to `topic`. One message can be forwarded to several topics.
+    /// Returns a hash that identifies the message as it was sent to `topic`. One message can be
+    /// forwarded to several topics.
     pub fn id_in_topic(&self, topic: &str) -> u64 {
         hash((self.id(), Some(hash(topic))))
     }
@@ -109,7 +115,8 @@ impl MessageForm {
     }
 }
 
-/// Returns the topics that the producer of a retried message may have sent it to. A POP retry names it only as a suffix of `retry_topic`.
+/// Returns the topics that the producer of a retried message may have sent it to. A POP retry names
+/// it only as a suffix of `retry_topic`.
 pub(crate) fn possible_original_topics<'r>(
     properties: &'r [u8],
     retry_topic: &'r str,
@@ -158,7 +165,8 @@ impl<T> WaitingMessages<T> {
             .take(MAX_CANDIDATES)
             .filter(|(_, (staged, _))| later.can_follow(staged))
             .min_by_key(|(_, (staged, _))| staged.due != later.due);
-        // The transaction check of some versions stores a compressed half message again with its body decompressed.
+        // The transaction check of some versions stores a compressed half message again with its
+        // body decompressed.
         let decompressed = || {
             self.with_uniq_key(id).find(|(_, (staged, _))| {
                 staged.is_compressed
@@ -171,8 +179,8 @@ impl<T> WaitingMessages<T> {
         self.remove(&key)
     }
 
-    /// If the record is a recall, removes and returns the timer messages that it cancels: those with the `UNIQ_KEY` that it names, which
-    /// are due at its own time.
+    /// If the record is a recall, removes and returns the timer messages that it cancels: those
+    /// with the `UNIQ_KEY` that it names, which are due at its own time.
     pub fn take_recalled(&mut self, recall: &Record<'_>) -> Option<Vec<T>> {
         let named = message::property_value(recall.properties, "TIMER_DEL_UNIQKEY")?;
         // Since 5.3.2 the key is prefixed with the topic and a plus sign.

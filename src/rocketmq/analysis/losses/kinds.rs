@@ -1,8 +1,10 @@
-//! Decides whether a lost record is a user message, the broker's bookkeeping or a rolled-back transaction.
+//! Decides whether a lost record is a user message, the broker's bookkeeping or a rolled-back
+//! transaction.
 //!
-//! A delayed, timer or transactional message is stored in a staging topic first and under its real topic later; see [`super::identity`].
-//! Only the last stored form counts as the user's message. A lost record of a staging topic is therefore not classified until the scan
-//! reaches a later form, the transaction's op record or the end of the log.
+//! A delayed, timer or transactional message is stored in a staging topic first and under its real
+//! topic later; see [`super::identity`]. Only the last stored form counts as the user's message. A
+//! lost record of a staging topic is therefore not classified until the scan reaches a later form,
+//! the transaction's op record or the end of the log.
 
 use super::identity::{MessageForm, StagedKey, WaitingMessages, possible_original_topics};
 use super::records::Record;
@@ -41,14 +43,15 @@ impl UserLoss {
     }
 }
 
-/// Classifies each lost record as a user message, broker bookkeeping or a rolled-back transaction, and passes it to a visitor.
+/// Classifies each lost record as a user message, broker bookkeeping or a rolled-back transaction,
+/// and passes it to a visitor.
 pub(super) struct LossClassifier<'v> {
     /// Lost delayed, timer and half messages that are not classified yet.
     staged: WaitingMessages<UserLoss>,
     /// The lost half messages, by queue offset.
     halves: BTreeMap<i64, StagedKey>,
-    /// The queue offsets of the half messages that op records mark as committed or rolled back. Op records before the first damage are not
-    /// read.
+    /// The queue offsets of the half messages that op records mark as committed or rolled back. Op
+    /// records before the first damage are not read.
     decided: BTreeSet<i64>,
     /// The identities of the messages that were already reported as lost user messages.
     listed: HashSet<u64, FixedState>,
@@ -58,7 +61,8 @@ pub(super) struct LossClassifier<'v> {
 }
 
 impl<'v> LossClassifier<'v> {
-    /// Creates a classifier. `delivered` has the offset up to which each delay queue was delivered, by queue id.
+    /// Creates a classifier. `delivered` has the offset up to which each delay queue was delivered,
+    /// by queue id.
     pub fn new(delivered: BTreeMap<i32, i64>, visit: &'v mut dyn FnMut(Loss)) -> Self {
         Self {
             staged: WaitingMessages::default(),
@@ -70,13 +74,15 @@ impl<'v> LossClassifier<'v> {
         }
     }
 
-    /// Returns true if a lost half message is still waiting for the op record that commits it or rolls it back.
+    /// Returns true if a lost half message is still waiting for the op record that commits it or
+    /// rolls it back.
     pub fn has_undecided_half_messages(&self) -> bool {
         !self.halves.is_empty()
     }
 
-    /// If `record` is a later copy of a lost delayed, timer or half message, reports the lost original as internal rather than as a user
-    /// message. Must be called for every record in log order, before [`Self::add`] is called for that record.
+    /// If `record` is a later copy of a lost delayed, timer or half message, reports the lost
+    /// original as internal rather than as a user message. Must be called for every record in log
+    /// order, before [`Self::add`] is called for that record.
     pub fn supersede_pending_by_record(&mut self, record: &Record<'_>) {
         if self.staged.is_empty() {
             return;
@@ -90,8 +96,9 @@ impl<'v> LossClassifier<'v> {
         }
     }
 
-    /// Processes the body of an op record, which lists the half messages of finished transactions. The broker stores the committed copy
-    /// before the op record. A listed half message whose copy has not been seen was therefore rolled back.
+    /// Processes the body of an op record, which lists the half messages of finished transactions.
+    /// The broker stores the committed copy before the op record. A listed half message whose copy
+    /// has not been seen was therefore rolled back.
     pub fn apply_transaction_op_record(&mut self, body: &[u8]) {
         for offset in topics::parse_resolved_half_offsets(body) {
             self.decided.insert(offset);
@@ -102,8 +109,8 @@ impl<'v> LossClassifier<'v> {
         }
     }
 
-    /// Classifies and reports a lost message. A delayed, timer or half message is held back, because a later copy may follow in the log.
-    /// `record` is `None` if it is destroyed.
+    /// Classifies and reports a lost message. A delayed, timer or half message is held back,
+    /// because a later copy may follow in the log. `record` is `None` if it is destroyed.
     pub fn add(&mut self, loss: Loss, record: Option<&Record<'_>>) {
         let properties = record.map_or(&[][..], |record| record.properties);
         let form = record.and_then(MessageForm::of);
@@ -151,8 +158,8 @@ impl<'v> LossClassifier<'v> {
         }
     }
 
-    /// Reports the lost delayed, timer and half messages that have no later copy in the log. They had not been delivered, so they count as
-    /// user messages.
+    /// Reports the lost delayed, timer and half messages that have no later copy in the log. They
+    /// had not been delivered, so they count as user messages.
     pub fn report_remaining_pending_losses(&mut self) {
         let mut pending: Vec<_> = std::mem::take(&mut self.staged).into_values().collect();
         pending.sort_by_key(|pending| pending.loss.physical_offset);
@@ -161,7 +168,8 @@ impl<'v> LossClassifier<'v> {
         }
     }
 
-    /// Emits the loss of a user message. A retry counts as internal if the original message is already listed.
+    /// Emits the loss of a user message. A retry counts as internal if the original message is
+    /// already listed.
     fn emit_user_loss(&mut self, lost: UserLoss) {
         if lost.original_ids.iter().any(|id| self.listed.contains(id)) {
             return self.emit(lost.loss, LossKind::Internal);
@@ -171,8 +179,9 @@ impl<'v> LossClassifier<'v> {
     }
 
     fn emit(&mut self, loss: Loss, kind: LossKind) {
-        // Do not report an intact bookkeeping record of the transaction and schedule topics, because nobody needs it any more. Do report a
-        // destroyed one, because a repair must write a filler record in its place.
+        // Do not report an intact bookkeeping record of the transaction and schedule topics,
+        // because nobody needs it any more. Do report a destroyed one, because a repair must write
+        // a filler record in its place.
         let is_spent = [topics::HALF, topics::OP, topics::SCHEDULE].contains(&loss.topic.as_str());
         if kind == LossKind::User || !is_spent || !loss.readable {
             (self.visit)(loss.with_kind(kind));

@@ -1,8 +1,9 @@
 //! Lists every message that consumers will not receive as it was stored, once the broker is ready.
 //!
-//! The input store shows which messages existed, and the recovered store shows which are served. A message is lost unless a recovered
-//! queue points to it and its body is unchanged. One pass reads the log. A second pass over each queue then finds the messages of which
-//! the log has no record. Memory use grows with the amount of damage, not with the number of messages.
+//! The input store shows which messages existed, and the recovered store shows which are served. A
+//! message is lost unless a recovered queue points to it and its body is unchanged. One pass reads
+//! the log. A second pass over each queue then finds the messages of which the log has no record.
+//! Memory use grows with the amount of damage, not with the number of messages.
 //!
 //! | module | purpose |
 //! |---|---|
@@ -53,11 +54,11 @@ use std::ops::Range;
 /// The number of bytes read between two progress reports.
 const PROGRESS_INTERVAL_BYTES: u64 = 8 << 20;
 
-/// Passes each lost message to `visit`. `original` is the input store, and `started` is a recovery of it or of an edited copy. A recovery
-/// that fails in `load()` loses nothing.
+/// Passes each lost message to `visit`. `original` is the input store, and `started` is a recovery
+/// of it or of an edited copy. A recovery that fails in `load()` loses nothing.
 ///
-/// Returns the number of queue entries that point to bytes that a consumer cannot decode. At such an entry the consumer discards the
-/// rest of its pull, or continues decoding at the wrong byte.
+/// Returns the number of queue entries that point to bytes that a consumer cannot decode. At such
+/// an entry the consumer discards the rest of its pull, or continues decoding at the wrong byte.
 pub fn losses(
     original: &Store,
     started: &RecoveryResult,
@@ -73,9 +74,11 @@ pub fn losses(
 pub(crate) struct QueueDefects {
     /// The number of queue entries that point to bytes that a consumer cannot decode.
     pub blocking: u64,
-    /// The number of undecodable entries that are in the half and op topics, which the broker's transaction check reads.
+    /// The number of undecodable entries that are in the half and op topics, which the broker's
+    /// transaction check reads.
     pub blocking_transactions: u64,
-    /// The number of entries of user topics that point to a filler record, which a repair wrote in place of a destroyed message.
+    /// The number of entries of user topics that point to a filler record, which a repair wrote in
+    /// place of a destroyed message.
     pub fillers: u64,
     /// The number of user messages whose queue offset changes during recovery.
     pub shifted: u64,
@@ -137,7 +140,8 @@ pub(crate) fn scan_losses(
     Ok(finder.defects)
 }
 
-/// Returns the input in the form that the scan reads: misnamed log files are renamed, and queues in RocksDB appear as files.
+/// Returns the input in the form that the scan reads: misnamed log files are renamed, and queues in
+/// RocksDB appear as files.
 fn normalized_input(
     input: &Store,
     renames: &[Edit],
@@ -199,8 +203,8 @@ fn compared_log_range(
     }
 }
 
-/// An intact record whose stored queue or queue offset contradicts the queue entries or the neighbouring records. Rebuilding the queues
-/// would use the wrong value.
+/// An intact record whose stored queue or queue offset contradicts the queue entries or the
+/// neighbouring records. Rebuilding the queues would use the wrong value.
 pub struct MisplacedRecord {
     pub place: Location,
     /// The commit log offset.
@@ -209,8 +213,9 @@ pub struct MisplacedRecord {
     pub queue_offset: i64,
 }
 
-/// Returns the intact records that store a wrong queue or queue offset. A record is left out if its neighbour in the queue looks wrong too,
-/// because then the records are right and the queue's entries have shifted.
+/// Returns the intact records that store a wrong queue or queue offset. A record is left out if its
+/// neighbour in the queue looks wrong too, because then the records are right and the queue's
+/// entries have shifted.
 pub fn misplaced(original: &Store) -> Result<Vec<MisplacedRecord>, ReadError> {
     let none_ready = Store::new(original.name());
     let mut queues = open_queues_before_and_after(original, &none_ready, &BTreeMap::new(), 0)?;
@@ -263,7 +268,8 @@ pub fn misplaced(original: &Store) -> Result<Vec<MisplacedRecord>, ReadError> {
     Ok(misplaced)
 }
 
-/// Returns the write position of each file when the broker is ready. Files that the broker does not use are left out.
+/// Returns the write position of each file when the broker is ready. Files that the broker does not
+/// use are left out.
 pub(crate) fn write_position_by_file(outcome: &Outcome) -> BTreeMap<&StorePath, u64> {
     let present = outcome.files.iter().filter(|file| file.after.is_some());
     let written = present.filter_map(|file| Some((&file.path, file.written?)));
@@ -317,28 +323,30 @@ pub(crate) fn queue_files(store: &Store) -> Vec<(StorePath, QueueKey, i64)> {
 struct LossFinder<'a, 's> {
     /// The offset of the first input log file. Retention has deleted everything before it.
     log_start: i64,
-    /// The caller has left old log files out of the input, because startup does not affect them. Their messages are not examined.
+    /// The caller has left old log files out of the input, because startup does not affect them.
+    /// Their messages are not examined.
     skips_old_files: bool,
     /// The end of the log when the broker is ready.
     log_end: i64,
     corrupt: CorruptRanges,
     served: RecoveredLog<'s>,
     special_queues: RocksDbAndBatchQueues,
-    /// How far a queue entry may point past the known end of the log. This is the size of one log file, because the last file may be lost.
-    /// An entry that points further is itself corrupt.
+    /// How far a queue entry may point past the known end of the log. This is the size of one log
+    /// file, because the last file may be lost. An entry that points further is itself corrupt.
     max_overshoot: i64,
     /// The log offsets of the messages that the timer wheel never delivers.
     undelivered: Option<&'a BTreeSet<i64>>,
     deleted_topics: DeletedTopics<'s>,
-    /// The torn records after the last identified one. An earlier one is not listed here, because a gap in its queue can show it.
+    /// The torn records after the last identified one. An earlier one is not listed here, because a
+    /// gap in its queue can show it.
     unidentified_tail: Vec<Loss>,
     defects: QueueDefects,
     kinds: LossClassifier<'a>,
 }
 
 impl<'s> LossFinder<'_, 's> {
-    /// Reads the log, and reports the lost messages that still have a record. Returns the offset at which the last corrupt or unwritten
-    /// range begins.
+    /// Reads the log, and reports the lost messages that still have a record. Returns the offset at
+    /// which the last corrupt or unwritten range begins.
     fn scan_records(
         &mut self,
         original: &Store,
@@ -375,7 +383,8 @@ impl<'s> LossFinder<'_, 's> {
         Ok(data_end)
     }
 
-    /// Reports the lost messages that only a queue shows, and counts the defective entries. The log's data reaches at least `data_end`.
+    /// Reports the lost messages that only a queue shows, and counts the defective entries. The
+    /// log's data reaches at least `data_end`.
     fn scan_queues(
         &mut self,
         queues: &mut RecordQueueResolver<'s>,
@@ -394,7 +403,8 @@ impl<'s> LossFinder<'_, 's> {
         Ok(())
     }
 
-    /// Assigns a record to its queue, and reports it unless the recovered broker serves it unchanged.
+    /// Assigns a record to its queue, and reports it unless the recovered broker serves it
+    /// unchanged.
     fn report_record_if_lost(
         &mut self,
         original: &Store,
@@ -423,7 +433,8 @@ impl<'s> LossFinder<'_, 's> {
         {
             return Ok(());
         }
-        // The message that a filler replaces was lost before this startup, which therefore cannot lose it.
+        // The message that a filler replaces was lost before this startup, which therefore cannot
+        // lose it.
         let is_filler = record.stored.sys_flag == message::FILLER_FLAG;
         if !queue.add_message(offset, record) || is_filler {
             return Ok(());
@@ -463,7 +474,8 @@ impl<'s> LossFinder<'_, 's> {
         Ok(())
     }
 
-    /// Notes that the recovered queue serves the message with the queue offset `offset` as its entry `number`.
+    /// Notes that the recovered queue serves the message with the queue offset `offset` as its
+    /// entry `number`.
     fn note_served_record(
         &mut self,
         queue: &mut QueueBeforeAndAfterRecovery<'s>,
@@ -474,8 +486,9 @@ impl<'s> LossFinder<'_, 's> {
         if record.has_valid_lengths && record.has_valid_ports {
             queue.verify_entry(number, record.size)?;
         }
-        // Consumers commit positions in the input queue. A message therefore counts as shifted only if its position in the recovered
-        // queue differs both from its queue offset and from its position in the input queue.
+        // Consumers commit positions in the input queue. A message therefore counts as shifted only
+        // if its position in the recovered queue differs both from its queue offset and from its
+        // position in the input queue.
         if number != offset && queue.original.number_of(record.offset)? != Some(number) {
             let shifted = if topics::is_internal(&queue.key.topic) {
                 &mut self.defects.internal_shifted
@@ -487,8 +500,8 @@ impl<'s> LossFinder<'_, 's> {
         Ok(())
     }
 
-    /// Returns the loss of a record whose header was written but whose topic was not. Its topic is empty, because the queue id and the
-    /// queue offset fit several queues or none.
+    /// Returns the loss of a record whose header was written but whose topic was not. Its topic is
+    /// empty, because the queue id and the queue offset fit several queues or none.
     fn torn_record_loss(&self, record: &Record<'_>) -> Option<Loss> {
         let stored = record.stored;
         let is_torn = record.topic.is_none()
@@ -514,8 +527,8 @@ impl<'s> LossFinder<'_, 's> {
         })
     }
 
-    /// Reads the body of an op record if it may commit or roll back a lost half message. The log scan does not provide bodies, so this
-    /// needs a separate read.
+    /// Reads the body of an op record if it may commit or roll back a lost half message. The log
+    /// scan does not provide bodies, so this needs a separate read.
     fn read_transaction_decisions(
         &mut self,
         original: &Store,
@@ -544,15 +557,16 @@ impl<'s> LossFinder<'_, 's> {
         Ok(())
     }
 
-    /// Reports the lost messages of a queue that have no record in the log. It searches the gaps in queue offsets before, between and after
-    /// the messages that do have a record.
+    /// Reports the lost messages of a queue that have no record in the log. It searches the gaps in
+    /// queue offsets before, between and after the messages that do have a record.
     fn report_missing_records(
         &mut self,
         queue: &mut QueueBeforeAndAfterRecovery<'s>,
         known_log_end: i64,
     ) -> Result<(), ReadError> {
         let runs = std::mem::take(&mut queue.runs);
-        // The queue offset and the log end of the last known message. If the front of the log is deleted, the queue's start is unknown.
+        // The queue offset and the log end of the last known message. If the front of the log is
+        // deleted, the queue's start is unknown.
         let mut last_known = (self.log_start == 0).then_some((-1, 0));
         let mut before = None;
         for next in runs.iter().map(Some).chain([None]) {
@@ -566,8 +580,9 @@ impl<'s> LossFinder<'_, 's> {
         Ok(())
     }
 
-    /// Reports a lost message for each entry of the input queue that points to a corrupt or deleted part of the log. Only the entries
-    /// between the surviving messages `before` and `next` are examined.
+    /// Reports a lost message for each entry of the input queue that points to a corrupt or deleted
+    /// part of the log. Only the entries between the surviving messages `before` and `next` are
+    /// examined.
     fn report_orphaned_entries(
         &mut self,
         queue: &mut QueueBeforeAndAfterRecovery<'s>,
@@ -578,7 +593,8 @@ impl<'s> LossFinder<'_, 's> {
     ) -> Result<(), ReadError> {
         let (numbers, shift) = queue.numbers_between(before, next)?;
         let mut last = before.map_or(-1, |before| before.last);
-        // A damaged file name can imply a huge range of entry numbers, so visit only the entries that exist.
+        // A damaged file name can imply a huge range of entry numbers, so visit only the entries
+        // that exist.
         let inside = |run: Range<i64>| run.start.max(numbers.start)..run.end.min(numbers.end);
         let runs: Vec<Range<i64>> = queue
             .original
@@ -640,8 +656,8 @@ impl<'s> LossFinder<'_, 's> {
         Ok(())
     }
 
-    /// Counts the recovered queue entries that point to undecodable bytes or to a filler record written by a repair. `begins` is the
-    /// first queue offset that the broker serves.
+    /// Counts the recovered queue entries that point to undecodable bytes or to a filler record
+    /// written by a repair. `begins` is the first queue offset that the broker serves.
     fn count_defective_entries(
         &mut self,
         queue: &mut QueueBeforeAndAfterRecovery<'s>,
@@ -674,7 +690,8 @@ impl<'s> LossFinder<'_, 's> {
         Ok(())
     }
 
-    /// Reports messages that are known only from a gap in the queue offsets. They must have been in a corrupt range of the log.
+    /// Reports messages that are known only from a gap in the queue offsets. They must have been in
+    /// a corrupt range of the log.
     fn report_offset_gap(
         &mut self,
         queue: &mut QueueBeforeAndAfterRecovery<'s>,
@@ -685,14 +702,16 @@ impl<'s> LossFinder<'_, 's> {
         let Some((last, end)) = last_known else {
             return Ok(());
         };
-        // If the corrupt ranges are too small to hold the skipped queue offsets, no message is missing: the stored queue offset is corrupt.
+        // If the corrupt ranges are too small to hold the skipped queue offsets, no message is
+        // missing: the stored queue offset is corrupt.
         let capacity =
             self.corrupt.bytes_between(end.max(self.log_start), place) / records::MIN_RECORD_SIZE;
         let missing = last.saturating_add(1)..offset;
         if missing.is_empty() || missing.end.saturating_sub(missing.start) > capacity {
             return Ok(());
         }
-        // Find the recovered entries by log offset, because a recovery that skips a message shifts all later entries down by one.
+        // Find the recovered entries by log offset, because a recovery that skips a message shifts
+        // all later entries down by one.
         let after = queue.ready.number_of(place)?.unwrap_or(missing.end);
         let mut number = after.saturating_sub(missing.end.saturating_sub(missing.start));
         for offset in missing {
@@ -725,8 +744,8 @@ impl<'s> LossFinder<'_, 's> {
     }
 }
 
-/// Returns true if a filler begins where `record` ends. Zeros in the record's last properties then belong to the damage that an earlier
-/// repair bridged, and are no new loss.
+/// Returns true if a filler begins where `record` ends. Zeros in the record's last properties then
+/// belong to the damage that an earlier repair bridged, and are no new loss.
 fn is_followed_by_filler(original: &Store, record: &Record<'_>) -> Result<bool, ReadError> {
     let Location { file, offset, .. } = &record.place;
     let Some(data) = original.get(file) else {

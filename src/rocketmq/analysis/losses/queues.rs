@@ -1,8 +1,9 @@
 //! Identifies the queue and the queue offset of each record in the log.
 //!
-//! No checksum covers a record's topic, queue id and queue offset. Usually the record is simply the next message of its queue. If it is
-//! not, it needs other evidence: a queue entry that points to it, or a corrupt range before it that is large enough for the messages in
-//! between. Without such evidence one of the three fields is corrupt, and the other two are used to identify the queue.
+//! No checksum covers a record's topic, queue id and queue offset. Usually the record is simply the
+//! next message of its queue. If it is not, it needs other evidence: a queue entry that points to
+//! it, or a corrupt range before it that is large enough for the messages in between. Without such
+//! evidence one of the three fields is corrupt, and the other two are used to identify the queue.
 
 use super::corrupt_ranges::CorruptRanges;
 use super::entry_index::QueueEntryLookup;
@@ -49,8 +50,8 @@ pub struct ConsecutiveMessages {
     pub end: i64,
 }
 
-/// The highest commit log offset that any queue points to, and the highest among the other queues. Together they give the highest offset
-/// with any one queue excluded.
+/// The highest commit log offset that any queue points to, and the highest among the other queues.
+/// Together they give the highest offset with any one queue excluded.
 pub struct TwoHighestLogOffsets {
     queue: Option<usize>,
     end: i64,
@@ -69,7 +70,8 @@ impl TwoHighestLogOffsets {
 }
 
 impl<'s> RecordQueueResolver<'s> {
-    /// Creates an empty set. `files` is the total number of queue files, which determines the size of the read buffers.
+    /// Creates an empty set. `files` is the total number of queue files, which determines the size
+    /// of the read buffers.
     pub fn with_files(files: usize) -> Self {
         Self {
             queues: Vec::new(),
@@ -79,12 +81,14 @@ impl<'s> RecordQueueResolver<'s> {
         }
     }
 
-    /// Marks the queues added so far as those of the input store. Must be called before any other queue is added.
+    /// Marks the queues added so far as those of the input store. Must be called before any other
+    /// queue is added.
     pub fn mark_existing_queues_as_input(&mut self) {
         self.input_queues = self.queues.len();
     }
 
-    /// Drops the entries that point before the log offset `offset` from every queue; see [`QueueEntryLookup::forget_before`].
+    /// Drops the entries that point before the log offset `offset` from every queue; see
+    /// [`QueueEntryLookup::forget_before`].
     pub fn forget_entries_before(&mut self, offset: i64) -> Result<(), ReadError> {
         self.queues.iter_mut().try_for_each(|queue| {
             queue.original.forget_before(offset)?;
@@ -157,8 +161,9 @@ impl<'s> RecordQueueResolver<'s> {
         no
     }
 
-    /// Returns the queue that a record belongs to and its queue offset. Returns `None` if the record is a stale copy of an earlier message,
-    /// or if nothing identifies its queue. `log_start` is the offset of the first log file.
+    /// Returns the queue that a record belongs to and its queue offset. Returns `None` if the
+    /// record is a stale copy of an earlier message, or if nothing identifies its queue.
+    /// `log_start` is the offset of the first log file.
     pub fn identify_queue_of_record(
         &mut self,
         record: &Record<'_>,
@@ -180,7 +185,8 @@ impl<'s> RecordQueueResolver<'s> {
         let topic = record.topic.map(message::decode_text).unwrap_or_default();
         let claimed = self.find_queue_index(&topic, stored.queue_id);
         if record.has_valid_lengths && !record.belongs_in_queue() {
-            // A prepared or rolled-back message is in no queue. If a queue entry points to this record anyway, its `sysFlag` is damaged.
+            // A prepared or rolled-back message is in no queue. If a queue entry points to this
+            // record anyway, its `sysFlag` is damaged.
             let unit = self.entry_pointing_to(record, &topic, claimed)?;
             return Ok(unit
                 .filter(|(agree, ..)| *agree >= 2)
@@ -188,7 +194,8 @@ impl<'s> RecordQueueResolver<'s> {
         }
         let last = claimed.and_then(|no| self.queues.get(no)?.runs.last());
         let last = last.map(|last| (last.offsets.end, last.end));
-        // Before a queue's first record, the next offset is 0 if the log begins at 0, and unknown otherwise.
+        // Before a queue's first record, the next offset is 0 if the log begins at 0, and unknown
+        // otherwise.
         let (next, end) = last.or((log_start == 0).then_some((0, 0))).unzip();
         let corrupt_bytes = corrupt.bytes_between(end.unwrap_or(0), record.offset);
         if last.is_some() && next == Some(offset) && corrupt_bytes == 0 {
@@ -197,8 +204,8 @@ impl<'s> RecordQueueResolver<'s> {
         let unit = self.entry_pointing_to(record, &topic, claimed)?;
         let is_valid_queue =
             !topic.is_empty() && (claimed.is_some() || is_queue_id(stored.queue_id));
-        // A corrupt entry of another queue can point to this record by accident. Ignore such an entry if the record has the next offset of
-        // the queue that its header names.
+        // A corrupt entry of another queue can point to this record by accident. Ignore such an
+        // entry if the record has the next offset of the queue that its header names.
         let is_next = claimed.is_some() && next == Some(offset);
         let is_convincing = |no: usize, agree: u32| agree >= 2 && (!is_next || claimed == Some(no));
         if let Some((_, no, offset)) = unit.filter(|(agree, no, _)| is_convincing(*no, *agree)) {
@@ -233,15 +240,17 @@ impl<'s> RecordQueueResolver<'s> {
         Ok(next.map(|next| (self.index_or_create(&topic, stored.queue_id), next)))
     }
 
-    /// Finds the entry of the input queues that points to a record. If several do, the entry that best matches the record's topic, queue id
-    /// and queue offset wins. Returns the number of matching fields, the index of the queue and the queue offset.
+    /// Finds the entry of the input queues that points to a record. If several do, the entry that
+    /// best matches the record's topic, queue id and queue offset wins. Returns the number of
+    /// matching fields, the index of the queue and the queue offset.
     fn entry_pointing_to(
         &mut self,
         record: &Record<'_>,
         topic: &str,
         claimed: Option<usize>,
     ) -> Result<Option<(u32, usize, i64)>, ReadError> {
-        // Usually the record's own queue has the entry, which avoids searching thousands of other queues.
+        // Usually the record's own queue has the entry, which avoids searching thousands of other
+        // queues.
         if let Some(no) = claimed
             && let Some(queue) = self.queues.get_mut(no)
             && let Some((agree @ 3, offset)) = queue.count_fields_matching_entry(record, topic)?
@@ -259,9 +268,10 @@ impl<'s> RecordQueueResolver<'s> {
         Ok(best)
     }
 
-    /// Returns the queue in which this record would be the next message, or `None` if no single queue fits best. The queue offset and the
-    /// topic must match. If no queue has the record's topic, the queue id must match instead. If the topic is unreadable, the queue offset
-    /// may skip as many messages as the corrupt ranges can hold.
+    /// Returns the queue in which this record would be the next message, or `None` if no single
+    /// queue fits best. The queue offset and the topic must match. If no queue has the record's
+    /// topic, the queue id must match instead. If the topic is unreadable, the queue offset may
+    /// skip as many messages as the corrupt ranges can hold.
     fn queue_expecting_record(
         &self,
         record: &Record<'_>,
@@ -297,8 +307,8 @@ impl<'s> RecordQueueResolver<'s> {
 }
 
 impl QueueBeforeAndAfterRecovery<'_> {
-    /// Looks for this queue's input entry that points to the record. Returns how many of the record's topic, queue id and queue offset
-    /// match that entry, and the entry's queue offset.
+    /// Looks for this queue's input entry that points to the record. Returns how many of the
+    /// record's topic, queue id and queue offset match that entry, and the entry's queue offset.
     fn count_fields_matching_entry(
         &mut self,
         record: &Record<'_>,
@@ -319,7 +329,8 @@ impl QueueBeforeAndAfterRecovery<'_> {
         )))
     }
 
-    /// Marks the recovered entry `number` as verified if its size field equals `size`, the size of the valid message that it points to.
+    /// Marks the recovered entry `number` as verified if its size field equals `size`, the size of
+    /// the valid message that it points to.
     pub fn verify_entry(&mut self, number: i64, size: i64) -> Result<(), ReadError> {
         let unit = self.ready.entry(number)?;
         if unit.is_none_or(|unit| i64::from(unit.size) != size) {
@@ -333,7 +344,8 @@ impl QueueBeforeAndAfterRecovery<'_> {
         Ok(())
     }
 
-    /// Returns the numbers of the recovered queue entries that are not yet known to point to a valid message of the right size.
+    /// Returns the numbers of the recovered queue entries that are not yet known to point to a
+    /// valid message of the right size.
     pub fn unverified_entries(&mut self) -> Vec<Range<i64>> {
         self.verified.sort_unstable_by_key(|run| run.start);
         let mut others = Vec::new();
@@ -350,8 +362,9 @@ impl QueueBeforeAndAfterRecovery<'_> {
         others
     }
 
-    /// Returns the queue offset of the last identified message minus the position of its entry in the queue. The two differ if an earlier
-    /// recovery skipped a message, because all later entries then move down by one.
+    /// Returns the queue offset of the last identified message minus the position of its entry in
+    /// the queue. The two differ if an earlier recovery skipped a message, because all later
+    /// entries then move down by one.
     fn queue_offset_minus_entry_number(&mut self) -> Result<i64, ReadError> {
         let Some(last) = self.runs.last().cloned() else {
             return Ok(0);
@@ -361,8 +374,8 @@ impl QueueBeforeAndAfterRecovery<'_> {
         Ok(number.map_or(0, |number| offset.saturating_sub(number)))
     }
 
-    /// Returns the numbers of the input queue's entries between the surviving messages `before` and `next`. Also returns the amount to add
-    /// to an entry number to get its queue offset.
+    /// Returns the numbers of the input queue's entries between the surviving messages `before` and
+    /// `next`. Also returns the amount to add to an entry number to get its queue offset.
     pub fn numbers_between(
         &mut self,
         before: Option<&ConsecutiveMessages>,
@@ -383,7 +396,8 @@ impl QueueBeforeAndAfterRecovery<'_> {
         Ok((numbers, shift))
     }
 
-    /// Records that the log has the message at a queue offset. Returns false if that offset is already recorded.
+    /// Records that the log has the message at a queue offset. Returns false if that offset is
+    /// already recorded.
     pub fn add_message(&mut self, offset: i64, record: &Record<'_>) -> bool {
         let at = self
             .runs

@@ -1,10 +1,12 @@
 //! Reads the commit log from front to back, as records and the corrupt ranges between them.
 //!
-//! Recovery stops at the first invalid record, but this reader continues after it. Bytes count as a record if all of these hold:
+//! Recovery stops at the first invalid record, but this reader continues after it. Bytes count as a
+//! record if all of these hold:
 //!
 //! 1. They have a message's magic code.
 //! 2. They begin where the previous record ends, or their `physicalOffset` is their real offset.
-//! 3. Their size field is plausible: the field lengths add up to it, or other evidence supports it (see [`is_plausible_size`]).
+//! 3. Their size field is plausible: the field lengths add up to it, or other evidence supports it
+//!    (see [`is_plausible_size`]).
 //!
 //! The contents of such a record may still be damaged.
 
@@ -27,13 +29,15 @@ use std::ops::Range;
 
 /// The size of a record with no body, topic or properties.
 pub const MIN_RECORD_SIZE: i64 = 91;
-/// A record that claims to be larger than this is treated as corrupt. By default the broker accepts messages of up to 4 MiB.
+/// A record that claims to be larger than this is treated as corrupt. By default the broker accepts
+/// messages of up to 4 MiB.
 const MAX_RECORD_SIZE: u64 = 64 << 20;
 
 /// One item that a scan of the log yields.
 pub enum ScanItem<'r> {
     Record(Record<'r>),
-    /// A log range without a record: corrupt bytes, a missing file, unwritten space, or everything after the last file.
+    /// A log range without a record: corrupt bytes, a missing file, unwritten space, or everything
+    /// after the last file.
     Corrupt(Range<i64>),
 }
 
@@ -54,9 +58,11 @@ pub struct Record<'r> {
     pub has_valid_lengths: bool,
     /// True if the body is the one that was originally stored.
     pub has_intact_body: bool,
-    /// True if both hosts have a valid port. A client fails to decode a message with an invalid one.
+    /// True if both hosts have a valid port. A client fails to decode a message with an invalid
+    /// one.
     pub has_valid_ports: bool,
-    /// The checksum of the original body: computed if the body is intact, and otherwise the stored value.
+    /// The checksum of the original body: computed if the body is intact, and otherwise the stored
+    /// value.
     pub body_crc: u32,
 }
 
@@ -105,7 +111,8 @@ impl<'r> Record<'r> {
         self.topic == Some(topic.as_bytes())
     }
 
-    /// Returns true if zeros have overwritten a property that identifies or routes the message, such as `KEYS` or `REAL_TOPIC`.
+    /// Returns true if zeros have overwritten a property that identifies or routes the message,
+    /// such as `KEYS` or `REAL_TOPIC`.
     ///
     /// The body checksum does not cover the properties, so recovery accepts such a record.
     pub(crate) fn has_zeroed_key_properties(&self) -> bool {
@@ -123,7 +130,8 @@ impl<'r> Record<'r> {
         })
     }
 
-    /// Returns true if the record belongs in a consume queue. Prepared and rolled-back transactions do not, and have no queue offset.
+    /// Returns true if the record belongs in a consume queue. Prepared and rolled-back transactions
+    /// do not, and have no queue offset.
     pub fn belongs_in_queue(&self) -> bool {
         let transaction = message::transaction(self.stored.sys_flag);
         matches!(transaction, Transaction::None | Transaction::Commit)
@@ -146,9 +154,11 @@ pub struct StoredHeaderFields {
 pub enum RecordDetail {
     /// The visitor needs [`Record::bytes`].
     Bytes,
-    /// The visitor needs every field except [`Record::bytes`], so the summaries of intact records are enough.
+    /// The visitor needs every field except [`Record::bytes`], so the summaries of intact records
+    /// are enough.
     Fields,
-    /// The visitor needs the bytes of op records, and of the records that recovery may reject with this `forceVerifyPropCRC`.
+    /// The visitor needs the bytes of op records, and of the records that recovery may reject with
+    /// this `forceVerifyPropCRC`.
     BytesForRepair { with_property_crc: bool },
 }
 
@@ -247,7 +257,8 @@ fn scan_file(
     let mut summaries =
         (needs != RecordDetail::Bytes).then(|| RecordSummaries::of(&**file, 0..size));
     while at.saturating_add(8) <= size {
-        // Do not use a summary right after a corrupt range. A record there is accepted only if its `physicalOffset` field is correct.
+        // Do not use a summary right after a corrupt range. A record there is accepted only if its
+        // `physicalOffset` field is correct.
         if let Some(summaries) = summaries.as_mut()
             && corrupt_from.is_none()
             && let Some(summary) = summaries.at(at)
@@ -335,7 +346,8 @@ fn probe_record<'w>(
     let Some(version) = MessageVersion::from_magic(frame.magic) else {
         return Ok(RecordProbeResult::Nothing);
     };
-    // Also read the next record's size and magic code, which show whether this record's size is right.
+    // Also read the next record's size and magic code, which show whether this record's size is
+    // right.
     let mut want = size.saturating_add(8);
     loop {
         let bytes = window.bytes_at(candidate.at, usize_of(want))?;
@@ -373,8 +385,9 @@ fn probe_record<'w>(
     })
 }
 
-/// Returns true if a record's size field is plausible although the field lengths do not add up to that size. `is_expected` is true if the
-/// record directly follows the previous one and has a correct `physicalOffset`.
+/// Returns true if a record's size field is plausible although the field lengths do not add up to
+/// that size. `is_expected` is true if the record directly follows the previous one and has a
+/// correct `physicalOffset`.
 fn is_plausible_size(
     bytes: &[u8],
     left: u64,
@@ -391,8 +404,9 @@ fn is_plausible_size(
         MessageVersion::is_message(frame.magic) || frame.magic == message::BLANK_MAGIC
     };
     let is_nothing = |frame: Frame| frame.magic == 0 && frame.total_size == 0;
-    // The size field must be the corrupt one if the other fields end exactly where another record or unwritten space begins. In the case of
-    // unwritten space, the body and the properties must also be intact.
+    // The size field must be the corrupt one if the other fields end exactly where another record
+    // or unwritten space begins. In the case of unwritten space, the body and the properties must
+    // also be intact.
     let ends_elsewhere = sum.and_then(frame_at).is_some_and(|frame| {
         begins(frame)
             || (is_nothing(frame)
@@ -419,7 +433,8 @@ struct DecodedParts<'w> {
     sum: Option<u64>,
 }
 
-/// Decodes as much of a record as possible. The error is the number of bytes that the caller must provide.
+/// Decodes as much of a record as possible. The error is the number of bytes that the caller must
+/// provide.
 #[inline(always)]
 fn decode_parts(
     bytes: &[u8],
@@ -510,11 +525,12 @@ fn intact_body_crc(
     if let Some((body, after)) = body_at(record, host_lengths) {
         let computed = rocketmq_crc32(body);
         let is_intact = if body.is_empty() {
-            // Zeroed bytes also look like an empty body with checksum 0, so also require valid lengths or a non-zero byte after the body.
+            // Zeroed bytes also look like an empty body with checksum 0, so also require valid
+            // lengths or a non-zero byte after the body.
             stored.body_crc == 0 && (has_valid_lengths || after.iter().any(|byte| *byte != 0))
         } else {
-            // If the queue id is damaged, accept a checksum mismatch: the checksum is stored just before the queue id and was probably
-            // overwritten too.
+            // If the queue id is damaged, accept a checksum mismatch: the checksum is stored just
+            // before the queue id and was probably overwritten too.
             checksums_nearly_match(stored.body_crc, computed)
                 || (has_valid_lengths && !is_queue_id(stored.queue_id))
         };
@@ -525,7 +541,8 @@ fn intact_body_crc(
     if has_valid_lengths {
         return None;
     }
-    // A corrupt `sysFlag` gives wrong host lengths and so a wrong body position. Try all combinations of IPv4 and IPv6.
+    // A corrupt `sysFlag` gives wrong host lengths and so a wrong body position. Try all
+    // combinations of IPv4 and IPv6.
     let hosts = [(8, 8), (20, 8), (8, 20), (20, 20)];
     hosts.into_iter().find_map(|hosts| {
         let (body, _) = body_at(record, hosts)?;
@@ -544,18 +561,21 @@ fn body_at(record: &[u8], (born, store): (i32, i32)) -> Option<(&[u8], &[u8])> {
     rest.split_at_checked(length)
 }
 
-/// Returns true if `id` is a plausible queue id. Ids start at 0, and no real topic has 32,768 queues.
+/// Returns true if `id` is a plausible queue id. Ids start at 0, and no real topic has 32,768
+/// queues.
 pub fn is_queue_id(id: i32) -> bool {
     (0..1 << 15).contains(&id)
 }
 
-/// Returns true if `bytes` are not empty and contain no zero byte. Zeros in a text field indicate unwritten space.
+/// Returns true if `bytes` are not empty and contain no zero byte. Zeros in a text field indicate
+/// unwritten space.
 fn is_nonempty_without_zeros(bytes: &[u8]) -> bool {
     !bytes.is_empty() && !bytes.contains(&0)
 }
 
-/// Returns true if two checksums differ in at most one bit. In that case the body is intact and the stored checksum has a flipped bit,
-/// because a change to the body would alter many bits of the checksum.
+/// Returns true if two checksums differ in at most one bit. In that case the body is intact and the
+/// stored checksum has a flipped bit, because a change to the body would alter many bits of the
+/// checksum.
 pub fn checksums_nearly_match(stored: u32, computed: u32) -> bool {
     (stored ^ computed).count_ones() <= 1
 }

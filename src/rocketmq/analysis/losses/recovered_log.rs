@@ -1,5 +1,5 @@
-//! Reads the commit log as it is after recovery. If recovery ran on an edited copy, a message that is damaged in the input may be
-//! restored, or replaced by other bytes.
+//! Reads the commit log as it is after recovery. If recovery ran on an edited copy, a message that
+//! is damaged in the input may be restored, or replaced by other bytes.
 
 use super::records::{self, Record};
 use crate::decode::num::pos_of;
@@ -28,7 +28,8 @@ struct RecoveredFile<'s> {
 }
 
 impl RecoveredFile<'_> {
-    /// Returns true if no write has touched an input record. The extent of a record with wrong lengths is uncertain.
+    /// Returns true if no write has touched an input record. The extent of a record with wrong
+    /// lengths is uncertain.
     fn is_unmodified_at(&self, record: &Record<'_>) -> bool {
         let Location { offset, length, .. } = record.place;
         let is_same =
@@ -63,7 +64,8 @@ impl<'s> RecoveredLog<'s> {
         }
     }
 
-    /// Returns true if the recovered log has the original body of an input record at the same offset.
+    /// Returns true if the recovered log has the original body of an input record at the same
+    /// offset.
     pub fn has_original_body(&mut self, record: &Record<'_>) -> Result<bool, ReadError> {
         let Some(which) = self.file_at(record.offset) else {
             return Ok(false);
@@ -82,7 +84,8 @@ impl<'s> RecoveredLog<'s> {
         })
     }
 
-    /// Returns true if a repair has restored the properties of an input record, in which zeros had overwritten them.
+    /// Returns true if a repair has restored the properties of an input record, in which zeros had
+    /// overwritten them.
     pub fn has_restored_properties(&mut self, record: &Record<'_>) -> Result<bool, ReadError> {
         let Some(which) = self.file_at(record.offset) else {
             return Ok(false);
@@ -94,12 +97,13 @@ impl<'s> RecoveredLog<'s> {
         })
     }
 
-    /// Returns true if a client can decode the bytes that a queue entry points to. The lengths and ports must be valid, and a compressed
-    /// body must be intact.
+    /// Returns true if a client can decode the bytes that a queue entry points to. The lengths and
+    /// ports must be valid, and a compressed body must be intact.
     pub fn is_decodable(&mut self, unit: Unit) -> Result<bool, ReadError> {
         let (which, offset) = match (self.file_at(unit.offset), self.files.first()) {
             (Some(which), _) => (which, unit.offset),
-            // If the file at offset 0 is missing, the broker uses the first file that exists (`findMappedFileByOffset`).
+            // If the file at offset 0 is missing, the broker uses the first file that exists
+            // (`findMappedFileByOffset`).
             (None, Some(first)) if unit.offset == 0 => (0, first.start),
             // For any other missing file the broker returns nothing, so there is nothing to decode.
             _ => return Ok(true),
@@ -112,7 +116,8 @@ impl<'s> RecoveredLog<'s> {
         })
     }
 
-    /// Returns true if a queue entry points to a filler: a record that a repair wrote in place of a destroyed message.
+    /// Returns true if a queue entry points to a filler: a record that a repair wrote in place of a
+    /// destroyed message.
     pub fn is_filler(&mut self, unit: Unit) -> Result<bool, ReadError> {
         match self.file_at(unit.offset) {
             Some(which) => self.record_satisfies(which, unit.offset, |recovered| {
@@ -122,7 +127,8 @@ impl<'s> RecoveredLog<'s> {
         }
     }
 
-    /// Returns true if a repair has restored the message with this queue and queue offset at the log offset `offset`.
+    /// Returns true if a repair has restored the message with this queue and queue offset at the
+    /// log offset `offset`.
     pub fn has_restored_message(
         &mut self,
         queue: &QueueKey,
@@ -162,7 +168,8 @@ impl<'s> RecoveredLog<'s> {
                 .get(*which)
                 .is_some_and(|file| pos_of(offset.saturating_sub(file.start)) < file.data.size())
         };
-        // Log files overlap if one has the wrong name. The broker then uses the first file that contains the offset.
+        // Log files overlap if one has the wrong name. The broker then uses the first file that
+        // contains the offset.
         (0..after).rev().take_while(holds).last()
     }
 

@@ -16,7 +16,8 @@ use crate::rocketmq::startup::record::check_message::{
 use crate::store::{ReadError, ReadWindow};
 use std::ops::Range;
 
-/// The maximum number of entries that are classified in one queue. Any further ones are only counted.
+/// The maximum number of entries that are classified in one queue. Any further ones are only
+/// counted.
 const MAX_CLASSIFIED_ENTRIES: u64 = 1000;
 
 /// The state that the search for unmatched entries carries from one queue file to the next.
@@ -78,7 +79,8 @@ impl CheckedQueue<'_> {
         Ok(())
     }
 
-    /// Reports the unmatched entries at the queue offsets `numbers`. Entries whose messages retention has deleted are returned instead.
+    /// Reports the unmatched entries at the queue offsets `numbers`. Entries whose messages
+    /// retention has deleted are returned instead.
     fn classify_entries(
         &mut self,
         context: &CheckContext<'_>,
@@ -184,7 +186,8 @@ impl CheckedQueue<'_> {
         Ok(())
     }
 
-    /// Compares an entry with the message that it points to. If they disagree, returns the finding's id and the message's own value.
+    /// Compares an entry with the message that it points to. If they disagree, returns the
+    /// finding's id and the message's own value.
     fn describe_mismatch(
         &self,
         number: i64,

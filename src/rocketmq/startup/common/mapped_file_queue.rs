@@ -1,6 +1,8 @@
-//! `MappedFileQueue`: a sequence of equally sized files named by their start offsets. It underlies the commit log and each consume queue.
+//! `MappedFileQueue`: a sequence of equally sized files named by their start offsets. It underlies
+//! the commit log and each consume queue.
 //!
-//! Offsets are mapped to files by file name, as in the broker, so a missing or misnamed file has the same effects here.
+//! Offsets are mapped to files by file name, as in the broker, so a missing or misnamed file has
+//! the same effects here.
 
 use crate::decode::num::{java_div, java_int, java_rem};
 use crate::store::overlay::FileNo;
@@ -12,15 +14,16 @@ pub const OFF_MAP: usize = usize::MAX;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MappedFile {
     pub file: FileNo,
-    /// The file's index among the files in the diagram of the store, or [`OFF_MAP`] if it is not shown.
+    /// The file's index among the files in the diagram of the store, or [`OFF_MAP`] if it is not
+    /// shown.
     pub on_map: usize,
     pub name: String,
     /// `fileFromOffset`: the start offset, parsed from the file name.
     pub from: i64,
     pub wrote: i32,
     pub flushed: i32,
-    /// True if this file was created as the first file of an empty queue. The broker pads the front of that file with blank entries, up to
-    /// the first message's queue offset.
+    /// True if this file was created as the first file of an empty queue. The broker pads the front
+    /// of that file with blank entries, up to the first message's queue offset.
     pub first_in_queue: bool,
 }
 
@@ -60,7 +63,8 @@ impl MappedFileQueue {
         }
     }
 
-    /// Adds a file that exists on disk. As in the broker's `load`, its write position starts at the end of the file.
+    /// Adds a file that exists on disk. As in the broker's `load`, its write position starts at the
+    /// end of the file.
     pub fn add_loaded(&mut self, file: FileNo, on_map: usize, name: &str, from: i64) {
         self.files.push(MappedFile {
             file,
@@ -73,13 +77,14 @@ impl MappedFileQueue {
         });
     }
 
-    /// Returns the position of an offset within its file. The broker uses the remainder by the file size, regardless of the file's name.
+    /// Returns the position of an offset within its file. The broker uses the remainder by the file
+    /// size, regardless of the file's name.
     pub fn position_of(&self, offset: i64) -> i32 {
         java_int(java_rem(offset, i64::from(self.file_size)))
     }
 
-    /// Truncates each file that contains `offset` by moving its write position back to that offset, and returns the changes (first half of
-    /// `truncateDirtyFiles`).
+    /// Truncates each file that contains `offset` by moving its write position back to that offset,
+    /// and returns the changes (first half of `truncateDirtyFiles`).
     pub fn rewind_write_position_to(&mut self, offset: i64) -> Vec<WritePositionChange> {
         let size = self.file_size;
         let position = self.position_of(offset);
@@ -97,7 +102,8 @@ impl MappedFileQueue {
         moved
     }
 
-    /// Removes and returns the files that start after `offset` (second half of `truncateDirtyFiles`).
+    /// Removes and returns the files that start after `offset` (second half of
+    /// `truncateDirtyFiles`).
     pub fn take_files_after(&mut self, offset: i64) -> Vec<MappedFile> {
         let size = self.file_size;
         let (kept, gone) = std::mem::take(&mut self.files)
@@ -133,8 +139,9 @@ impl MappedFileQueue {
         self.files.windows(2).all(follows)
     }
 
-    /// Returns the file that contains an offset (`findMappedFileByOffset`). If no file does, `first_if_none` selects the first file. Like
-    /// the broker, this tries the index computed from the offset before it searches all files.
+    /// Returns the file that contains an offset (`findMappedFileByOffset`). If no file does,
+    /// `first_if_none` selects the first file. Like the broker, this tries the index computed from
+    /// the offset before it searches all files.
     pub fn find(&self, offset: i64, first_if_none: bool) -> Option<&MappedFile> {
         let (first, last) = (self.files.first()?, self.files.last()?);
         let size = i64::from(self.file_size);
@@ -153,13 +160,15 @@ impl MappedFileQueue {
         first_if_none.then_some(first)
     }
 
-    /// Returns true if the offset is before the write position of the file that contains it. Returns false if that file is missing.
+    /// Returns true if the offset is before the write position of the file that contains it.
+    /// Returns false if that file is missing.
     pub fn is_written_at(&self, offset: i64) -> bool {
         let file = self.find(offset, false);
         file.is_some_and(|file| offset.wrapping_sub(file.from) < i64::from(file.wrote))
     }
 
-    /// Returns the start offset of the file that must be created before the next append, if any (`getLastMappedFile(startOffset, true)`).
+    /// Returns the start offset of the file that must be created before the next append, if any
+    /// (`getLastMappedFile(startOffset, true)`).
     pub fn new_file_for(&self, start_offset: i64) -> Option<i64> {
         let size = i64::from(self.file_size);
         match self.files.last() {
@@ -169,7 +178,8 @@ impl MappedFileQueue {
         }
     }
 
-    /// Returns the start offset of the file after the one that contains `offset` (`CommitLog#rollNextFile`).
+    /// Returns the start offset of the file after the one that contains `offset`
+    /// (`CommitLog#rollNextFile`).
     pub fn next_file_offset(&self, offset: i64) -> i64 {
         let size = i64::from(self.file_size);
         offset

@@ -1,4 +1,5 @@
-//! State that all phases of startup share: file sequences, collected observations and the simulated broker log.
+//! State that all phases of startup share: file sequences, collected observations and the simulated
+//! broker log.
 //!
 //! A module may import only those above it in this table.
 //!

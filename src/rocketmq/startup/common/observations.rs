@@ -1,4 +1,5 @@
-//! Observations collected during a simulated startup. The analysis needs them but cannot derive them from the resulting files.
+//! Observations collected during a simulated startup. The analysis needs them but cannot derive
+//! them from the resulting files.
 
 use crate::contents::consumer_offsets::LogEnds;
 use crate::facts;
@@ -21,21 +22,25 @@ pub(crate) struct StartupObservations {
     pub last_exit_ok: Option<bool>,
     pub checkpoint_before: Option<(u64, Checkpoint)>,
     pub queues_max: i64,
-    /// `dispatchFromPhyOffset`: the highest log offset that any consume queue reaches, or the end of the queues' RocksDB copy if that is
-    /// lower.
+    /// `dispatchFromPhyOffset`: the highest log offset that any consume queue reaches, or the end
+    /// of the queues' RocksDB copy if that is lower.
     pub dispatch_from: i64,
     pub dispatched: DispatchCounts,
     pub reput_from_at_start: Option<i64>,
     pub reput_from: Option<i64>,
-    /// For a controller-mode node: the offset that dispatch had reached and the end of the log, just before the node became master.
+    /// For a controller-mode node: the offset that dispatch had reached and the end of the log,
+    /// just before the node became master.
     pub waited_from: Option<(i64, i64)>,
-    /// `dispatchBehindBytes` (5.x): how many commit log bytes are still undispatched at the end of startup.
+    /// `dispatchBehindBytes` (5.x): how many commit log bytes are still undispatched at the end of
+    /// startup.
     pub reput_behind: i64,
-    /// Delayed messages whose queue entries were rebuilt without a due time, so that the broker delivers them immediately.
+    /// Delayed messages whose queue entries were rebuilt without a due time, so that the broker
+    /// delivers them immediately.
     pub due_at_once: AffectedMessages,
     /// True if `delayOffset.json` exists but neither it nor its backup is usable.
     pub delay_offsets_lost: bool,
-    /// The minimum and maximum queue offsets of the topic for scheduled messages (`rmq_sys_wheel_timer`) after `load()`.
+    /// The minimum and maximum queue offsets of the topic for scheduled messages
+    /// (`rmq_sys_wheel_timer`) after `load()`.
     pub timer_queue: Option<LogEnds>,
     pub abort_after: bool,
     pub findings: Vec<Finding>,
@@ -45,7 +50,8 @@ pub(crate) struct StartupObservations {
 }
 
 impl StartupObservations {
-    /// Records a new value of a tracked offset or timestamp, such as `processOffset`. The value from before the first update is kept too.
+    /// Records a new value of a tracked offset or timestamp, such as `processOffset`. The value
+    /// from before the first update is kept too.
     pub fn update_tracked_value(&mut self, mark: &Mark, from: Option<i64>, to: Option<i64>) {
         let moved = self.marks.entry(mark.clone()).or_insert(BeforeAfter {
             before: from,
@@ -54,12 +60,14 @@ impl StartupObservations {
         moved.after = to;
     }
 
-    /// Returns the initial and current value of each tracked offset or timestamp, such as `processOffset`.
+    /// Returns the initial and current value of each tracked offset or timestamp, such as
+    /// `processOffset`.
     pub fn marks(&self) -> BTreeMap<Mark, BeforeAfter> {
         self.marks.clone()
     }
 
-    /// Counts all messages dispatched from now on under the broker's `start()` phase instead of its `load()` phase.
+    /// Counts all messages dispatched from now on under the broker's `start()` phase instead of its
+    /// `load()` phase.
     pub fn count_dispatches_under_start(&mut self) {
         self.dispatched.started = true;
     }
@@ -74,7 +82,8 @@ pub(crate) struct DispatchCounts {
 }
 
 impl DispatchCounts {
-    /// Counts the dispatched message at log offset `offset` under the current phase, `load()` or `start()`.
+    /// Counts the dispatched message at log offset `offset` under the current phase, `load()` or
+    /// `start()`.
     pub fn count(&mut self, offset: i64) {
         let count = if self.started {
             &mut self.start
@@ -108,7 +117,8 @@ impl Default for PhaseDispatchStats {
 }
 
 impl PhaseDispatchStats {
-    /// Returns the count as JSON, in the format of the state dumps that the tests take from real brokers.
+    /// Returns the count as JSON, in the format of the state dumps that the tests take from real
+    /// brokers.
     pub fn to_json(self) -> Value {
         json!({"messages": self.messages, "firstPhyOffset": self.first, "lastPhyOffset": self.last})
     }
@@ -147,8 +157,8 @@ impl AffectedMessages {
     }
 }
 
-/// An order-independent digest of a set of queue entries: their count and the sum of their hashes. Two sets can be compared by their
-/// digests without keeping the entries in memory.
+/// An order-independent digest of a set of queue entries: their count and the sum of their hashes.
+/// Two sets can be compared by their digests without keeping the entries in memory.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct QueueEntryDigest {
     count: u64,
@@ -179,7 +189,8 @@ impl QueueEntryDigest {
         self.sum = self.sum.wrapping_add(other.sum);
     }
 
-    /// Adds the consume queue entry that a message should have, according to its own queue offset and physical offset fields.
+    /// Adds the consume queue entry that a message should have, according to its own queue offset
+    /// and physical offset fields.
     #[inline]
     pub fn add_message(&mut self, request: &DispatchRequest, texts: &[u8]) {
         let queue = Self::queue_hash(request.topic_bytes(texts), request.queue_id);

@@ -1,7 +1,7 @@
 //! Verifies and rebuilds DLedger's entry index, which is unrelated to the message key index.
 //!
-//! The index has a 32-byte record (unit) per log entry; the unit of entry n is at byte n × 32 of a sequence of files. All units from the
-//! first wrong one onwards are rebuilt.
+//! The index has a 32-byte record (unit) per log entry; the unit of entry n is at byte n × 32 of a
+//! sequence of files. All units from the first wrong one onwards are rebuilt.
 
 use crate::decode::num::{pos_of, usize_of};
 use crate::rocketmq::format::dledger::{self, EntryHeader, UNIT};
@@ -17,8 +17,8 @@ pub(crate) struct DLedgerIndex<'s> {
     pub files: MappedFileQueue,
     /// The number of the first log entry whose index record had to be rebuilt.
     pub rebuilt_from: Option<i64>,
-    /// A read buffer on the DLedger index file that was last compared with the log. The buffer is never stale, because comparing ends with
-    /// the first write to the index.
+    /// A read buffer on the DLedger index file that was last compared with the log. The buffer is
+    /// never stale, because comparing ends with the first write to the index.
     window: Option<(FileNo, ReadWindow<'s>)>,
 }
 
@@ -38,7 +38,8 @@ impl<'s> DLedgerIndex<'s> {
         }
     }
 
-    /// Returns true if DLedger's index, as it was before recovery, has a record that matches this log entry.
+    /// Returns true if DLedger's index, as it was before recovery, has a record that matches this
+    /// log entry.
     pub fn matches_entry(&mut self, disk: &Overlay, entry: EntryHeader) -> Result<bool, ReadError> {
         let Some((file, at)) = self.locate_index_record(entry.index) else {
             return Ok(false);
@@ -54,7 +55,8 @@ impl<'s> DLedgerIndex<'s> {
         Ok(window.bytes_at(at, unit.len())?.starts_with(&unit))
     }
 
-    /// Verifies or rebuilds the index record (unit) of a valid log entry. Returns false if the entry's number maps to no writable position.
+    /// Verifies or rebuilds the index record (unit) of a valid log entry. Returns false if the
+    /// entry's number maps to no writable position.
     pub fn verify_or_rebuild_record(
         &mut self,
         disk: &mut Overlay,
@@ -67,7 +69,8 @@ impl<'s> DLedgerIndex<'s> {
             }
             self.truncate(disk, entry.index);
             if self.files.max_offset() != offset {
-                // The index files do not reach `offset`, so the broker replaces them all with one file that contains it (`rebuildWithPos`).
+                // The index files do not reach `offset`, so the broker replaces them all with one
+                // file that contains it (`rebuildWithPos`).
                 self.truncate(disk, -1);
                 self.create_file_if_needed(disk, offset);
                 self.truncate(disk, entry.index);

@@ -1,9 +1,12 @@
-//! Recovers a DLedger log (`enableDLegerCommitLog`), reproducing `DLedgerMmapFileStore#load` and `#recover`.
+//! Recovers a DLedger log (`enableDLegerCommitLog`), reproducing `DLedgerMmapFileStore#load` and
+//! `#recover`.
 //!
-//! The procedure is the same after a crash and after a clean shutdown, and it validates entry headers but not the messages in them. This
-//! file finds the end of the log and the committed offset. The submodules handle DLedger's index and the consume queues.
+//! The procedure is the same after a crash and after a clean shutdown, and it validates entry
+//! headers but not the messages in them. This file finds the end of the log and the committed
+//! offset. The submodules handle DLedger's index and the consume queues.
 //!
-//! The other nodes of the group, and a `commitlog/` from before DLedger was enabled, are not simulated.
+//! The other nodes of the group, and a `commitlog/` from before DLedger was enabled, are not
+//! simulated.
 
 mod index;
 mod queues;
@@ -25,7 +28,8 @@ use crate::rocketmq::rules;
 use crate::store::{ReadError, ReadWindow, StorePath};
 use index::DLedgerIndex;
 
-/// DLedger's state, apart from its data files, which serve as the commit log. An entry index of −1 means that there is no such entry.
+/// DLedger's state, apart from its data files, which serve as the commit log. An entry index of −1
+/// means that there is no such entry.
 pub(crate) struct DLedgerState<'s> {
     pub folder: StorePath,
     pub index: DLedgerIndex<'s>,
@@ -46,8 +50,8 @@ enum EntryScanEnd {
 }
 
 impl DLedgerState<'_> {
-    /// Validates the header of the next DLedger entry, and returns the name of the first invalid field. The entry is at log offset
-    /// `offset`, with `left` bytes remaining in its file.
+    /// Validates the header of the next DLedger entry, and returns the name of the first invalid
+    /// field. The entry is at log offset `offset`, with `left` bytes remaining in its file.
     fn first_invalid_field(
         &self,
         entry: EntryHeader,
@@ -71,7 +75,8 @@ impl DLedgerState<'_> {
 }
 
 impl<'s> StartupContext<'s> {
-    /// Returns the DLedger node directory if it holds the store's log and its recovery is simulated for these settings.
+    /// Returns the DLedger node directory if it holds the store's log and its recovery is simulated
+    /// for these settings.
     pub(crate) fn supported_dledger_dir(&self) -> Option<StorePath> {
         let settings = self.settings;
         let is_mixed = settings.has_rocksdb_queues()
@@ -83,7 +88,8 @@ impl<'s> StartupContext<'s> {
             .filter(|_| self.rule_applies(&rules::DLEDGER_FILES, is_supported))
     }
 
-    /// Returns the end of the log (`getMaxPhyOffset`). For a DLedger log this is the end of the committed entries.
+    /// Returns the end of the log (`getMaxPhyOffset`). For a DLedger log this is the end of the
+    /// committed entries.
     pub(crate) fn max_phy_offset(&self) -> i64 {
         match &self.dledger {
             Some(state) if state.committed_pos > 0 => state.committed_pos,
@@ -92,7 +98,8 @@ impl<'s> StartupContext<'s> {
         }
     }
 
-    /// Loads and recovers the DLedger log in `folder`, and then reconciles the consume queues with it.
+    /// Loads and recovers the DLedger log in `folder`, and then reconciles the consume queues with
+    /// it.
     pub(super) fn recover_dledger(
         &mut self,
         folder: StorePath,
@@ -126,7 +133,8 @@ impl<'s> StartupContext<'s> {
         self.reconcile_queues_with_dledger(mode)
     }
 
-    /// Reproduces `MmapFileList#load` and `#checkSelf`. Unlike the commit log, DLedger skips no file and tolerates no gap.
+    /// Reproduces `MmapFileList#load` and `#checkSelf`. Unlike the commit log, DLedger skips no
+    /// file and tolerates no gap.
     fn load_dledger_files(&mut self, dir: &StorePath, size: i32) -> StartupResult<MappedFileQueue> {
         let mut files = MappedFileQueue::new(size);
         for entry in self.store.list(dir).unwrap_or_default() {
@@ -173,8 +181,8 @@ impl<'s> StartupContext<'s> {
         Ok(dledger::parse_entry_header(&mut Cursor::whole(header), &mut ()).ok())
     }
 
-    /// Returns the index of the DLedger data file at which the recovery scan starts. The search goes backwards from the third-last file
-    /// until a file's first entry matches DLedger's index.
+    /// Returns the index of the DLedger data file at which the recovery scan starts. The search
+    /// goes backwards from the third-last file until a file's first entry matches DLedger's index.
     fn dledger_start_file(&mut self, index: &mut DLedgerIndex<'s>) -> StartupResult<usize> {
         let mut at = self.log.files.len().saturating_sub(3);
         while let Some(file) = self.log.files.get(at) {
@@ -232,7 +240,8 @@ impl<'s> StartupContext<'s> {
         Ok(end)
     }
 
-    /// Scans one data file and ensures that each valid entry is indexed. Returns the length of the valid entries and what follows them.
+    /// Scans one data file and ensures that each valid entry is indexed. Returns the length of the
+    /// valid entries and what follows them.
     fn scan_dledger_file(
         &mut self,
         state: &mut DLedgerState<'s>,
@@ -301,7 +310,8 @@ impl<'s> StartupContext<'s> {
         Ok((good, end))
     }
 
-    /// Truncates data and index after the last valid entry. Startup fails if that would delete an entire file other than the last.
+    /// Truncates data and index after the last valid entry. Startup fails if that would delete an
+    /// entire file other than the last.
     fn truncate_dledger(&mut self, state: &mut DLedgerState<'s>, end: i64) -> StartupResult {
         let last = self.log.files.last().map_or(0, |file| file.from);
         let is_far = last.wrapping_sub(end) > i64::from(self.log.file_size);
@@ -311,8 +321,8 @@ impl<'s> StartupContext<'s> {
             return Err(self.record_startup_failure(&rules::DLEDGER_TOO_FAR, Some(place), facts));
         }
         if let Some(first) = self.log.files.first().filter(|_| state.end_index != -1) {
-            // The log's first entry number comes from the first header of the first file. The broker trusts that header even if the scan
-            // skipped the file.
+            // The log's first entry number comes from the first header of the first file. The
+            // broker trusts that header even if the scan skipped the file.
             let begin_index = self
                 .first_dledger_entry(first)?
                 .map_or(0, |entry| entry.index);
@@ -335,7 +345,8 @@ impl<'s> StartupContext<'s> {
         Ok(())
     }
 
-    /// Returns the log offset at which an entry ends, according to DLedger's index. Startup fails if the index lacks the entry.
+    /// Returns the log offset at which an entry ends, according to DLedger's index. Startup fails
+    /// if the index lacks the entry.
     fn dledger_entry_end(&mut self, state: &DLedgerState<'s>, number: i64) -> StartupResult<i64> {
         let end = state.index.entry_end(&self.disk, number)?;
         let end = end.filter(|_| number >= state.begin_index.max(0));
@@ -351,7 +362,8 @@ impl<'s> StartupContext<'s> {
         Ok(end.unwrap_or(-1))
     }
 
-    /// Reads the committed index from DLedger's checkpoint, which is written every three seconds. The backup is not read.
+    /// Reads the committed index from DLedger's checkpoint, which is written every three seconds.
+    /// The backup is not read.
     fn read_dledger_checkpoint(&mut self, state: &mut DLedgerState<'s>) -> StartupResult {
         let path = state.folder.join(dledger::CHECKPOINT);
         let text = config::read_text(self.store, &path)?.unwrap_or_default();

@@ -1,7 +1,8 @@
 //! Recovers the consume queues over a DLedger log and dispatches its committed entries.
 //!
-//! This reproduces `DLedgerCommitLog#recoverNormally`, `#recoverAbnormally` and `DLedgerRoleChangeHandler`. It assumes that this node is
-//! elected leader and that a majority has all its entries. A follower, which first aligns its log with the leader's, is not simulated.
+//! This reproduces `DLedgerCommitLog#recoverNormally`, `#recoverAbnormally` and
+//! `DLedgerRoleChangeHandler`. It assumes that this node is elected leader and that a majority has
+//! all its entries. A follower, which first aligns its log with the leader's, is not simulated.
 
 use crate::decode::Cursor;
 use crate::decode::num::{long_of, pos_of, u64_of, usize_of};
@@ -26,7 +27,8 @@ use std::cell::OnceCell;
 use std::ops::Range;
 
 impl StartupContext<'_> {
-    /// Truncates the queues to the recovered DLedger log. After a crash, 5.2 and later first dispatch the log again.
+    /// Truncates the queues to the recovered DLedger log. After a crash, 5.2 and later first
+    /// dispatch the log again.
     pub(super) fn reconcile_queues_with_dledger(&mut self, mode: RecoveryMode) -> StartupResult {
         if !self.rule_applies(&rules::DLEDGER_AGAIN, mode == RecoveryMode::Abnormal) {
             return self.truncate_queues(self.observations.queues_max, self.log.max_offset());
@@ -55,9 +57,10 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Dispatches the DLedger log again after a crash (since 5.2), up to the first invalid message. Uncommitted entries and entries that
-    /// recovery has just truncated are dispatched too. Returns the log's end as the broker computes it: too low by the size of the entry
-    /// headers in the last file.
+    /// Dispatches the DLedger log again after a crash (since 5.2), up to the first invalid message.
+    /// Uncommitted entries and entries that recovery has just truncated are dispatched too. Returns
+    /// the log's end as the broker computes it: too low by the size of the entry headers in the
+    /// last file.
     fn redispatch_dledger(&mut self) -> StartupResult<i64> {
         let files = self.log.files.clone();
         let mut start = 0;
@@ -96,7 +99,8 @@ impl StartupContext<'_> {
         Ok(end)
     }
 
-    /// Returns true if the checkpoint shows that everything before this file was dispatched (`isMmapFileMatchedRecover`).
+    /// Returns true if the checkpoint shows that everything before this file was dispatched
+    /// (`isMmapFileMatchedRecover`).
     fn is_covered_by_checkpoint(&self, file: &MappedFile) -> StartupResult<bool> {
         let mut window = ReadWindow::for_point_reads(self.disk.reader(file.file));
         let first = window.bytes_at(BODY_AT, 128)?;
@@ -121,8 +125,8 @@ impl StartupContext<'_> {
     }
 
     /// Validates the message at the start of `within` and returns its position and the result
-    /// (`DLedgerCommitLog#checkMessageAndReturnSize`).
-    /// The entry header is skipped without validation, unless a plain commit log record is there instead.
+    /// (`DLedgerCommitLog#checkMessageAndReturnSize`). The entry header is skipped without
+    /// validation, unless a plain commit log record is there instead.
     fn check_dledger_entry(
         &mut self,
         window: &mut ReadWindow<'_>,
@@ -177,8 +181,9 @@ impl StartupContext<'_> {
         })
     }
 
-    /// Reproduces `DefaultMessageStore#start` before an election. 4.9 resumes dispatch at the highest log offset in any consume queue and
-    /// waits until all committed entries are dispatched; 5.x assumes that they already are.
+    /// Reproduces `DefaultMessageStore#start` before an election. 4.9 resumes dispatch at the
+    /// highest log offset in any consume queue and waits until all committed entries are
+    /// dispatched; 5.x assumes that they already are.
     pub(crate) fn start_dispatch_before_election(&mut self) -> StartupResult {
         let max = self.max_phy_offset();
         let waits = !self.is_rule_enabled(&rules::DLEDGER_REPUT_FROM);
@@ -191,8 +196,8 @@ impl StartupContext<'_> {
         let change = self.record_tracked_value_change(&REPUT_FROM_OFFSET, None, Some(from));
         let facts = facts! { offset = from, max = max, behind = max.saturating_sub(from).max(0) };
         self.record_step(rule, None, facts, vec![change]);
-        // Reset the array that the broker copies record fields into. The array is thread-local, and dispatch runs on another thread than
-        // `load()`.
+        // Reset the array that the broker copies record fields into. The array is thread-local, and
+        // dispatch runs on another thread than `load()`.
         self.buffer.reset();
         if !waits {
             return Ok(());
@@ -203,8 +208,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Simulates this DLedger node's election as leader. The leader becomes master once all its entries are committed and dispatch has
-    /// reached exactly their end.
+    /// Simulates this DLedger node's election as leader. The leader becomes master once all its
+    /// entries are committed and dispatch has reached exactly their end.
     pub(crate) fn become_leader(&mut self) -> StartupResult {
         let is_enabled = self.is_rule_enabled(&rules::DLEDGER_LEADER);
         let Some(mut state) = self.dledger.take_if(|_| is_enabled) else {
@@ -268,8 +273,9 @@ impl StartupContext<'_> {
         Ok(from)
     }
 
-    /// Dispatches the committed entries of a DLedger file from position `at`, and returns the offset at which dispatch continues. A message
-    /// whose field lengths do not add up is skipped. As with a plain commit log, its size does not count towards the bytes read.
+    /// Dispatches the committed entries of a DLedger file from position `at`, and returns the
+    /// offset at which dispatch continues. A message whose field lengths do not add up is skipped.
+    /// As with a plain commit log, its size does not count towards the bytes read.
     fn dispatch_committed_entries_in_file(
         &mut self,
         file: &MappedFile,
@@ -281,7 +287,8 @@ impl StartupContext<'_> {
         };
         let committed = self.max_phy_offset();
         let limit = pos_of(committed.saturating_sub(file.from).min(file.wrote.into()));
-        // In 5.x, dispatch stops at the end of the committed entries. Older releases have no such limit.
+        // In 5.x, dispatch stops at the end of the committed entries. Older releases have no such
+        // limit.
         let max_offset = match self.settings.release.policy().reput_start {
             ReputStart::ConfirmOffset => committed,
             _ => i64::MAX,

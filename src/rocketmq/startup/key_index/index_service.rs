@@ -1,7 +1,9 @@
-//! Loads and rebuilds the message key index, a list of hash table files (`IndexService` and `IndexFile`, as of 4.9).
+//! Loads and rebuilds the message key index, a list of hash table files (`IndexService` and
+//! `IndexFile`, as of 4.9).
 //!
-//! After a crash, loading deletes every file that is newer than the checkpoint's index timestamp. Recovery then re-indexes only the commit
-//! log files that it scans, so the entries of earlier messages are lost.
+//! After a crash, loading deletes every file that is newer than the checkpoint's index timestamp.
+//! Recovery then re-indexes only the commit log files that it scans, so the entries of earlier
+//! messages are lost.
 
 use super::lazy_rebuild::{
     DispatchRecord, PendingIndexEntries, RebuiltIndexFile, SlotState, indexed_keys, key_hashes,
@@ -28,8 +30,8 @@ use std::rc::Rc;
 /// An index file in memory.
 pub(crate) struct IndexFile {
     pub file: FileNo,
-    /// The file name, such as `20231114221320000`. A file created during recovery gets a placeholder such as `<new-1>`, because the broker
-    /// would name it after the current time.
+    /// The file name, such as `20231114221320000`. A file created during recovery gets a
+    /// placeholder such as `<new-1>`, because the broker would name it after the current time.
     pub name: String,
     pub header: IndexHeader,
     pub lane: usize,
@@ -39,7 +41,8 @@ pub(crate) struct IndexFile {
 }
 
 impl IndexFile {
-    /// Returns the file's entry count and the log offset of its last entry, for the diagram of the store.
+    /// Returns the file's entry count and the log offset of its last entry, for the diagram of the
+    /// store.
     pub fn end(&self) -> LaneEnd {
         LaneEnd {
             entries: self.header.entries(),
@@ -66,10 +69,12 @@ pub(crate) struct IndexService {
     new_files: u32,
     /// True if added entries are only counted, so that no key is hashed and no slot is read.
     pub counts_only: bool,
-    /// The index files that crash recovery deleted. The analysis uses them to determine which entries are lost.
+    /// The index files that crash recovery deleted. The analysis uses them to determine which
+    /// entries are lost.
     destroyed: Vec<DeletedIndexFile>,
     rebuilt: u64,
-    /// The subdirectory of `index/` at which loading failed. The broker tries to open everything in `index/` as a file.
+    /// The subdirectory of `index/` at which loading failed. The broker tries to open everything in
+    /// `index/` as a file.
     stopped_at: Option<StorePath>,
 }
 
@@ -111,7 +116,8 @@ impl IndexService {
     }
 }
 
-/// Returns the log offset of an index file's first entry, for the diagram of the store, or −1 if there is none.
+/// Returns the log offset of an index file's first entry, for the diagram of the store, or −1 if
+/// there is none.
 pub(crate) fn begin_phy_offset(store: &Store, path: &StorePath) -> i64 {
     match store.get(path).map(|file| read_header(path, &**file)) {
         Some(Ok(Some(header))) if header.index_count > 1 => header.begin_phy_offset,
@@ -137,7 +143,8 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Loads one entry of `index/`. After a crash, a file that is newer than the checkpoint is deleted instead.
+    /// Loads one entry of `index/`. After a crash, a file that is newer than the checkpoint is
+    /// deleted instead.
     fn load_index_file(
         &mut self,
         path: &StorePath,
@@ -166,7 +173,8 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Stops loading the index, because a directory cannot be opened as a file. 4.9 ignores the failure.
+    /// Stops loading the index, because a directory cannot be opened as a file. 4.9 ignores the
+    /// failure.
     fn stop_at_index_directory(&mut self, path: &StorePath) {
         self.store_log
             .print(&lines::INDEX_FOLDER, || facts! { path = path });
@@ -181,7 +189,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Maps an index file and reads its header (`IndexHeader#load`). Entry 0 is never used, so the count is at least 1.
+    /// Maps an index file and reads its header (`IndexHeader#load`). Entry 0 is never used, so the
+    /// count is at least 1.
     fn open_index_file(
         &mut self,
         path: &StorePath,
@@ -208,7 +217,8 @@ impl StartupContext<'_> {
         })
     }
 
-    /// Deletes an index file that is newer than the checkpoint, and remembers it for the count of lost entries.
+    /// Deletes an index file that is newer than the checkpoint, and remembers it for the count of
+    /// lost entries.
     fn destroy_index_file(&mut self, path: &StorePath, loaded: &IndexFile) {
         let end = loaded.end();
         self.index.destroyed.push(DeletedIndexFile {
@@ -252,7 +262,8 @@ impl StartupContext<'_> {
         self.index.files.push(loaded);
     }
 
-    /// Fails startup if the index did not load (since 5.1). The broker checks for that failure only after recovery has modified the files.
+    /// Fails startup if the index did not load (since 5.1). The broker checks for that failure only
+    /// after recovery has modified the files.
     pub(crate) fn refuse_if_index_failed(&mut self) -> StartupResult {
         match self.index.stopped_at.clone() {
             Some(path) if self.is_rule_enabled(&rules::INDEX_FOLDER_REFUSED) => Err(self
@@ -265,8 +276,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Resizes an index file as the broker's memory mapping does: a file below the configured size is extended, and only the front of a
-    /// longer file is used.
+    /// Resizes an index file as the broker's memory mapping does: a file below the configured size
+    /// is extended, and only the front of a longer file is used.
     fn check_and_extend_index_file(&mut self, path: &StorePath, file: FileNo) {
         let expected = self.settings.index_file_size();
         let found = self.disk.size(file);
@@ -293,7 +304,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Adds a message's keys to the index (`CommitLogDispatcherBuildIndex`, `IndexService#buildIndex`).
+    /// Adds a message's keys to the index (`CommitLogDispatcherBuildIndex`,
+    /// `IndexService#buildIndex`).
     pub(crate) fn build_index(&mut self, record: &DispatchRecord<'_>) -> StartupResult {
         let request = record.request;
         if self.rule_applies(&rules::INDEX_OFF, !self.settings.message_index_enable) {
@@ -337,8 +349,8 @@ impl StartupContext<'_> {
         hashes.enumerate().try_fold(at, put).map(drop)
     }
 
-    /// Returns the last index file, and creates a new one if it is full (`getAndCreateLastIndexFile`). A new file starts where the full one
-    /// ends.
+    /// Returns the last index file, and creates a new one if it is full
+    /// (`getAndCreateLastIndexFile`). A new file starts where the full one ends.
     fn get_or_create_index_file(&mut self) -> StartupResult<Option<usize>> {
         let last = self.index.files.len().checked_sub(1);
         let full = match last.and_then(|last| self.index.files.get(last)) {
@@ -373,7 +385,8 @@ impl StartupContext<'_> {
             if full.end_timestamp > 0 {
                 header.begin_timestamp = full.end_timestamp;
                 header.end_timestamp = full.end_timestamp;
-                // The broker flushes the full index file and then advances the checkpoint's index timestamp to that file's end.
+                // The broker flushes the full index file and then advances the checkpoint's index
+                // timestamp to that file's end.
                 let from = self.checkpoint.index_msg_timestamp;
                 self.checkpoint.index_msg_timestamp = full.end_timestamp;
                 let change = self.record_tracked_value_change(
@@ -426,8 +439,9 @@ impl StartupContext<'_> {
         Ok(self.index.files.len().checked_sub(1))
     }
 
-    /// Adds a key to index file number `at`, or to a new file if file `at` is full (`IndexService#putKey`). Returns the number of the file
-    /// used. `before` is the number of this message's keys that are already indexed.
+    /// Adds a key to index file number `at`, or to a new file if file `at` is full
+    /// (`IndexService#putKey`). Returns the number of the file used. `before` is the number of this
+    /// message's keys that are already indexed.
     fn put_key(
         &mut self,
         at: usize,
@@ -465,7 +479,8 @@ impl StartupContext<'_> {
         );
     }
 
-    /// Appends an index entry and makes it the head of its slot's chain (`IndexFile#putKey`). Without a hash the entry is only counted.
+    /// Appends an index entry and makes it the head of its slot's chain (`IndexFile#putKey`).
+    /// Without a hash the entry is only counted.
     fn put_index_entry(
         &mut self,
         at: usize,
@@ -553,7 +568,8 @@ impl StartupContext<'_> {
     }
 }
 
-/// Returns the CRC-32 of an index file's slot table, for comparison with the state dump of the real broker.
+/// Returns the CRC-32 of an index file's slot table, for comparison with the state dump of the real
+/// broker.
 pub(crate) fn slots_crc(disk: &Overlay, file: FileNo, slots: i32) -> Result<u32, ReadError> {
     let mut hasher = crc32fast::Hasher::new();
     let reader = disk.reader(file);

@@ -1,7 +1,8 @@
 //! Rebuilds index files lazily, from the commit log records that were dispatched to them.
 //!
-//! A default index file holds twenty million entries, and few are ever inspected. During startup, entries are therefore only counted and
-//! their records remembered. They are generated, exactly as the broker would write them, when the file is first read.
+//! A default index file holds twenty million entries, and few are ever inspected. During startup,
+//! entries are therefore only counted and their records remembered. They are generated, exactly as
+//! the broker would write them, when the file is first read.
 
 use crate::decode::num::{java_div, java_int, u64_of, usize_of};
 use crate::decode::{Cursor, java};
@@ -44,7 +45,8 @@ impl<'r> DispatchRecord<'r> {
         self.request.topic_bytes(self.texts)
     }
 
-    /// Returns the properties. They are parsed lazily, because a message that is already dispatched does not need them.
+    /// Returns the properties. They are parsed lazily, because a message that is already dispatched
+    /// does not need them.
     pub fn properties(&self) -> &DispatchProperties<'r> {
         let read = || {
             self.request
@@ -53,15 +55,17 @@ impl<'r> DispatchRecord<'r> {
         self.parsed_properties.get_or_init(read)
     }
 
-    /// Returns the `tagsCode` for the queue entry: the due time of a delayed message, otherwise the tag hash.
+    /// Returns the `tagsCode` for the queue entry: the due time of a delayed message, otherwise the
+    /// tag hash.
     pub fn tags_code(&self) -> i64 {
         let deliver_at = self.request.deliver_at;
         deliver_at.unwrap_or_else(|| self.properties().tags_code())
     }
 }
 
-/// Returns the texts under which a message is indexed, in order: its unique id, each key and, since 5.4, its tag. Each comes with the
-/// separator between it and the topic. A rolled-back transactional message is not indexed.
+/// Returns the texts under which a message is indexed, in order: its unique id, each key and, since
+/// 5.4, its tag. Each comes with the separator between it and the topic. A rolled-back
+/// transactional message is not indexed.
 #[inline(always)]
 pub(crate) fn indexed_keys<'r>(
     request: &DispatchRequest,
@@ -94,7 +98,8 @@ pub(crate) fn key_hashes<'r>(
     })
 }
 
-/// The entries that startup has added to one index file. To save memory, only the ranges of commit log records that produced them are kept.
+/// The entries that startup has added to one index file. To save memory, only the ranges of commit
+/// log records that produced them are kept.
 pub(crate) struct PendingIndexEntries {
     /// The content of the index file before this startup added entries.
     pub opened: Rc<dyn ReadAt>,
@@ -109,7 +114,8 @@ struct IndexedRecordRange {
     log: FileNo,
     from: u64,
     to: u64,
-    /// How many keys of the first record to skip. Those keys went into the previous index file and filled it.
+    /// How many keys of the first record to skip. Those keys went into the previous index file and
+    /// filled it.
     skip: usize,
     entries: u64,
     /// The range of the records' `physicalOffset` fields.
@@ -127,7 +133,8 @@ impl PendingIndexEntries {
         }
     }
 
-    /// Registers the commit log record whose keys are added next. Its first `skip` keys went into the previous index file.
+    /// Registers the commit log record whose keys are added next. Its first `skip` keys went into
+    /// the previous index file.
     pub fn begin_record(&mut self, record: &DispatchRecord<'_>, skip: usize) {
         let to = record.at.saturating_add(u64_of(record.request.read));
         let offset = record.request.commit_log_offset;
@@ -149,13 +156,14 @@ impl PendingIndexEntries {
         }
     }
 
-    /// Frees the in-memory copy of the hash slots. Called when the index file is full, because no more keys will be added.
+    /// Frees the in-memory copy of the hash slots. Called when the index file is full, because no
+    /// more keys will be added.
     pub fn close(&mut self) {
         self.slots.pages = Vec::new();
     }
 
-    /// Adds index entry number `count` to hash slot `slot`, for the record being dispatched. Returns the slot's previous state.
-    /// Without a slot the entry is only counted.
+    /// Adds index entry number `count` to hash slot `slot`, for the record being dispatched.
+    /// Returns the slot's previous state. Without a slot the entry is only counted.
     pub fn put(&mut self, slot: Option<i32>, count: i32) -> Result<SlotState, ReadError> {
         if let Some(last) = self.runs.last_mut() {
             last.entries = last.entries.saturating_add(1);
@@ -185,10 +193,12 @@ impl SlotState {
     }
 }
 
-/// The states of a file's hash slots. Startup needs to know only whether a slot is in use, not which entry it points to.
+/// The states of a file's hash slots. Startup needs to know only whether a slot is in use, not
+/// which entry it points to.
 struct SlotTable {
     opened: Rc<dyn ReadAt>,
-    /// The slot states, in pages of [`SLOTS_PER_PAGE`]. Each page is read from the file on first use.
+    /// The slot states, in pages of [`SLOTS_PER_PAGE`]. Each page is read from the file on first
+    /// use.
     pages: Vec<Option<Box<[SlotState]>>>,
 }
 
@@ -231,8 +241,8 @@ impl SlotTable {
             std::mem::replace(previous, SlotState::Taken)
         });
         if before == SlotState::OutOfRange {
-            // The cached state may be outdated: entries added since it was read can have made the slot's entry number valid. Check the slot
-            // again.
+            // The cached state may be outdated: entries added since it was read can have made the
+            // slot's entry number valid. Check the slot again.
             let number = self.read_slots(slot, 1)?.first().copied();
             return Ok(SlotState::classify(number.unwrap_or(0), count));
         }
@@ -249,8 +259,8 @@ impl SlotTable {
     }
 }
 
-/// Returns the seconds between the file's begin timestamp and a store time: both the raw difference and the clamped value that the broker
-/// stores as `timeDiff`.
+/// Returns the seconds between the file's begin timestamp and a store time: both the raw difference
+/// and the clamped value that the broker stores as `timeDiff`.
 pub(crate) fn seconds_since_file_start(header: &IndexHeader, store_timestamp: i64) -> (i64, i64) {
     let seconds = java_div(store_timestamp.wrapping_sub(header.begin_timestamp), 1000);
     let bounded = if header.begin_timestamp <= 0 {
@@ -261,7 +271,8 @@ pub(crate) fn seconds_since_file_start(header: &IndexHeader, store_timestamp: i6
     (seconds, bounded)
 }
 
-/// An index file that includes the entries added during startup. It is generated on the first read beyond its header.
+/// An index file that includes the entries added during startup. It is generated on the first read
+/// beyond its header.
 pub(crate) struct RebuiltIndexFile {
     opened: Rc<dyn ReadAt>,
     opened_header: IndexHeader,
@@ -274,7 +285,8 @@ pub(crate) struct RebuiltIndexFile {
 }
 
 impl RebuiltIndexFile {
-    /// Creates the index file without generating its content yet. `log` looks up a commit log file as it was when startup read it.
+    /// Creates the index file without generating its content yet. `log` looks up a commit log file
+    /// as it was when startup read it.
     pub fn new(
         puts: &PendingIndexEntries,
         header: IndexHeader,
@@ -296,8 +308,8 @@ impl RebuiltIndexFile {
         }
     }
 
-    /// Visits the key hash, physical offset and store time of each entry that startup added, in order. Ranges of commit log records that
-    /// lie entirely outside `offsets` are skipped.
+    /// Visits the key hash, physical offset and store time of each entry that startup added, in
+    /// order. Ranges of commit log records that lie entirely outside `offsets` are skipped.
     pub fn for_each_added_entry(
         &self,
         offsets: &RangeInclusive<i64>,

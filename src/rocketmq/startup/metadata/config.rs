@@ -1,7 +1,9 @@
-//! Reads the files in `config/` that the broker loads before it opens its store (`BrokerController#initialize`, `ConfigManager#load`).
+//! Reads the files in `config/` that the broker loads before it opens its store
+//! (`BrokerController#initialize`, `ConfigManager#load`).
 //!
-//! The files are read in order, and an unreadable one prevents startup. The store's own `load()` does not use them. A broker that keeps
-//! this metadata in RocksDB reads it there, and merges in a JSON file that has a newer data version.
+//! The files are read in order, and an unreadable one prevents startup. The store's own `load()`
+//! does not use them. A broker that keeps this metadata in RocksDB reads it there, and merges in a
+//! JSON file that has a newer data version.
 
 use super::{config_in_rocksdb, config_types};
 use crate::decode::java;
@@ -21,7 +23,8 @@ use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
 impl StartupContext<'_> {
-    /// Loads the JSON metadata files in `config/`. An unreadable file ends startup before the store is opened.
+    /// Loads the JSON metadata files in `config/`. An unreadable file ends startup before the store
+    /// is opened.
     pub(crate) fn read_config(&mut self) -> StartupResult {
         let loaded = load(self.store, self.settings.release)?;
         let findings = unparsable_config_findings(&loaded).map(|finding| Finding {
@@ -39,8 +42,8 @@ impl StartupContext<'_> {
         self.fail_if_config_unreadable(loaded.last())
     }
 
-    /// Loads `config/timermetrics`, which `TimerMessageStore#load` (5.x) reads after the store has recovered. The file holds only
-    /// statistics, but startup fails if the broker cannot load it.
+    /// Loads `config/timermetrics`, which `TimerMessageStore#load` (5.x) reads after the store has
+    /// recovered. The file holds only statistics, but startup fails if the broker cannot load it.
     pub(crate) fn read_timer_metrics(&mut self) -> StartupResult {
         if !self.settings.timer.wheel_enable {
             return Ok(());
@@ -66,7 +69,8 @@ impl StartupContext<'_> {
 #[derive(Clone, Debug, PartialEq)]
 pub struct LoadedConfig {
     pub name: &'static str,
-    /// The file or backup that was used. `None` if both are missing or empty, which is not an error.
+    /// The file or backup that was used. `None` if both are missing or empty, which is not an
+    /// error.
     pub taken: Option<StorePath>,
     /// The parsed content, or null if there is none.
     pub said: Value,
@@ -97,19 +101,22 @@ pub fn unparsable_config_findings(loaded: &[LoadedConfig]) -> impl Iterator<Item
 
 const FILE_DAMAGED: &str = ids::POSITIONS_FILE_DAMAGED;
 
-/// Returns true if the finding is about a corrupt file whose `.bak` the broker loads instead. Nothing needs to be restored then.
+/// Returns true if the finding is about a corrupt file whose `.bak` the broker loads instead.
+/// Nothing needs to be restored then.
 pub(crate) fn is_covered_by_backup(finding: &Finding) -> bool {
     finding.id == FILE_DAMAGED && finding.facts.get("backup").is_some()
 }
 
-/// Returns the metadata directory if it uses the RocksDB format that storescope cannot read (`configManagerVersion=v2`).
+/// Returns the metadata directory if it uses the RocksDB format that storescope cannot read
+/// (`configManagerVersion=v2`).
 pub fn unsupported_metadata_dir(store: &Store) -> Option<StorePath> {
     let folder = layout::config_dir().join("rdb");
     let current = store.get(&folder.join("CURRENT"));
     current.map(|_| folder)
 }
 
-/// Loads the metadata files in the broker's order, up to the first that prevents startup. The result is empty for an unsupported format.
+/// Loads the metadata files in the broker's order, up to the first that prevents startup. The
+/// result is empty for an unsupported format.
 pub fn load(store: &Store, release: SupportedRelease) -> Result<Vec<LoadedConfig>, ReadError> {
     let mut all = Vec::new();
     if unsupported_metadata_dir(store).is_some() {
@@ -130,8 +137,8 @@ pub fn load(store: &Store, release: SupportedRelease) -> Result<Vec<LoadedConfig
     Ok(all)
 }
 
-/// Returns the delivery progress in `delayOffset.json`: for each queue of the delayed-message topic, the queue offset up to which messages
-/// were delivered.
+/// Returns the delivery progress in `delayOffset.json`: for each queue of the delayed-message
+/// topic, the queue offset up to which messages were delivered.
 pub(crate) fn read_delay_queue_offsets(
     store: &Store,
     release: SupportedRelease,
@@ -139,7 +146,8 @@ pub(crate) fn read_delay_queue_offsets(
     Ok(load_one(store, release, layout::DELAY_OFFSETS)?.delay_queue_offsets())
 }
 
-/// Loads a table from RocksDB and merges in the JSON file if that has a newer data version (`merge`).
+/// Loads a table from RocksDB and merges in the JSON file if that has a newer data version
+/// (`merge`).
 fn load_from_rocksdb(
     store: &Store,
     release: SupportedRelease,
@@ -171,7 +179,8 @@ fn load_from_rocksdb(
 }
 
 impl LoadedConfig {
-    /// Returns the contents of `delayOffset.json` by queue id, which is one less than the delay level.
+    /// Returns the contents of `delayOffset.json` by queue id, which is one less than the delay
+    /// level.
     pub(crate) fn delay_queue_offsets(&self) -> BTreeMap<i32, i64> {
         let levels = self.said.get("offsetTable").and_then(Value::as_object);
         let queues = levels.into_iter().flatten().filter_map(|(level, offset)| {
@@ -196,7 +205,8 @@ impl LoadedConfig {
     }
 }
 
-/// Loads one JSON metadata file, and falls back to its `.bak` copy if it is missing, empty or corrupt.
+/// Loads one JSON metadata file, and falls back to its `.bak` copy if it is missing, empty or
+/// corrupt.
 pub fn load_one(
     store: &Store,
     release: SupportedRelease,
@@ -249,7 +259,8 @@ fn parse_file(
         return Ok(ConfigParseResult::Nothing);
     };
     let unreadable = |at| {
-        // Clamp the position of the syntax error, because in a partly written file it can be past the last byte.
+        // Clamp the position of the syntax error, because in a partly written file it can be past
+        // the last byte.
         let size = store.get(path).map_or(0, |file| file.size());
         let at = u64_of(at).min(size);
         ConfigParseResult::Unreadable(Location::before(path, at, size.saturating_sub(at).min(1)))
@@ -267,7 +278,8 @@ pub fn read_text(store: &Store, path: &StorePath) -> Result<Option<String>, Read
         return Ok(None);
     };
     let read = || {
-        // A crash may have padded the file with zeros. Read only the first of them, because the rest cannot affect parsing.
+        // A crash may have padded the file with zeros. Read only the first of them, because the
+        // rest cannot affect parsing.
         let end = end_of_data(&**file, 0)?.saturating_add(1);
         let mut bytes = vec![0; usize_of(end.min(file.size()).min(MAX_FILE_BYTES))];
         file.read_exact_at(0, &mut bytes)?;
@@ -278,7 +290,8 @@ pub fn read_text(store: &Store, path: &StorePath) -> Result<Option<String>, Read
         .map_err(|error: ReadError| error.in_file(path.as_str()))
 }
 
-/// The most bytes that are read from a metadata file. A larger file fails to parse, but no real metadata file is this large.
+/// The most bytes that are read from a metadata file. A larger file fails to parse, but no real
+/// metadata file is this large.
 const MAX_FILE_BYTES: u64 = 256 << 20;
 
 #[doc(hidden)]

@@ -1,5 +1,5 @@
-//! Reads topics, groups and consumer offsets from RocksDB (`RocksDBConfigManager`), where a broker with `storeType=defaultRocksDB` keeps
-//! them.
+//! Reads topics, groups and consumer offsets from RocksDB (`RocksDBConfigManager`), where a broker
+//! with `storeType=defaultRocksDB` keeps them.
 //!
 //! | directory in `config/` | or column family in `config/metadata` | key | value |
 //! |---|---|---|---|
@@ -7,7 +7,8 @@
 //! | `subscriptionGroups/` | family `subscriptionGroup` | group | as in subscriptionGroup.json |
 //! | `consumerOffsets/` | family `consumerOffset` | `topic@group` | `{"offsetTable":{0:12}}` |
 //!
-//! The caller merges in any remaining JSON file. The second format, `config/rdb` (`configManagerVersion=v2`), is not supported.
+//! The caller merges in any remaining JSON file. The second format, `config/rdb`
+//! (`configManagerVersion=v2`), is not supported.
 
 use crate::decode::java;
 use crate::recovery::Location;
@@ -17,7 +18,8 @@ use crate::rocksdb::{ColumnFamily, Database, DatabaseError, DatabaseResult, Open
 use crate::store::{ReadError, Store, StorePath};
 use serde_json::{Map, Value};
 
-/// The names of one metadata table: its JSON file and member, its own database directory, and its column family in the shared database.
+/// The names of one metadata table: its JSON file and member, its own database directory, and its
+/// column family in the shared database.
 struct MetadataTableNames {
     file: &'static str,
     table: &'static str,
@@ -67,7 +69,8 @@ fn has_database(store: &Store, folder: &str) -> bool {
 /// A metadata table read from RocksDB.
 pub struct MetadataTable {
     pub folder: StorePath,
-    /// The name of the JSON member that holds this table in the equivalent file, such as `topicConfigTable`.
+    /// The name of the JSON member that holds this table in the equivalent file, such as
+    /// `topicConfigTable`.
     pub name: &'static str,
     pub entries: Map<String, Value>,
     /// The data version counter, which grows with every change.
@@ -79,8 +82,8 @@ pub fn files() -> impl Iterator<Item = &'static str> {
     TABLES.iter().map(|spec| spec.file)
 }
 
-/// Reads the RocksDB table that replaces the JSON metadata file `file`. If the database is too damaged to open, the broker cannot start,
-/// and the inner error gives the location of the damage.
+/// Reads the RocksDB table that replaces the JSON metadata file `file`. If the database is too
+/// damaged to open, the broker cannot start, and the inner error gives the location of the damage.
 pub fn read_table(store: &Store, file: &str) -> Result<Result<MetadataTable, Location>, ReadError> {
     let spec = TABLES
         .iter()

@@ -1,10 +1,12 @@
-//! Checks that the offsets and queue counts in the files of `config/` are numbers. The broker treats a value that it cannot convert like
-//! a syntax error: it loads nothing from the file, and tries the `.bak`.
+//! Checks that the offsets and queue counts in the files of `config/` are numbers. The broker
+//! treats a value that it cannot convert like a syntax error: it loads nothing from the file, and
+//! tries the `.bak`.
 
 use crate::rocketmq::format::{fastjson, layout};
 use serde_json::Value;
 
-/// Parses the text of the metadata file `name`. An error holds the byte offset of a syntax error, or of the name of an invalid member.
+/// Parses the text of the metadata file `name`. An error holds the byte offset of a syntax error,
+/// or of the name of an invalid member.
 pub(crate) fn parse(name: &str, text: &str) -> Result<Value, usize> {
     let json = fastjson::parse(text)?;
     let table = |name| json.get(name).filter(|table| !table.is_null());
@@ -29,7 +31,8 @@ pub(crate) fn parse(name: &str, text: &str) -> Result<Value, usize> {
 const OFFSETS: &str = "offsetTable";
 const TOPICS: &str = "topicConfigTable";
 
-/// Returns the name of the first invalid member of a table, or the table's own `name` if it is not an object.
+/// Returns the name of the first invalid member of a table, or the table's own `name` if it is not
+/// an object.
 fn invalid_member<'j>(
     name: &'j str,
     table: &'j Value,
@@ -50,7 +53,8 @@ fn is_offset_map(map: &Value) -> bool {
     })
 }
 
-/// Returns true if a topic's queue counts are numbers. A null or an empty string leaves the default in place.
+/// Returns true if a topic's queue counts are numbers. A null or an empty string leaves the default
+/// in place.
 fn has_queue_counts(topic: &Value) -> bool {
     let counts = ["readQueueNums", "writeQueueNums"].into_iter();
     counts.filter_map(|name| topic.get(name)).all(|count| {

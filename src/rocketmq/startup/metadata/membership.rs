@@ -1,5 +1,6 @@
-//! Reads the files that a node in controller mode needs at startup: the epoch history (`AutoSwitchHAService#init`, 5.0) and its own
-//! identity (`ReplicasManager#confirmNowRegisteringState`, 5.1.1).
+//! Reads the files that a node in controller mode needs at startup: the epoch history
+//! (`AutoSwitchHAService#init`, 5.0) and its own identity
+//! (`ReplicasManager#confirmNowRegisteringState`, 5.1.1).
 //!
 //! The controller's replies are not simulated, because the store does not reveal them.
 
@@ -14,7 +15,8 @@ use crate::store::{ReadError, Store, StorePath};
 /// The result of loading `epochFileCheckpoint` or its backup.
 #[derive(Clone, Debug, PartialEq)]
 pub enum EpochLoadResult {
-    /// The epochs were loaded from the file `from`. If neither the file nor its backup has any, the list is empty and startup continues.
+    /// The epochs were loaded from the file `from`. If neither the file nor its backup has any, the
+    /// list is empty and startup continues.
     Taken {
         epochs: Epochs,
         from: Option<StorePath>,

@@ -1,4 +1,5 @@
-//! The metadata that the broker reads in addition to its store: topics, groups, consumer offsets and controller membership.
+//! The metadata that the broker reads in addition to its store: topics, groups, consumer offsets
+//! and controller membership.
 //!
 //! A module may import only those above it in this table.
 //!

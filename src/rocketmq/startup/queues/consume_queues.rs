@@ -1,7 +1,8 @@
-//! The in-memory consume queues (`ConsumeQueue`), each a sequence of files of 20-byte entries, and their recovery.
+//! The in-memory consume queues (`ConsumeQueue`), each a sequence of files of 20-byte entries, and
+//! their recovery.
 //!
-//! Recovery reads each queue from its third-last file to the first invalid entry. Other modules handle truncation to the end of the log,
-//! the minimum offset, and appending.
+//! Recovery reads each queue from its third-last file to the first invalid entry. Other modules
+//! handle truncation to the end of the log, the minimum offset, and appending.
 
 use super::unit_summary::{QueueEntrySummary, QueueFileScanner, QueueSummaryPrefetcher};
 use crate::decode::num::{java_div, long_of, pos_of};
@@ -29,7 +30,8 @@ use std::collections::{BTreeMap, HashMap};
 #[derive(Default)]
 pub(crate) struct QueueExtension {
     pub files: MappedFileQueue,
-    /// The end offset of the extension files and the entry count of their queue, as recovery found them before dispatching any message.
+    /// The end offset of the extension files and the entry count of their queue, as recovery found
+    /// them before dispatching any message.
     pub(super) recovered: (i64, i64),
 }
 
@@ -48,26 +50,31 @@ pub(crate) struct ConsumeQueue {
     pub key: QueueKey,
     pub files: MappedFileQueue,
     pub extension: Option<Box<QueueExtension>>,
-    /// `maxPhysicOffset`: the log offset at which the last entry's message ends. In 4.4 it is the offset at which that message starts.
+    /// `maxPhysicOffset`: the log offset at which the last entry's message ends. In 4.4 it is the
+    /// offset at which that message starts.
     pub max_physic_offset: i64,
     /// `minLogicOffset`: the byte offset in the queue of the first entry that consumers can read.
     pub min_logic_offset: i64,
-    /// The next queue offset, if the queue is in RocksDB. A file-based queue derives its next offset from its write position instead.
+    /// The next queue offset, if the queue is in RocksDB. A file-based queue derives its next
+    /// offset from its write position instead.
     pub next_in_rocksdb: Option<i64>,
     pub lane: usize,
-    /// The end of the queue at the last recorded trace step, or `None` if the queue has not changed since.
+    /// The end of the queue at the last recorded trace step, or `None` if the queue has not changed
+    /// since.
     pub end_at_last_step: Option<LaneEnd>,
-    /// True once a trace step has reported an out-of-order entry in this queue. Later out-of-order entries are only counted.
+    /// True once a trace step has reported an out-of-order entry in this queue. Later out-of-order
+    /// entries are only counted.
     pub reported_out_of_order: bool,
     pub rebuilt: u64,
     pub cut: u64,
-    /// For each queue file that recovery read, a cached summary of its valid entries, so that the file need not be read again.
+    /// For each queue file that recovery read, a cached summary of its valid entries, so that the
+    /// file need not be read again.
     summaries: Vec<(FileNo, QueueEntrySummary)>,
 }
 
 impl ConsumeQueue {
-    /// Returns the cached summary of a queue file's entries, if the file is unmodified and all the entries point before log offset
-    /// `offset`.
+    /// Returns the cached summary of a queue file's entries, if the file is unmodified and all the
+    /// entries point before log offset `offset`.
     pub fn cached_summary_if_before_offset(
         &self,
         offset: i64,
@@ -78,8 +85,8 @@ impl ConsumeQueue {
         (summary.furthest < offset && !disk.is_written(file)).then_some(summary)
     }
 
-    /// Counts the entries at the front of the queue that point at or after log offset `offset`. Only the cached file summaries are used, so
-    /// the count may be too low.
+    /// Counts the entries at the front of the queue that point at or after log offset `offset`.
+    /// Only the cached file summaries are used, so the count may be too low.
     pub fn count_cached_entries_from_offset(&self, offset: i64, disk: &Overlay) -> i64 {
         let of_file = |file: &MappedFile| {
             let summary = self.cached_summary_if_before_offset(i64::MAX, file.file, disk)?;
@@ -107,12 +114,14 @@ impl ConsumeQueue {
         self.next_in_rocksdb.unwrap_or_else(in_files)
     }
 
-    /// Returns the queue offset of the first entry in the queue's files, regardless of `minLogicOffset`.
+    /// Returns the queue offset of the first entry in the queue's files, regardless of
+    /// `minLogicOffset`.
     pub fn first_in_files(&self) -> i64 {
         java_div(self.files.min_offset().max(0), i64::from(UNIT))
     }
 
-    /// Returns the file and position of the entry at a queue offset, regardless of `minLogicOffset`.
+    /// Returns the file and position of the entry at a queue offset, regardless of
+    /// `minLogicOffset`.
     pub fn locate_entry(&self, number: i64) -> Option<(&MappedFile, i32)> {
         let offset = number.wrapping_mul(i64::from(UNIT));
         let file = self.files.find(offset, false)?;
@@ -122,7 +131,8 @@ impl ConsumeQueue {
             .then_some((file, position))
     }
 
-    /// Returns the queue's next offset and the log offset that it reaches, for the diagram of the store.
+    /// Returns the queue's next offset and the log offset that it reaches, for the diagram of the
+    /// store.
     pub fn end(&self) -> LaneEnd {
         LaneEnd {
             entries: self.max_offset_in_queue(),
@@ -130,8 +140,9 @@ impl ConsumeQueue {
         }
     }
 
-    /// Remembers the queue's end before an entry for `log_offset` is appended, so that the next trace step can show the growth. Returns
-    /// true if this is the queue's first change since the last step.
+    /// Remembers the queue's end before an entry for `log_offset` is appended, so that the next
+    /// trace step can show the growth. Returns true if this is the queue's first change since the
+    /// last step.
     pub fn save_end_before_change(&mut self, log_offset: i64) -> bool {
         let is_first = self.end_at_last_step.is_none();
         if is_first {
@@ -144,11 +155,11 @@ impl ConsumeQueue {
     }
 }
 
-/// The number of hash buckets in the broker's topic table, `new ConcurrentHashMap<>(32)`. It determines the order in which topics are
-/// recovered.
+/// The number of hash buckets in the broker's topic table, `new ConcurrentHashMap<>(32)`. It
+/// determines the order in which topics are recovered.
 const TOPIC_TABLE_BINS: usize = 64;
-/// The number of hash buckets in the broker's table of a topic's queues, `new ConcurrentHashMap<>()`. It determines the order in which
-/// queues are recovered.
+/// The number of hash buckets in the broker's table of a topic's queues,
+/// `new ConcurrentHashMap<>()`. It determines the order in which queues are recovered.
 const QUEUE_TABLE_BINS: usize = 16;
 
 struct TopicQueues {
@@ -157,8 +168,8 @@ struct TopicQueues {
 }
 
 impl TopicQueues {
-    /// Returns the index of the queue with this id among all consume queues. Ids usually count up from 0, so position `id` of the topic's
-    /// table is tried before a search.
+    /// Returns the index of the queue with this id among all consume queues. Ids usually count up
+    /// from 0, so position `id` of the topic's table is tried before a search.
     #[inline]
     fn queue_index(&self, id: i32) -> Option<usize> {
         match usize::try_from(id)
@@ -176,10 +187,12 @@ impl TopicQueues {
 pub(crate) struct ConsumeQueues {
     queues: Vec<ConsumeQueue>,
     topics: Vec<TopicQueues>,
-    /// Maps a topic to its index. Every message needs a lookup, and consecutive messages usually share a topic, so the last hit is cached.
+    /// Maps a topic to its index. Every message needs a lookup, and consecutive messages usually
+    /// share a topic, so the last hit is cached.
     by_topic: HashMap<Vec<u8>, usize, FixedState>,
     last_topic: Cell<usize>,
-    /// The broker's `consumeQueueTable`, sorted by topic and queue id as in the state dumps of real brokers.
+    /// The broker's `consumeQueueTable`, sorted by topic and queue id as in the state dumps of real
+    /// brokers.
     sorted: BTreeMap<QueueKey, usize>,
 }
 
@@ -204,7 +217,8 @@ impl ConsumeQueues {
         self.sorted.values().filter_map(|no| self.queues.get(*no))
     }
 
-    /// Returns the queue indices in the order in which the broker iterates over its nested hash maps.
+    /// Returns the queue indices in the order in which the broker iterates over its nested hash
+    /// maps.
     pub fn indices_in_broker_order(&self) -> Vec<usize> {
         let topics = self.topics.iter().map(|topic| {
             let first = topic.queues.values().min().copied();
@@ -259,7 +273,8 @@ impl ConsumeQueues {
         no
     }
 
-    /// Returns the highest `maxPhysicOffset` of all queues, or −1 if there are none (`recoverConsumeQueue`).
+    /// Returns the highest `maxPhysicOffset` of all queues, or −1 if there are none
+    /// (`recoverConsumeQueue`).
     pub fn max_physic_offset(&self) -> i64 {
         self.queues
             .iter()
@@ -284,7 +299,8 @@ impl ConsumeQueues {
     }
 }
 
-/// Returns the log offset in a queue file's first entry, for the diagram of the store, or −1 if there is no such entry.
+/// Returns the log offset in a queue file's first entry, for the diagram of the store, or −1 if
+/// there is no such entry.
 pub(crate) fn first_log_offset(store: &Store, path: &StorePath) -> i64 {
     let mut bytes = [0; 20];
     let read = store
@@ -325,7 +341,8 @@ struct QueueEndScanResult {
     /// The end of the valid entries, as a byte offset in the queue.
     process_offset: i64,
     max_physic_offset: Option<i64>,
-    /// `maxExtAddr`: the offset in the queue's extension files (`ConsumeQueueExt`) from the last entry that has one.
+    /// `maxExtAddr`: the offset in the queue's extension files (`ConsumeQueueExt`) from the last
+    /// entry that has one.
     last_address: Option<i64>,
     /// The file index, position and content of the first invalid entry.
     ended_by: Option<(usize, u64, Unit)>,
@@ -582,7 +599,8 @@ impl StartupContext<'_> {
         Ok(scan)
     }
 
-    /// Scans one queue file, skipping the leading entries that `summary` already covers. Returns true if the file is full of valid entries.
+    /// Scans one queue file, skipping the leading entries that `summary` already covers. Returns
+    /// true if the file is full of valid entries.
     #[inline(never)]
     fn scan_queue_file(
         &self,
@@ -596,7 +614,8 @@ impl StartupContext<'_> {
         units.at = summary.bytes();
         while summary.bytes() < of_file.size {
             let Some(unit) = units.next()? else {
-                // The file ends within an entry. This cannot happen for a loaded file, because loading checks its size.
+                // The file ends within an entry. This cannot happen for a loaded file, because
+                // loading checks its size.
                 return Ok(false);
             };
             if self.rule_applies(&rules::QUEUE_END, !unit.is_valid()) {
@@ -608,8 +627,8 @@ impl StartupContext<'_> {
         scan.last_address = summary.last_address.or(scan.last_address);
         if let Some(last) = summary.last {
             scan.max_physic_offset = Some(self.max_physic_offset_for(last));
-            // Cache the file's summary only if the scan stops at invalid entries (`QUEUE_END`). If a test disabled that, the summary may
-            // include invalid entries.
+            // Cache the file's summary only if the scan stops at invalid entries (`QUEUE_END`). If
+            // a test disabled that, the summary may include invalid entries.
             scan.summaries.extend(
                 self.is_rule_enabled(&rules::QUEUE_END)
                     .then_some((file.file, summary)),
@@ -619,8 +638,8 @@ impl StartupContext<'_> {
         Ok(scan.ended_by.is_none())
     }
 
-    /// Deletes a log or queue file that the caller has already removed from its `MappedFileQueue`, and records the deletion as a trace
-    /// step.
+    /// Deletes a log or queue file that the caller has already removed from its `MappedFileQueue`,
+    /// and records the deletion as a trace step.
     pub(crate) fn delete_mapped_file(
         &mut self,
         file: &MappedFile,

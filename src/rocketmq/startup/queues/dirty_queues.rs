@@ -1,5 +1,5 @@
-//! Truncates the consume queues to the end of the commit log (`truncateDirtyLogicFiles`), or deletes them if there is no log
-//! (`destroyLogics`).
+//! Truncates the consume queues to the end of the commit log (`truncateDirtyLogicFiles`), or
+//! deletes them if there is no log (`destroyLogics`).
 
 use super::consume_queues::{ConsumeQueue, QueueEntryReader, write_position_change};
 use crate::decode::num::pos_of;
@@ -16,8 +16,8 @@ use crate::rocketmq::startup::{StartupContext, StartupResult};
 use crate::store::overlay::FileNo;
 
 impl StartupContext<'_> {
-    /// Removes from every queue the entries that point at or after `phy_offset`, working backwards from its last file
-    /// (`truncateDirtyLogicFiles`).
+    /// Removes from every queue the entries that point at or after `phy_offset`, working backwards
+    /// from its last file (`truncateDirtyLogicFiles`).
     pub(crate) fn truncate_dirty_logic_files(&mut self, phy_offset: i64) -> StartupResult {
         if self.rocksdb.is_some() {
             return self.truncate_rocksdb_queues(phy_offset);
@@ -41,7 +41,8 @@ impl StartupContext<'_> {
                     after,
                     (lost, LaneMove::Cut),
                 ));
-                // A queue that lost no entries gets no trace step of its own. The reason why its truncation stopped is only counted.
+                // A queue that lost no entries gets no trace step of its own. The reason why its
+                // truncation stopped is only counted.
                 if changes.is_empty() {
                     self.dispatched.count_rule_application(stopped.rule);
                     continue;
@@ -95,8 +96,8 @@ impl StartupContext<'_> {
             let is_also_deleted =
                 deleted && size <= UNIT && self.is_rule_enabled(&rules::LOGIC_GOES_TOO);
             if let Some(unit) = scanned.sole_entry.filter(|_| is_also_deleted) {
-                // This file is valid and holds only one entry. The broker deletes it anyway, because its "delete this file" flag is still
-                // set from deleting a later file.
+                // This file is valid and holds only one entry. The broker deletes it anyway,
+                // because its "delete this file" flag is still set from deleting a later file.
                 if let Some(queue) = self.queues.get_mut(no) {
                     queue.max_physic_offset = unit.end();
                 }
@@ -138,8 +139,9 @@ impl StartupContext<'_> {
                         changes,
                     }));
                 }
-                // If queue files hold only one entry, the broker reads the last file to its end without meeting a stop condition. It then
-                // picks the same file again, and loops forever.
+                // If queue files hold only one entry, the broker reads the last file to its end
+                // without meeting a stop condition. It then picks the same file again, and loops
+                // forever.
                 None if self.rule_applies(&rules::LOGIC_ENDLESS, size <= UNIT) => {
                     return Err(self.record_startup_hang(
                         &rules::LOGIC_ENDLESS,
@@ -147,8 +149,9 @@ impl StartupContext<'_> {
                         facts! { queue = Fact::queue(label) },
                     ));
                 }
-                // The broker read the whole file without finding an entry to truncate. If the queue's end moved anyway, the cause is the
-                // file's first entry, which the broker does not validate.
+                // The broker read the whole file without finding an entry to truncate. If the
+                // queue's end moved anyway, the cause is the file's first entry, which the broker
+                // does not validate.
                 None => {
                     return Ok(Some(TruncationStop {
                         rule: &rules::LOGIC_FIRST_KEPT,
@@ -166,7 +169,8 @@ impl StartupContext<'_> {
         };
         let label = queue.key.label();
         if let Some(gone) = queue.files.files.pop() {
-            // The log line shows write and flush positions of 0, because the broker resets them before it reads the file's first entry.
+            // The log line shows write and flush positions of 0, because the broker resets them
+            // before it reads the file's first entry.
             let path = self.disk.path(gone.file);
             self.log_file_deletion(&path, 0, 0);
             self.store_log
@@ -187,8 +191,8 @@ impl StartupContext<'_> {
     ) -> StartupResult<LastFileScan> {
         let mut units = QueueEntryReader::new(self.disk.reader(file.file));
         let mut scanned = LastFileScan::default();
-        // Shortcut: the file's cached summary shows that its leading entries all point before `phy_offset`. They are kept, so resume
-        // reading at the last of them.
+        // Shortcut: the file's cached summary shows that its leading entries all point before
+        // `phy_offset`. They are kept, so resume reading at the last of them.
         if let Some(front) =
             queue.cached_summary_if_before_offset(phy_offset, file.file, &self.disk)
         {
@@ -205,7 +209,8 @@ impl StartupContext<'_> {
                     scanned.first_dirty = Some(unit);
                     return Ok(scanned);
                 }
-                // The broker accepts the first entry without checking its size or the sign of its offset.
+                // The broker accepts the first entry without checking its size or the sign of its
+                // offset.
                 let is_unit = unit.is_valid();
                 if !is_unit {
                     if !self.is_rule_enabled(&rules::LOGIC_FIRST_KEPT) {
@@ -271,13 +276,15 @@ impl StartupContext<'_> {
     }
 }
 
-/// Counts the entries removed when a queue's end moves from `before` to `after`. No entries existed before queue offset `first`.
+/// Counts the entries removed when a queue's end moves from `before` to `after`. No entries existed
+/// before queue offset `first`.
 fn count_removed_entries(before: LaneEnd, after: LaneEnd, first: i64) -> i64 {
     let kept = after.entries.max(first);
     before.entries.saturating_sub(kept).max(0)
 }
 
-/// Returns the changes to the diagram of the store when a queue's end moves. A queue that loses all its files restarts at offset 0.
+/// Returns the changes to the diagram of the store when a queue's end moves. A queue that loses all
+/// its files restarts at offset 0.
 fn queue_end_diagram_changes(
     lane: usize,
     from: LaneEnd,
@@ -312,7 +319,8 @@ struct LastFileScan {
     stopped_by: Option<(&'static Rule, u64)>,
 }
 
-/// Why and where the truncation of a queue stopped, with the resulting changes to the diagram of the store.
+/// Why and where the truncation of a queue stopped, with the resulting changes to the diagram of
+/// the store.
 struct TruncationStop {
     rule: &'static Rule,
     file: Option<(FileNo, u64)>,

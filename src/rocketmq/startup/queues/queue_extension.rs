@@ -1,9 +1,10 @@
-//! Simulates `ConsumeQueueExt` (`enableConsumeQueueExt`): a second set of files per queue that holds the tag codes. Queue entries then hold
-//! addresses in those files.
+//! Simulates `ConsumeQueueExt` (`enableConsumeQueueExt`): a second set of files per queue that
+//! holds the tag codes. Queue entries then hold addresses in those files.
 //!
-//! The extension is truncated once, to the last address in its queue, before the log is scanned. If the queue is truncated later, the
-//! extension entries remain. Filter bitmaps of new entries (`enableCalcFilterBitMap`) and the second truncation that occurs with one-entry
-//! queue files are not simulated.
+//! The extension is truncated once, to the last address in its queue, before the log is scanned. If
+//! the queue is truncated later, the extension entries remain. Filter bitmaps of new entries
+//! (`enableCalcFilterBitMap`) and the second truncation that occurs with one-entry queue files are
+//! not simulated.
 
 use super::consume_queues::ConsumeQueue;
 use crate::decode::Cursor;
@@ -39,7 +40,8 @@ impl StartupContext<'_> {
         Fact::queue(label.unwrap_or_default())
     }
 
-    /// Recovers a queue's extension (`recover`, then `truncateByMaxAddress`). `last` is the last extension address found in the queue.
+    /// Recovers a queue's extension (`recover`, then `truncateByMaxAddress`). `last` is the last
+    /// extension address found in the queue.
     pub(crate) fn recover_extension(&mut self, no: usize, last: Option<i64>) -> StartupResult {
         let Some(files) = self
             .queue_extension_files(no)
@@ -68,8 +70,8 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Returns where the entries of a queue extension file end, by following their size fields to the first non-positive one
-    /// (`readBySkip`). No other field is checked.
+    /// Returns where the entries of a queue extension file end, by following their size fields to
+    /// the first non-positive one (`readBySkip`). No other field is checked.
     fn find_extension_file_end(&mut self, file: &MappedFile) -> StartupResult<i64> {
         let bytes = self.disk.shared(file.file);
         let mut window = ReadWindow::scan(&*bytes);
@@ -112,7 +114,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Fails startup for an extension entry that extends past the available data. Java's `ByteBuffer` throws, which makes `load()` fail.
+    /// Fails startup for an extension entry that extends past the available data. Java's
+    /// `ByteBuffer` throws, which makes `load()` fail.
     fn fail_on_extension_overrun(&mut self, file: &MappedFile, at: u64) -> Option<StartupError> {
         let path = self.disk.path(file.file);
         let place = Location::before(&path, at, 2);
@@ -141,8 +144,8 @@ impl StartupContext<'_> {
         );
     }
 
-    /// Deletes the extension files that end before the address of the queue's first readable entry (`truncateByMinAddress`). A file that
-    /// ends exactly there is kept.
+    /// Deletes the extension files that end before the address of the queue's first readable entry
+    /// (`truncateByMinAddress`). A file that ends exactly there is kept.
     pub(crate) fn drop_extension_before(&mut self, no: usize, tags_code: i64) {
         let first = queue_ext::extension_offset_from_tags_code(tags_code)
             .filter(|_| self.is_rule_enabled(&rules::EXTENSION_FRONT));
@@ -175,8 +178,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Appends a queue extension entry for a message and returns the entry's address (`put`). The broker appends one even if the message is
-    /// already in its consume queue.
+    /// Appends a queue extension entry for a message and returns the entry's address (`put`). The
+    /// broker appends one even if the message is already in its consume queue.
     #[inline(never)]
     pub(crate) fn append_extension_entry(
         &mut self,
@@ -199,7 +202,8 @@ impl StartupContext<'_> {
             let (file, from, at) = (last.file, last.from, i64::from(last.wrote));
             let end = last.wrote.saturating_add(unit.size.into());
             if end > size.saturating_sub(END_BLANK) {
-                // If even the end-of-file marker does not fit, Java's `ByteBuffer` throws and the queue entry gets the plain tag code.
+                // If even the end-of-file marker does not fit, Java's `ByteBuffer` throws and the
+                // queue entry gets the plain tag code.
                 if size.saturating_sub(last.wrote) < 2 {
                     break;
                 }
@@ -216,8 +220,9 @@ impl StartupContext<'_> {
         Ok(None)
     }
 
-    /// Creates a queue extension file if one is needed (`getLastMappedFile(0)`). The file may already exist: the broker does not load the
-    /// extension files of a queue whose directory is missing, and overwrites them from the start.
+    /// Creates a queue extension file if one is needed (`getLastMappedFile(0)`). The file may
+    /// already exist: the broker does not load the extension files of a queue whose directory is
+    /// missing, and overwrites them from the start.
     fn ensure_extension_file(&mut self, no: usize) {
         let from = self
             .queue_extension_files(no)
@@ -247,8 +252,9 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Reports queues whose last entries point past the end of their extension files. That happens if a queue was flushed further than its
-    /// extension. New messages will reuse those extension addresses.
+    /// Reports queues whose last entries point past the end of their extension files. That happens
+    /// if a queue was flushed further than its extension. New messages will reuse those extension
+    /// addresses.
     pub(crate) fn report_short_extensions(&mut self) -> StartupResult {
         let mut short = Vec::new();
         for queue in self.queues.iter() {
@@ -264,8 +270,9 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Checks whether a queue's last surviving entry points past the recovered end of the extension files. If so, returns the location of
-    /// the entry's `tagsCode` field, which holds that address.
+    /// Checks whether a queue's last surviving entry points past the recovered end of the extension
+    /// files. If so, returns the location of the entry's `tagsCode` field, which holds that
+    /// address.
     fn find_dangling_extension_address(
         &self,
         queue: &ConsumeQueue,

@@ -1,5 +1,5 @@
-//! The last phase of `load()`, which computes the next and the minimum offset of every queue (`recoverTopicQueueTable`,
-//! `correctMinOffset`).
+//! The last phase of `load()`, which computes the next and the minimum offset of every queue
+//! (`recoverTopicQueueTable`, `correctMinOffset`).
 
 use super::consume_queues::QueueEntryReader;
 use crate::decode::Cursor;
@@ -59,8 +59,8 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Sets a queue's minimum offset to its first entry whose message is still in the commit log (`correctMinOffset`, 4.9). Only the first
-    /// file is searched.
+    /// Sets a queue's minimum offset to its first entry whose message is still in the commit log
+    /// (`correctMinOffset`, 4.9). Only the first file is searched.
     fn correct_min_offset(&mut self, no: usize, min_phy_offset: i64) -> StartupResult {
         let Some(queue) = self.queues.get(no) else {
             return Ok(());
@@ -128,8 +128,9 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Reproduces `correctMinOffset` of 5.x: a binary search of the first queue file finds the first entry whose message is still in the
-    /// commit log. The search assumes that the entries are in log order, and is skipped if even the last entry's message is gone.
+    /// Reproduces `correctMinOffset` of 5.x: a binary search of the first queue file finds the
+    /// first entry whose message is still in the commit log. The search assumes that the entries
+    /// are in log order, and is skipped if even the last entry's message is gone.
     fn correct_min_offset_by_bisection(&mut self, no: usize, min_phy_offset: i64) -> StartupResult {
         let Some(queue) = self.queues.get(no) else {
             return Ok(());
@@ -145,7 +146,8 @@ impl StartupContext<'_> {
             }
             return self.reset_queue_without_files(no);
         };
-        // Up to 5.5.0, the broker also skips the correction for an empty queue, whose minimum offset equals its maximum.
+        // Up to 5.5.0, the broker also skips the correction for an empty queue, whose minimum
+        // offset equals its maximum.
         let passed = min > max || (min == max && !self.is_rule_enabled(&rules::MIN_OFFSET_EMPTY));
         if passed {
             self.print_min_offset(&lines::QUEUE_NOT_VALID, no, min);
@@ -257,7 +259,8 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Returns the position of the first entry at or after `start` whose message is still in the commit log.
+    /// Returns the position of the first entry at or after `start` whose message is still in the
+    /// commit log.
     fn find_first_unexpired_entry(
         &self,
         file: &MappedFile,
@@ -314,7 +317,8 @@ impl StartupContext<'_> {
         Ok(consume_queue::parse_queue_entry(&mut Cursor::whole(&bytes), &mut ()).ok())
     }
 
-    /// Reserves the queue offsets of the messages from `confirmOffset` onwards, which are not in any queue yet (`compensateForHA`).
+    /// Reserves the queue offsets of the messages from `confirmOffset` onwards, which are not in
+    /// any queue yet (`compensateForHA`).
     fn reserve_unconfirmed_queue_offsets(&mut self) -> StartupResult {
         let mut at = match self.confirm_offset {
             -1 => 0,
@@ -342,7 +346,8 @@ impl StartupContext<'_> {
                     continue;
                 }
                 Some(magic) if MessageVersion::from_magic(magic) == Some(MessageVersion::V1) => {}
-                // `compensateForHA` accepts only the magic code of a version 1 message, so even a valid version 2 message fails startup.
+                // `compensateForHA` accepts only the magic code of a version 1 message, so even a
+                // valid version 2 message fails startup.
                 magic if self.is_rule_enabled(&rules::UNCONFIRMED_MAGIC) => {
                     let found = crate::decode::num::u32_bits(magic.unwrap_or(0));
                     let facts = facts! { path = &path, offset = here, found = found };
@@ -387,7 +392,8 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Returns the file, position and size of the record at `offset`, if it ends within the written data (`selectOneMessageByOffset`).
+    /// Returns the file, position and size of the record at `offset`, if it ends within the written
+    /// data (`selectOneMessageByOffset`).
     fn locate_complete_record(
         &mut self,
         offset: i64,

@@ -1,4 +1,5 @@
-//! Identifies the queues that are not stored in ordinary consume queue files: RocksDB queues and batch queues.
+//! Identifies the queues that are not stored in ordinary consume queue files: RocksDB queues and
+//! batch queues.
 
 use crate::rocketmq::format::auxiliary::AuxiliaryStore;
 use crate::rocketmq::format::layout::{FileRole, Layout};
@@ -17,7 +18,8 @@ pub struct RocksDbAndBatchQueues {
 }
 
 impl RocksDbAndBatchQueues {
-    /// Determines from the store's files and the settings which queues are in RocksDB or are batch queues.
+    /// Determines from the store's files and the settings which queues are in RocksDB or are batch
+    /// queues.
     pub fn detect(layout: &Layout, settings: &Settings) -> Self {
         let batch = layout.files().filter_map(|(path, role)| {
             let mut parts = path.as_str().split('/');
@@ -46,7 +48,8 @@ impl RocksDbAndBatchQueues {
         self.rocksdb && self.is_simulated
     }
 
-    /// Returns true if the topic's queues are not simulated, so it is unknown which of its messages are queued.
+    /// Returns true if the topic's queues are not simulated, so it is unknown which of its messages
+    /// are queued.
     pub fn is_unsimulated(&self, topic: &str) -> bool {
         self.contains(topic) && !self.are_in_rocksdb()
     }

@@ -1,7 +1,9 @@
-//! Summarizes the valid entries at the start of a queue file, so that later passes need not read them again.
+//! Summarizes the valid entries at the start of a queue file, so that later passes need not read
+//! them again.
 //!
-//! Recovery reads up to three files per queue, and opening a file can take longer than reading it. Workers therefore summarize the next few
-//! files in advance. The sequential scan still finds where the entries end and makes all decisions.
+//! Recovery reads up to three files per queue, and opening a file can take longer than reading it.
+//! Workers therefore summarize the next few files in advance. The sequential scan still finds where
+//! the entries end and makes all decisions.
 
 use crate::decode::Cursor;
 use crate::decode::num::{long_of, u64_of, usize_of};
@@ -20,12 +22,14 @@ use std::collections::VecDeque;
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct QueueEntrySummary {
     pub units: i32,
-    /// The lowest log offset that the entries point to, or `i64::MIN` if one is a padding entry. `furthest` is the highest.
+    /// The lowest log offset that the entries point to, or `i64::MIN` if one is a padding entry.
+    /// `furthest` is the highest.
     pub nearest: i64,
     pub furthest: i64,
     pub places: QueueEntryDigest,
     pub last: Option<Unit>,
-    /// The offset in the queue's extension files (`ConsumeQueueExt`) from the last entry that has one.
+    /// The offset in the queue's extension files (`ConsumeQueueExt`) from the last entry that has
+    /// one.
     pub last_address: Option<i64>,
 }
 
@@ -44,7 +48,8 @@ impl QueueEntrySummary {
         u64::from(self.units.unsigned_abs()).wrapping_mul(UNIT_U64)
     }
 
-    /// Adds the next entry. `queue` is the queue's hash, and `first` is the queue offset of the first summarized entry.
+    /// Adds the next entry. `queue` is the queue's hash, and `first` is the queue offset of the
+    /// first summarized entry.
     #[inline]
     pub fn add(&mut self, unit: Unit, queue: u64, first: i64) {
         if unit == Unit::BLANK {
@@ -71,7 +76,8 @@ impl QueueEntrySummary {
     }
 }
 
-/// Summarizes consecutive valid entries of one consume queue file. Each worker thread applies the scanner to its own part of the file.
+/// Summarizes consecutive valid entries of one consume queue file. Each worker thread applies the
+/// scanner to its own part of the file.
 #[derive(Clone, Copy, Serialize, Deserialize)]
 pub(crate) struct QueueFileScanner {
     /// The hash of the queue's topic and id.
@@ -118,8 +124,8 @@ fn parse_valid_queue_entry(bytes: &[u8; 20]) -> Option<Unit> {
 
 impl QueueFileScanner {
     fn start_workers(self, file: &dyn ReadAt) -> Option<ParallelScan> {
-        // Start workers only if an entry near the end of the first page is valid. Many queues end before that entry, and are faster to read
-        // directly.
+        // Start workers only if an entry near the end of the first page is valid. Many queues end
+        // before that entry, and are faster to read directly.
         let early = (self.size / 2).min(u64_of(PAGE));
         let mut unit = [0; 20];
         let number = (early / UNIT_U64).saturating_sub(1);
@@ -136,7 +142,8 @@ pub(crate) struct QueueSummaryPrefetcher {
     waiting: std::vec::IntoIter<(FileNo, QueueFileScanner)>,
 }
 
-/// The number of files read concurrently. Browsers reach their best throughput with this many streams.
+/// The number of files read concurrently. Browsers reach their best throughput with this many
+/// streams.
 const MAX_FILES_IN_FLIGHT: usize = 8;
 
 impl QueueSummaryPrefetcher {
@@ -148,8 +155,8 @@ impl QueueSummaryPrefetcher {
         }
     }
 
-    /// Returns the summary that the worker threads have produced for the leading entries of queue file `wanted`. Prefetches of earlier
-    /// files are discarded.
+    /// Returns the summary that the worker threads have produced for the leading entries of queue
+    /// file `wanted`. Prefetches of earlier files are discarded.
     pub fn take(&mut self, wanted: FileNo, disk: &Overlay) -> QueueEntrySummary {
         let mut summary = QueueEntrySummary::EMPTY;
         if let Some(mut stripes) = self.advance_to_file_scan(wanted, disk) {
@@ -185,7 +192,8 @@ mod tests {
     use crate::store::{Store, StorePath};
     use std::rc::Rc;
 
-    /// The queue file has an invalid entry in the middle, as after a lost page. The broker never reaches the valid entries after it.
+    /// The queue file has an invalid entry in the middle, as after a lost page. The broker never
+    /// reaches the valid entries after it.
     #[test]
     fn workers_and_sequential_scan_summarize_the_same_entries() {
         let unit = |number: i64| Unit {

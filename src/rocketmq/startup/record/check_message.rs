@@ -1,8 +1,10 @@
-//! Reproduces `CommitLog#checkMessageAndReturnSize`, which validates one record and extracts its dispatch request.
+//! Reproduces `CommitLog#checkMessageAndReturnSize`, which validates one record and extracts its
+//! dispatch request.
 //!
-//! The function has no side effects. It checks, in order: the space left in the file, the magic code, the size as an array length, each
-//! field against the file and array bounds, the body CRC, `DUP_INFO`, the delay level, the property CRC, the sum of the lengths, and the
-//! numbers of an inner batch.
+//! The function has no side effects. It checks, in order: the space left in the file, the magic
+//! code, the size as an array length, each field against the file and array bounds, the body CRC,
+//! `DUP_INFO`, the delay level, the property CRC, the sum of the lengths, and the numbers of an
+//! inner batch.
 
 use super::delay_levels::DelayLevels;
 use super::dispatch_request::{DispatchProperties, DispatchRequest};
@@ -26,7 +28,8 @@ pub struct RecordCheckOptions<'c> {
     pub crc: bool,
     /// `readBody`: whether the body is read. Recovery reads it, and dispatch skips it.
     pub body: bool,
-    /// `checkDupInfo`: require the `DUP_INFO` property. The broker sets it with `duplicationEnable`.
+    /// `checkDupInfo`: require the `DUP_INFO` property. The broker sets it with
+    /// `duplicationEnable`.
     pub dup_info: bool,
     /// `forceVerifyPropCRC`: verify the CRC in the properties instead of the body CRC.
     pub property_crc: bool,
@@ -46,8 +49,9 @@ impl RecordCheckOptions<'_> {
 
 /// Models the length of the array that the broker copies a record's fields into.
 ///
-/// Up to 5.5.0 each record gets its own array. Since 5.5.1 one array is reused and is as long as the longest record so far. The length
-/// matters only for a record with a wrong size, where it decides at which field parsing fails.
+/// Up to 5.5.0 each record gets its own array. Since 5.5.1 one array is reused and is as long as
+/// the longest record so far. The length matters only for a record with a wrong size, where it
+/// decides at which field parsing fails.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BrokerCopyBufferSize(Option<i32>);
 
@@ -57,8 +61,8 @@ impl BrokerCopyBufferSize {
     /// The broker reuses one array for all records (since 5.5.1).
     pub const REUSED: Self = Self(Some(0));
 
-    /// Grows the reused array for a record of this size. A record above `maxCheckMessageReuseBufferSize` (1 MiB) gets its own array
-    /// instead.
+    /// Grows the reused array for a record of this size. A record above
+    /// `maxCheckMessageReuseBufferSize` (1 MiB) gets its own array instead.
     pub fn grow_for(&mut self, record: i32) {
         const LONGEST: i32 = 1 << 20;
         if let Some(len) = self.0.as_mut()
@@ -93,18 +97,20 @@ pub struct InvalidRecord {
     pub reject: RejectReason,
     /// The position at which the parser stopped, relative to the start of the record.
     pub stopped_at: usize,
-    /// The record size that the broker's check returns with the failure. It is set only if the field lengths do not add up to `totalSize`;
-    /// dispatch then skips that many bytes.
+    /// The record size that the broker's check returns with the failure. It is set only if the
+    /// field lengths do not add up to `totalSize`; dispatch then skips that many bytes.
     pub size: Option<i32>,
     /// The record's `totalSize` field, or 0 if it could not be read.
     pub claimed: i32,
 }
 
-/// The largest array that the HotSpot JVM allocates. Whether a smaller `new byte[totalSize]` succeeds depends on the heap size, which the
-/// files do not reveal. The simulation assumes the 8 GiB heap of the broker's start script, which is always enough.
+/// The largest array that the HotSpot JVM allocates. Whether a smaller `new byte[totalSize]`
+/// succeeds depends on the heap size, which the files do not reveal. The simulation assumes the 8
+/// GiB heap of the broker's start script, which is always enough.
 const MAX_ARRAY: i32 = i32::MAX - 2;
 
-/// Validates the record at the cursor. `Err` means that the caller must supply more bytes of the file.
+/// Validates the record at the cursor. `Err` means that the caller must supply more bytes of the
+/// file.
 #[inline(always)]
 pub fn check_message(
     cursor: &mut Cursor<'_>,
@@ -216,7 +222,8 @@ fn validate_record(
         .then_some(check.buffer.capacity(frame.total_size));
     let v6_hosts = check.has_rule(&rules::CHECK_V6_HOSTS);
     let head = message::parse_head_for_release(cursor, capacity, check.body, v6_hosts, &mut ())?;
-    // With `forceVerifyPropCRC` the body CRC is not checked, because the CRC in the properties covers the body too.
+    // With `forceVerifyPropCRC` the body CRC is not checked, because the CRC in the properties
+    // covers the body too.
     if check.body && check.crc && head.body_len > 0 && !check.property_crc {
         let computed = rocketmq_crc32(head.body);
         let stored = num::u32_bits(head.body_crc);
@@ -303,7 +310,8 @@ fn check_size_fits_file(
     Err(reject.into())
 }
 
-/// Checks that the `DUP_INFO` property has two parts separated by `_`. A record without any properties is exempt.
+/// Checks that the `DUP_INFO` property has two parts separated by `_`. A record without any
+/// properties is exempt.
 pub(super) fn check_dup_info(properties: &[u8]) -> Result<(), RejectReason> {
     if properties.is_empty() {
         return Ok(());
@@ -311,7 +319,8 @@ pub(super) fn check_dup_info(properties: &[u8]) -> Result<(), RejectReason> {
     let found = DispatchProperties::parse(properties)
         .dup_info
         .map(message::decode_text);
-    // Trim trailing `_` separators first, because the broker's `String#split` drops trailing empty fields.
+    // Trim trailing `_` separators first, because the broker's `String#split` drops trailing empty
+    // fields.
     let two = found
         .as_ref()
         .is_some_and(|text| text.trim_end_matches('_').split('_').count() == 2);
@@ -325,9 +334,10 @@ pub(super) fn check_dup_info(properties: &[u8]) -> Result<(), RejectReason> {
 /// `CommitLog.CRC32_RESERVED_LEN`: the last bytes of a record, which hold its property CRC.
 pub(super) const PROPERTY_CRC_LEN: usize = 20;
 
-/// Verifies the CRC that `forceVerifyPropCRC` requires. It is stored in the `__CRC32#` property as ten decimal digits, least significant
-/// first, and covers all but the last twenty bytes of the record. The record is assumed to end at the parser's position and to start
-/// `totalSize` bytes earlier.
+/// Verifies the CRC that `forceVerifyPropCRC` requires. It is stored in the `__CRC32#` property as
+/// ten decimal digits, least significant first, and covers all but the last twenty bytes of the
+/// record. The record is assumed to end at the parser's position and to start `totalSize` bytes
+/// earlier.
 pub(super) fn check_property_crc(
     read: &[u8],
     total_size: i32,
@@ -367,7 +377,8 @@ pub(super) fn check_property_crc(
     Ok(())
 }
 
-/// Checks that an inner batch's base offset and message count are numbers, if both properties are present.
+/// Checks that an inner batch's base offset and message count are numbers, if both properties are
+/// present.
 pub(super) fn check_inner_batch(properties: &[u8]) -> Result<(), RejectReason> {
     static NAME: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("INNER_BASE"));
     if NAME.find(properties).is_none() {
@@ -393,7 +404,8 @@ pub(super) fn check_inner_batch(properties: &[u8]) -> Result<(), RejectReason> {
     Ok(())
 }
 
-/// Checks that `new byte[totalSize]` would succeed. Older releases allocate before they compare the size with the rest of the file.
+/// Checks that `new byte[totalSize]` would succeed. Older releases allocate before they compare the
+/// size with the rest of the file.
 #[inline(always)]
 fn check_size_is_allocatable(
     frame: Frame,
@@ -409,7 +421,8 @@ fn check_size_is_allocatable(
     Ok(())
 }
 
-/// Returns the due time of a delayed message, computed from its level. A non-numeric level makes the record invalid.
+/// Returns the due time of a delayed message, computed from its level. A non-numeric level makes
+/// the record invalid.
 pub(super) fn delayed_delivery_time(
     properties: &[u8],
     store_timestamp: i64,

@@ -17,7 +17,8 @@ impl DelayLevels {
         highest: 0,
     };
 
-    /// Parses a list such as `1s 5s 2h` (`parseDelayLevel`). Returns `None` where the broker throws.
+    /// Parses a list such as `1s 5s 2h` (`parseDelayLevel`). Returns `None` where the broker
+    /// throws.
     pub fn parse(text: &str) -> Option<Self> {
         let waits: Option<Vec<i64>> = split_levels(text).map(Self::parse_level).collect();
         waits.map(|waits| Self {
@@ -26,7 +27,8 @@ impl DelayLevels {
         })
     }
 
-    /// Parses the list as 5.x does: it keeps the levels before the first invalid one, and counts that one as a level without a delay.
+    /// Parses the list as 5.x does: it keeps the levels before the first invalid one, and counts
+    /// that one as a level without a delay.
     pub fn parse_until_error(text: &str) -> Self {
         let waits: Vec<i64> = split_levels(text).map_while(Self::parse_level).collect();
         let unread = split_levels(text).nth(waits.len());
@@ -70,7 +72,8 @@ fn level_count(waits: &[i64]) -> i32 {
     num::java_int(num::long_len(waits.len()))
 }
 
-/// Splits like Java's `split(" ")`: trailing empty strings are dropped, but an empty text yields one empty string.
+/// Splits like Java's `split(" ")`: trailing empty strings are dropped, but an empty text yields
+/// one empty string.
 fn split_levels(text: &str) -> impl Iterator<Item = &str> {
     let trimmed = text.trim_end_matches(' ');
     let none = trimmed.is_empty() && !text.is_empty();

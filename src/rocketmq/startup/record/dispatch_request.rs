@@ -1,11 +1,13 @@
-//! The `DispatchRequest` that validation produces for a valid record, and the message properties that dispatch uses.
+//! The `DispatchRequest` that validation produces for a valid record, and the message properties
+//! that dispatch uses.
 
 use crate::decode::java;
 use crate::rocketmq::format::message::{self, MessageVersion, Transaction, transaction};
 use std::borrow::Cow;
 use std::ops::Range;
 
-/// The fields of a valid record that dispatch needs (`DispatchRequest`). Topic and properties are ranges into the record's bytes.
+/// The fields of a valid record that dispatch needs (`DispatchRequest`). Topic and properties are
+/// ranges into the record's bytes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DispatchRequest {
     pub(crate) topic: Range<usize>,
@@ -45,8 +47,8 @@ impl DispatchRequest {
         self.properties_for_release(record, false)
     }
 
-    /// Extracts the properties. With `splits_values`, a value that contains the name-value separator is ignored, as releases up to 4.9.0
-    /// do.
+    /// Extracts the properties. With `splits_values`, a value that contains the name-value
+    /// separator is ignored, as releases up to 4.9.0 do.
     #[inline(always)]
     pub(crate) fn properties_for_release<'r>(
         &self,
@@ -76,7 +78,8 @@ impl<'r> DispatchProperties<'r> {
         Self::parse_for_release(bytes, false)
     }
 
-    /// Extracts the properties. With `splits_values`, a value that contains the name-value separator is ignored.
+    /// Extracts the properties. With `splits_values`, a value that contains the name-value
+    /// separator is ignored.
     #[inline(always)]
     pub(crate) fn parse_for_release(bytes: &'r [u8], splits_values: bool) -> Self {
         let mut found = Self::default();
@@ -120,7 +123,8 @@ impl<'r> DispatchProperties<'r> {
         self.delay.is_some()
     }
 
-    /// Iterates over the space-separated keys (`PROPERTY_KEYS`). Like the broker, it skips empty ones.
+    /// Iterates over the space-separated keys (`PROPERTY_KEYS`). Like the broker, it skips empty
+    /// ones.
     pub fn keys(&self) -> impl Iterator<Item = &'r [u8]> + use<'r> {
         let keys = self.keys.unwrap_or(&[]);
         keys.split(|byte| *byte == b' ')
@@ -138,15 +142,16 @@ impl<'r> DispatchProperties<'r> {
     }
 }
 
-/// Returns a property value without trailing name-value separators (byte 1), or `None` if a separator occurs inside the value. This matches
-/// Java's `split` in releases up to 4.9.0.
+/// Returns a property value without trailing name-value separators (byte 1), or `None` if a
+/// separator occurs inside the value. This matches Java's `split` in releases up to 4.9.0.
 fn value_without_separator(value: &[u8]) -> Option<&[u8]> {
     let end = value.iter().rposition(|byte| *byte != 1)?;
     let word = value.get(..=end)?;
     (!word.contains(&1)).then_some(word)
 }
 
-/// Returns true if the message gets a consume queue entry. Prepared and rolled-back transactional messages do not.
+/// Returns true if the message gets a consume queue entry. Prepared and rolled-back transactional
+/// messages do not.
 pub fn belongs_to_a_queue(request: &DispatchRequest) -> bool {
     matches!(
         transaction(request.sys_flag),

@@ -1,6 +1,7 @@
 //! Validates the records of a commit log file in order, without making recovery decisions.
 //!
-//! An intact record is taken from its summary. Any other is read and checked as the simulated version checks it.
+//! An intact record is taken from its summary. Any other is read and checked as the simulated
+//! version checks it.
 
 use super::check_message::{
     BrokerCopyBufferSize, NeedMore, RecordCheckOptions, RecordCheckResult, check_message,
@@ -65,8 +66,8 @@ impl<'f> LogScanner<'f> {
         }
     }
 
-    /// Checks the record at position `at`. For a message, the returned bytes are those that the ranges of its request refer to. Otherwise
-    /// they are the file's bytes at `at`.
+    /// Checks the record at position `at`. For a message, the returned bytes are those that the
+    /// ranges of its request refer to. Otherwise they are the file's bytes at `at`.
     #[inline(always)]
     pub fn check_at(
         &mut self,
@@ -82,8 +83,8 @@ impl<'f> LogScanner<'f> {
     }
 }
 
-/// Checks the record at position `at`, and returns its bytes with the result. `left` is the distance
-/// to the end of the file.
+/// Checks the record at position `at`, and returns its bytes with the result. `left` is the
+/// distance to the end of the file.
 pub(crate) fn read_and_check<'w>(
     window: &'w mut ReadWindow<'_>,
     at: u64,
@@ -93,8 +94,8 @@ pub(crate) fn read_and_check<'w>(
     read_and_check_unless(window, at, left, check, |_, _| None)
 }
 
-/// Like [`read_and_check`], but asks `give_up` before each longer read. It gets the bytes so far and
-/// the length that the check needs, and may return a result instead.
+/// Like [`read_and_check`], but asks `give_up` before each longer read. It gets the bytes so far
+/// and the length that the check needs, and may return a result instead.
 pub(crate) fn read_and_check_unless<'w>(
     window: &'w mut ReadWindow<'_>,
     at: u64,
@@ -123,8 +124,8 @@ mod tests {
     use super::*;
     use crate::store::stripes::tests::ThreadedFile;
 
-    /// Real logs contain both kinds of false record: mirroring tools send stored messages as message bodies, and intact records can follow
-    /// a partly written one.
+    /// Real logs contain both kinds of false record: mirroring tools send stored messages as
+    /// message bodies, and intact records can follow a partly written one.
     #[test]
     fn scan_ignores_records_inside_bodies_and_after_the_end_for_any_stripe_size() {
         let inner = encode_message("Inner", b"x", "");

@@ -14,10 +14,11 @@ pub enum RejectReason {
     Magic {
         found: u32,
     },
-    /// The size and magic code are zero, as after the last message of every healthy log. The broker treats this like any unknown magic
-    /// code.
+    /// The size and magic code are zero, as after the last message of every healthy log. The broker
+    /// treats this like any unknown magic code.
     NothingWritten,
-    /// `totalSize` exceeds the rest of the file. Since 5.3.2 this is checked before the record is parsed.
+    /// `totalSize` exceeds the rest of the file. Since 5.3.2 this is checked before the record is
+    /// parsed.
     BeyondFile {
         need: u64,
         left: u64,
@@ -30,7 +31,8 @@ pub enum RejectReason {
     NegativeSize {
         stored: i32,
     },
-    /// `new byte[totalSize]` exceeds the JVM's array limit and throws an uncaught `OutOfMemoryError`.
+    /// `new byte[totalSize]` exceeds the JVM's array limit and throws an uncaught
+    /// `OutOfMemoryError`.
     HugeSize {
         stored: i32,
     },
@@ -61,7 +63,8 @@ pub enum RejectReason {
         name: &'static str,
         text: String,
     },
-    /// With `checkCommitLogOffsetOnRecover` (5.5), the record's `physicalOffset` is outside its file.
+    /// With `checkCommitLogOffsetOnRecover` (5.5), the record's `physicalOffset` is outside its
+    /// file.
     OffsetField {
         stored: i64,
     },
@@ -79,7 +82,8 @@ pub enum RejectReason {
 }
 
 impl RejectReason {
-    /// Returns the recovery rule that represents the broker's check for this kind of invalid record.
+    /// Returns the recovery rule that represents the broker's check for this kind of invalid
+    /// record.
     pub fn rule(&self) -> &'static Rule {
         match self {
             Self::Underflow { .. } => &rules::CHECK_UNDERFLOW,

@@ -1,7 +1,8 @@
 //! Summarizes the intact records of a commit log file, so that the file is read only once.
 //!
-//! A summary depends on neither the version nor the settings. Every recovery, every search for losses and `check` replay the same
-//! summaries, and read only the records that have none: damaged ones, and those that an edit has touched.
+//! A summary depends on neither the version nor the settings. Every recovery, every search for
+//! losses and `check` replay the same summaries, and read only the records that have none: damaged
+//! ones, and those that an edit has touched.
 
 use super::check_message::{
     self, BrokerCopyBufferSize, RecordCheckOptions, SCHEDULE_TOPIC, check_inner_batch,
@@ -22,7 +23,8 @@ use crate::store::stripes::{
 use bytemuck::{Pod, Zeroable};
 use std::ops::Range;
 
-/// Returns the options for checking whether bytes form an intact message, independently of any broker's settings.
+/// Returns the options for checking whether bytes form an intact message, independently of any
+/// broker's settings.
 pub(crate) fn integrity_options() -> RecordCheckOptions<'static> {
     static NO_DELAYS: DelayLevels = DelayLevels::NONE;
     RecordCheckOptions {
@@ -58,8 +60,8 @@ const IS_V2: u8 = 1;
 /// The record ends with a correct `__CRC32#` property.
 const HAS_PROPERTY_CRC: u8 = 2;
 
-/// What is known about an intact record without its body. Its lengths add up, its body has the stored checksum, and its ports, topic and
-/// inner batch are valid.
+/// What is known about an intact record without its body. Its lengths add up, its body has the
+/// stored checksum, and its ports, topic and inner batch are valid.
 #[derive(Clone, Copy)]
 pub(crate) struct RecordSummary<'s> {
     header: &'s SummaryHeader,
@@ -82,7 +84,8 @@ impl<'s> RecordSummary<'s> {
         self.header.body_crc
     }
 
-    /// Returns the record's fields. Their ranges refer to [`Self::texts`], and the due time of a delayed message is left out.
+    /// Returns the record's fields. Their ranges refer to [`Self::texts`], and the due time of a
+    /// delayed message is left out.
     #[inline(always)]
     pub fn fields(self) -> DispatchRequest {
         let header = self.header;
@@ -105,8 +108,8 @@ impl<'s> RecordSummary<'s> {
         }
     }
 
-    /// Returns the dispatch request if [`check_message::check_message`] certainly accepts the record under these options. Otherwise that
-    /// function must decide, from the record's bytes.
+    /// Returns the dispatch request if [`check_message::check_message`] certainly accepts the
+    /// record under these options. Otherwise that function must decide, from the record's bytes.
     #[inline(always)]
     pub fn accepted_under(self, check: &RecordCheckOptions<'_>) -> Option<DispatchRequest> {
         let mut request = self.fields();
@@ -210,7 +213,8 @@ fn summarize_record(record: &[u8], version: MessageVersion, notes: &mut Vec<u8>)
     Some(())
 }
 
-/// Returns true if the record ends with a correct property checksum, as a broker with `enabledAppendPropCRC` writes it.
+/// Returns true if the record ends with a correct property checksum, as a broker with
+/// `enabledAppendPropCRC` writes it.
 #[inline(always)]
 fn has_property_crc(record: &[u8], size: i32, properties: &[u8]) -> bool {
     let last = properties.last_chunk::<{ check_message::PROPERTY_CRC_LEN }>();
@@ -228,7 +232,8 @@ pub(crate) struct RecordSummaries {
 }
 
 impl RecordSummaries {
-    /// Starts summarizing the records in `part` of a file. A file without a cache or workers has no summaries.
+    /// Starts summarizing the records in `part` of a file. A file without a cache or workers has no
+    /// summaries.
     pub fn of(file: &dyn ReadAt, part: Range<u64>) -> Self {
         Self {
             scan: ParallelScan::start_in_range(file, part, IntactRecordScanner),
@@ -237,7 +242,8 @@ impl RecordSummaries {
         }
     }
 
-    /// Returns the summary of the record at position `at`, if there is one. Each position must be higher than the one before.
+    /// Returns the summary of the record at position `at`, if there is one. Each position must be
+    /// higher than the one before.
     #[inline(always)]
     pub fn at(&mut self, at: u64) -> Option<RecordSummary<'_>> {
         if self.records.start != at || self.records.is_empty() {

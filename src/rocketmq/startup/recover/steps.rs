@@ -1,4 +1,5 @@
-//! Records the steps and log lines of the commit log scan: runs of valid messages and the reason for stopping. It makes no decisions.
+//! Records the steps and log lines of the commit log scan: runs of valid messages and the reason
+//! for stopping. It makes no decisions.
 
 use super::{RecoveryMode, ScannedMessagesSinceLastStep};
 use crate::decode::Cursor;
@@ -21,11 +22,13 @@ use crate::rocketmq::startup::record::log_scanner::record_len;
 use crate::rocketmq::startup::record::reject::RejectReason;
 use crate::store::{ReadWindow, StorePath};
 
-/// The number of message bytes after which the scan starts a new trace step, so that playback can stop at many points in a large file.
+/// The number of message bytes after which the scan starts a new trace step, so that playback can
+/// stop at many points in a large file.
 const RUN_BYTES: u64 = 64 << 20;
 
 impl StartupContext<'_> {
-    /// Prints the broker's log line that shows `commitLogRecoverMaxNum`, the most commit log files that recovery scans.
+    /// Prints the broker's log line that shows `commitLogRecoverMaxNum`, the most commit log files
+    /// that recovery scans.
     pub(super) fn print_max_recovery_files(&mut self, mode: RecoveryMode) {
         let files = self.settings.max_recovery_files();
         let line = match mode {
@@ -67,7 +70,8 @@ impl StartupContext<'_> {
         );
     }
 
-    /// Counts a valid message in the scan's statistics and in `run`, the consecutive messages that the next trace step will cover.
+    /// Counts a valid message in the scan's statistics and in `run`, the consecutive messages that
+    /// the next trace step will cover.
     pub(super) fn record_valid_message(
         &mut self,
         file: &MappedFile,
@@ -101,7 +105,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Records the consecutive valid messages in `run` as one trace step, and restarts `run` at file position `to`.
+    /// Records the consecutive valid messages in `run` as one trace step, and restarts `run` at
+    /// file position `to`.
     pub(super) fn record_scanned_messages_step(
         &mut self,
         file: &MappedFile,
@@ -185,7 +190,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Adds a warning if a record's size field makes the broker allocate an array that may exceed its heap.
+    /// Adds a warning if a record's size field makes the broker allocate an array that may exceed
+    /// its heap.
     pub(crate) fn warn_if_size_may_exceed_heap(
         &mut self,
         path: &StorePath,
@@ -207,7 +213,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Returns the location of the wrong field or, if no single field is at fault, of the bytes that were parsed.
+    /// Returns the location of the wrong field or, if no single field is at fault, of the bytes
+    /// that were parsed.
     fn rejected_bytes_location(&self, path: &StorePath, at: u64, bad: &InvalidRecord) -> Location {
         let (start, len) = match bad.reject {
             RejectReason::Magic { .. } => (4, 4),
@@ -278,7 +285,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Returns the topic, queue id and queue offset of an invalid record, or placeholders if they cannot be parsed.
+    /// Returns the topic, queue id and queue offset of an invalid record, or placeholders if they
+    /// cannot be parsed.
     pub(crate) fn topic_and_queue_arguments(&self, path: &StorePath, at: u64) -> Facts {
         let unknown = || facts! { topic = "?", queueId = -1, queueOffset = -1i64 };
         let Some(file) = self.store.get(path) else {
@@ -309,8 +317,9 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Prints the "Offset not matched" warnings of the queue flush that follows the scan since 5.2. The broker logs one for each queue
-    /// whose last file is full, because that queue's end offset is in none of its files.
+    /// Prints the "Offset not matched" warnings of the queue flush that follows the scan since 5.2.
+    /// The broker logs one for each queue whose last file is full, because that queue's end offset
+    /// is in none of its files.
     pub(super) fn print_queue_flush_warnings(&mut self) {
         if self.settings.release.policy().truncation == TruncationOrder::LogThenQueues {
             return;

@@ -1,9 +1,12 @@
-//! Simulates double write (`rocksdbCQDoubleWriteEnable`), in which a migrating broker keeps its queues in files and a copy in RocksDB.
+//! Simulates double write (`rocksdbCQDoubleWriteEnable`), in which a migrating broker keeps its
+//! queues in files and a copy in RocksDB.
 //!
-//! In 5.3 the copy is just another dispatcher: it is never truncated and cannot prevent startup. Since 5.4 (`CombineConsumeQueueStore`) it
-//! must open, it influences where the scan starts, and it is checked against the files at startup.
+//! In 5.3 the copy is just another dispatcher: it is never truncated and cannot prevent startup.
+//! Since 5.4 (`CombineConsumeQueueStore`) it must open, it influences where the scan starts, and it
+//! is checked against the files at startup.
 //!
-//! Only the queue offsets of new entries in the copy are tracked. Their content does not matter while consumers read the files.
+//! Only the queue offsets of new entries in the copy are tracked. Their content does not matter
+//! while consumers read the files.
 
 use super::queue_bounds::{QueueBounds, TruncationResult};
 use super::rocksdb_queues::{self, read_original_queue_entry, read_queue_bounds};
@@ -27,8 +30,8 @@ pub(crate) struct RocksDbQueueCopy {
     /// The end offset of the last message written to the copy, or 0 if there is none.
     pub max_phy_offset: i64,
     pub queues: BTreeMap<QueueKey, CopiedQueue>,
-    /// `extraSearchCommitLogFilesForRecovery`: by how many more files the start of the log scan may move back, so that the RocksDB copy of
-    /// the queues catches up.
+    /// `extraSearchCommitLogFilesForRecovery`: by how many more files the start of the log scan may
+    /// move back, so that the RocksDB copy of the queues catches up.
     files_back: i32,
 }
 
@@ -36,7 +39,8 @@ pub(crate) struct RocksDbQueueCopy {
 #[derive(Default)]
 pub(crate) struct CopiedQueue {
     ends: QueueBounds,
-    /// The ranges of queue offsets for which the RocksDB copy has entries. The copy is assumed to have had no gaps when it was loaded.
+    /// The ranges of queue offsets for which the RocksDB copy has entries. The copy is assumed to
+    /// have had no gaps when it was loaded.
     units: Vec<Range<i64>>,
 }
 
@@ -69,7 +73,8 @@ impl CopiedQueue {
 }
 
 impl StartupContext<'_> {
-    /// Opens the RocksDB copy (`CombineConsumeQueueStore#load`). In 5.3 (`enableRocksdbCQWrite`) a failure is only logged.
+    /// Opens the RocksDB copy (`CombineConsumeQueueStore#load`). In 5.3 (`enableRocksdbCQWrite`) a
+    /// failure is only logged.
     pub(crate) fn load_rocksdb_copy(&mut self) -> StartupResult {
         if !self.rule_applies(&rules::COPY_OPENED, self.settings.simulates_double_write()) {
             return Ok(());
@@ -110,8 +115,8 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Lowers the dispatch offset after a clean shutdown so that the RocksDB copy of the queues also gets the messages that it lacks
-    /// (`getDispatchFromPhyOffset`).
+    /// Lowers the dispatch offset after a clean shutdown so that the RocksDB copy of the queues
+    /// also gets the messages that it lacks (`getDispatchFromPhyOffset`).
     pub(crate) fn rewind_dispatch_for_rocksdb_copy(&mut self) {
         let end = self.copy.as_ref().map(|copy| copy.max_phy_offset);
         let files = self.observations.queues_max;
@@ -124,8 +129,9 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Returns true if the scan must start before the log file `path`, because the RocksDB copy lags behind the file-based queues
-    /// (`isMappedFileMatchedRecover`). `offset` is the `physicalOffset` of the file's first message.
+    /// Returns true if the scan must start before the log file `path`, because the RocksDB copy
+    /// lags behind the file-based queues (`isMappedFileMatchedRecover`). `offset` is the
+    /// `physicalOffset` of the file's first message.
     pub(crate) fn rocksdb_copy_needs_earlier_file(
         &mut self,
         path: &StorePath,
@@ -152,8 +158,8 @@ impl StartupContext<'_> {
         Ok(goes_back)
     }
 
-    /// Adds an entry to the RocksDB copy at the message's queue offset and makes it the queue's last entry, independently of the file-based
-    /// queue.
+    /// Adds an entry to the RocksDB copy at the message's queue offset and makes it the queue's
+    /// last entry, independently of the file-based queue.
     #[inline(never)]
     pub(crate) fn put_in_rocksdb_copy(&mut self, request: &DispatchRequest, topic: &str) {
         let is_enabled = self.is_rule_enabled(&rules::COPY_PUT);
@@ -169,8 +175,9 @@ impl StartupContext<'_> {
         self.dispatched.count_rule_application(&rules::COPY_PUT);
     }
 
-    /// Truncates the RocksDB copy of the queues to the end of the log (`truncateDirty`). Entries added during this startup can be ignored:
-    /// once the scan has dispatched a message, the copy ends within the log and is not truncated.
+    /// Truncates the RocksDB copy of the queues to the end of the log (`truncateDirty`). Entries
+    /// added during this startup can be ignored: once the scan has dispatched a message, the copy
+    /// ends within the log and is not truncated.
     pub(crate) fn truncate_rocksdb_copy(&mut self, log_end: i64) -> StartupResult {
         let is_enabled = self.is_rule_enabled(&rules::COPY_CUT);
         let is_ahead = |copy: &&mut RocksDbQueueCopy| is_enabled && copy.max_phy_offset > log_end;
@@ -192,7 +199,8 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Recreates the database of the RocksDB queue copy because there is no commit log. The broker keeps the old queue ends in memory.
+    /// Recreates the database of the RocksDB queue copy because there is no commit log. The broker
+    /// keeps the old queue ends in memory.
     pub(crate) fn destroy_rocksdb_copy(&mut self) {
         let is_enabled = self.is_rule_enabled(&rules::COPY_CUT);
         if let Some(copy) = self.copy.as_mut().filter(|_| is_enabled) {
@@ -204,8 +212,9 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Resets each queue of the RocksDB copy that ends at a different queue offset than its file-based queue
-    /// (`verifyAndInitOffsetForAllStore`). A reset queue is empty and continues at the file-based queue's next offset.
+    /// Resets each queue of the RocksDB copy that ends at a different queue offset than its
+    /// file-based queue (`verifyAndInitOffsetForAllStore`). A reset queue is empty and continues at
+    /// the file-based queue's next offset.
     pub(crate) fn align_rocksdb_copy_with_files(&mut self) -> StartupResult {
         let is_enabled = self.is_rule_enabled(&rules::COPY_ANEW);
         let Some(copy) = self.copy.as_mut().filter(|_| is_enabled) else {
@@ -227,7 +236,8 @@ impl StartupContext<'_> {
         for (_, facts) in &apart {
             self.record_step(&rules::COPY_ANEW, None, facts.clone(), Vec::new());
         }
-        // A mismatch fails startup if consumers read from the RocksDB copy, unless the queue was simply absent from the copy.
+        // A mismatch fails startup if consumers read from the RocksDB copy, unless the queue was
+        // simply absent from the copy.
         match apart.into_iter().find(|(found, _)| *found > 0) {
             Some((_, facts))
                 if self.rule_applies(&rules::COPY_APART, self.settings.reads_copy()) =>
@@ -238,8 +248,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Reports entries that are only in the queue files or only in their RocksDB copy. The differences affect consumers once they read from
-    /// the copy.
+    /// Reports entries that are only in the queue files or only in their RocksDB copy. The
+    /// differences affect consumers once they read from the copy.
     pub(crate) fn report_rocksdb_copy_differences(&mut self) {
         let Some(copy) = &self.copy else {
             return;

@@ -1,5 +1,5 @@
-//! Reproduces `RocksDBConsumeQueueOffsetTable`: the first and last entry of a RocksDB queue, and their correction when the log's bounds
-//! move.
+//! Reproduces `RocksDBConsumeQueueOffsetTable`: the first and last entry of a RocksDB queue, and
+//! their correction when the log's bounds move.
 //!
 //! The caller supplies a function that reads an entry by its queue offset.
 
@@ -24,8 +24,8 @@ pub(crate) enum TruncationResult {
     To(PhyAndCqOffset),
     /// The queue is left unchanged, because its last entry is also its only one.
     Stays,
-    /// The queue's first entry also points past the end of the log, so the broker throws. Since 5.3.2 it only logs the error, and the queue
-    /// keeps entries whose messages are gone.
+    /// The queue's first entry also points past the end of the log, so the broker throws. Since
+    /// 5.3.2 it only logs the error, and the queue keeps entries whose messages are gone.
     Throws,
 }
 
@@ -50,8 +50,8 @@ impl QueueBounds {
         min.cq
     }
 
-    /// Returns the queue offset of the first entry whose message is still in the commit log, and corrects the stored minimum
-    /// (`getMinCqOffset`, `correctMinCqOffset`).
+    /// Returns the queue offset of the first entry whose message is still in the commit log, and
+    /// corrects the stored minimum (`getMinCqOffset`, `correctMinCqOffset`).
     pub fn min_cq_offset(
         &mut self,
         log_min: i64,
@@ -96,8 +96,9 @@ impl QueueBounds {
     }
 }
 
-/// Searches a RocksDB queue for the entry at log offset `phy` (`binarySearchInCQ`). Like the broker, it stops at an exact match. For
-/// [`SearchTarget::Before`], the result is then the highest earlier entry probed so far, which may not be the immediate predecessor.
+/// Searches a RocksDB queue for the entry at log offset `phy` (`binarySearchInCQ`). Like the
+/// broker, it stops at an exact match. For [`SearchTarget::Before`], the result is then the highest
+/// earlier entry probed so far, which may not be the immediate predecessor.
 fn binary_search_in_queue(
     unit_at: QueueEntryLookup<'_>,
     (low, high): (i64, i64),

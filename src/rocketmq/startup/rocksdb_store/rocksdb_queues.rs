@@ -1,14 +1,17 @@
-//! Simulates consume queues that are stored in RocksDB (`RocksDBConsumeQueueStore`, `storeType=defaultRocksDB`).
+//! Simulates consume queues that are stored in RocksDB (`RocksDBConsumeQueueStore`,
+//! `storeType=defaultRocksDB`).
 //!
-//! A queue's bounds are two stored offsets: the maximum, written with every message, and the minimum, computed on demand. Dispatch
-//! overwrites whatever entry is at a message's queue offset, and truncation only lowers the maximum. Unlike with queue files, the broker
-//! never checks that entries are consecutive.
+//! A queue's bounds are two stored offsets: the maximum, written with every message, and the
+//! minimum, computed on demand. Dispatch overwrites whatever entry is at a message's queue offset,
+//! and truncation only lowers the maximum. Unlike with queue files, the broker never checks that
+//! entries are consecutive.
 //!
-//! The simulation assumes that the broker's writer thread keeps up with the scan, as it does unless the log is tiny. Up to 5.3.1 only the
-//! queues of known topics are truncated; all topics are assumed to be known.
+//! The simulation assumes that the broker's writer thread keeps up with the scan, as it does unless
+//! the log is tiny. Up to 5.3.1 only the queues of known topics are truncated; all topics are
+//! assumed to be known.
 //!
-//! The analysis reads the entries through virtual queue files: views that present the RocksDB entries in the format of consume queue files.
-//! They are not part of the store.
+//! The analysis reads the entries through virtual queue files: views that present the RocksDB
+//! entries in the format of consume queue files. They are not part of the store.
 
 use super::queue_bounds::{QueueBounds, TruncationResult};
 use crate::decode::Cursor;
@@ -38,7 +41,8 @@ pub(crate) struct RocksDbQueues {
     /// `getMaxPhyOffsetInConsumeQueue`: the end offset of the last dispatched message.
     pub max_phy_offset: i64,
     queues: BTreeMap<usize, QueueBounds>,
-    /// Views that present the RocksDB entries as consume queue files, keyed by queue index and start offset.
+    /// Views that present the RocksDB entries as consume queue files, keyed by queue index and
+    /// start offset.
     files: BTreeMap<(usize, i64), FileNo>,
 }
 
@@ -84,7 +88,8 @@ impl ReadAt for VirtualQueueFile {
     }
 }
 
-/// Turns a read of damaged RocksDB data into `None`, because the broker's clients see damaged entries as missing.
+/// Turns a read of damaged RocksDB data into `None`, because the broker's clients see damaged
+/// entries as missing.
 fn damaged_as_missing<T>(read: Result<T, DatabaseError>) -> Result<Option<T>, ReadError> {
     match read {
         Ok(read) => Ok(Some(read)),
@@ -94,7 +99,8 @@ fn damaged_as_missing<T>(read: Result<T, DatabaseError>) -> Result<Option<T>, Re
 }
 
 impl StartupContext<'_> {
-    /// Opens the queue database and loads the bounds of each queue (`RocksDBConsumeQueueStore#load`).
+    /// Opens the queue database and loads the bounds of each queue
+    /// (`RocksDBConsumeQueueStore#load`).
     pub(crate) fn load_rocksdb_queues(&mut self) -> StartupResult {
         let database = match open_database(self.store).and_then(verify_max_offset_readable) {
             Ok(database) => database,
@@ -150,7 +156,8 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Sets the last entry of a RocksDB queue in the broker's memory, and returns the resulting changes to the diagram of the store.
+    /// Sets the last entry of a RocksDB queue in the broker's memory, and returns the resulting
+    /// changes to the diagram of the store.
     fn set_last_rocksdb_entry(
         &mut self,
         no: usize,
@@ -186,7 +193,8 @@ impl StartupContext<'_> {
         )
     }
 
-    /// Reads the entry at a queue offset, including entries written during this startup (`getCQInKV`).
+    /// Reads the entry at a queue offset, including entries written during this startup
+    /// (`getCQInKV`).
     fn read_rocksdb_queue_entry(&self, no: usize, number: i64) -> StartupResult<Option<Unit>> {
         let (Some(rocksdb), Some(queue)) = (&self.rocksdb, self.queues.get(no)) else {
             return Ok(None);
@@ -203,8 +211,8 @@ impl StartupContext<'_> {
         Ok(parse_nonempty_queue_entry(&bytes))
     }
 
-    /// Returns the view that presents a RocksDB queue's entries from byte offset `from` as a consume queue file. Creates the view if
-    /// necessary.
+    /// Returns the view that presents a RocksDB queue's entries from byte offset `from` as a
+    /// consume queue file. Creates the view if necessary.
     fn virtual_queue_file(&mut self, no: usize, from: i64) -> Option<FileNo> {
         let size = pos_of(i64::from(self.settings.mapped_file_size_consume_queue));
         let queue = self.queues.get(no)?.key.clone();
@@ -225,7 +233,8 @@ impl StartupContext<'_> {
         Some(*file)
     }
 
-    /// Writes a message's entry at its queue offset and makes it the queue's last entry (`putMessagePosition0`).
+    /// Writes a message's entry at its queue offset and makes it the queue's last entry
+    /// (`putMessagePosition0`).
     pub(crate) fn put_in_rocksdb(&mut self, record: &DispatchRecord<'_>) -> StartupResult {
         let request = record.request;
         if !self.is_rule_enabled(&rules::ROCKSDB_PUT) {
@@ -277,12 +286,13 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Lowers the maximum of each queue that points at or after the end of the log (`RocksDBConsumeQueueStore#truncateDirty`). No entry is
-    /// deleted.
+    /// Lowers the maximum of each queue that points at or after the end of the log
+    /// (`RocksDBConsumeQueueStore#truncateDirty`). No entry is deleted.
     pub(crate) fn truncate_rocksdb_queues(&mut self, process_offset: i64) -> StartupResult {
         let ahead = self.rocksdb.as_mut().filter(|rocksdb| {
-            // Truncate only if the last dispatched message ends past the end of the log. That is never so once the scan has dispatched a
-            // message, because dispatch overwrites `max_phy_offset`.
+            // Truncate only if the last dispatched message ends past the end of the log. That is
+            // never so once the scan has dispatched a message, because dispatch overwrites
+            // `max_phy_offset`.
             rocksdb.max_phy_offset > process_offset
         });
         let Some(rocksdb) = ahead else {
@@ -300,7 +310,8 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Lowers one queue's maximum, `old_last`, to its last entry before `log_end` (`correctMaxCqOffset`).
+    /// Lowers one queue's maximum, `old_last`, to its last entry before `log_end`
+    /// (`correctMaxCqOffset`).
     fn correct_max_cq_offset(
         &mut self,
         queue_index: usize,
@@ -326,7 +337,8 @@ impl StartupContext<'_> {
                 self.record_step(&rules::ROCKSDB_NOT_CUT, None, facts, Vec::new());
                 return Ok(());
             }
-            // Every release has one of the two rules, so this is reached only if the user disables it.
+            // Every release has one of the two rules, so this is reached only if the user disables
+            // it.
             TruncationResult::Throws => bounds.min.unwrap_or(old_last),
         };
         if self.is_rule_enabled(&rules::ROCKSDB_CUT) {
@@ -340,7 +352,8 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Makes `last` the last entry of a queue, which thereby loses `truncated` entries. Returns the changes to the diagram.
+    /// Makes `last` the last entry of a queue, which thereby loses `truncated` entries. Returns the
+    /// changes to the diagram.
     fn truncate_rocksdb_queue(
         &mut self,
         queue_index: usize,
@@ -356,7 +369,8 @@ impl StartupContext<'_> {
         self.set_last_rocksdb_entry(queue_index, Some(last), LaneMove::Cut)
     }
 
-    /// Recreates the queue database because there is no commit log. The broker keeps the old queue ends in memory.
+    /// Recreates the queue database because there is no commit log. The broker keeps the old queue
+    /// ends in memory.
     pub(crate) fn destroy_rocksdb_queues(&mut self) {
         if let Some(rocksdb) = &mut self.rocksdb {
             rocksdb.database = Rc::default();
@@ -367,8 +381,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Computes each RocksDB queue's minimum offset, as a client request would, and attaches views that let the analysis read its entries
-    /// as consume queue files.
+    /// Computes each RocksDB queue's minimum offset, as a client request would, and attaches views
+    /// that let the analysis read its entries as consume queue files.
     pub(crate) fn present_rocksdb_queues_as_files(&mut self) -> StartupResult {
         for no in self.queues.indices_in_broker_order() {
             let (mut ends, log_min) = (self.queue_bounds(no), self.log.min_offset());
@@ -395,8 +409,9 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Attaches views that present a RocksDB queue's entries `min..next` as consume queue files. Files without entries are left out,
-    /// because a corrupt message may have put one entry far past all others.
+    /// Attaches views that present a RocksDB queue's entries `min..next` as consume queue files.
+    /// Files without entries are left out, because a corrupt message may have put one entry far
+    /// past all others.
     fn attach_virtual_files(&mut self, no: usize, min: i64, next: i64) -> StartupResult {
         if next <= 0 {
             return Ok(());
@@ -475,8 +490,8 @@ pub(super) fn read_queue_bounds(
     Ok((end, queues))
 }
 
-/// Fails if damage in the newest SST file of the `offset` column family hides the stored maximum physical offset. The broker reads that
-/// value first, so its `load()` fails too.
+/// Fails if damage in the newest SST file of the `offset` column family hides the stored maximum
+/// physical offset. The broker reads that value first, so its `load()` fails too.
 pub(super) fn verify_max_offset_readable(database: Database) -> Result<Database, DatabaseError> {
     if let Some(family) = database.family(format::OFFSETS)
         && let Err(DatabaseError::Damaged { file, why }) = family.get(&format::end_key())
@@ -487,8 +502,9 @@ pub(super) fn verify_max_offset_readable(database: Database) -> Result<Database,
     Ok(database)
 }
 
-/// Returns a finding for a damaged SST file that RocksDB's background compaction will hit during or after startup. Only each queue's last
-/// entry is probed, because the files with those entries are compacted next.
+/// Returns a finding for a damaged SST file that RocksDB's background compaction will hit during or
+/// after startup. Only each queue's last entry is probed, because the files with those entries are
+/// compacted next.
 pub(super) fn damaged_sst_file_finding(
     store: &Store,
     database: &Database,
@@ -543,8 +559,8 @@ pub(crate) fn database_file_location(store: &Store, file: &StorePath) -> Locatio
     )
 }
 
-/// Visits the first RocksDB entry in each range of queue offsets that would form one consume queue file of `size` bytes. Goes queue by
-/// queue until `visit` returns false.
+/// Visits the first RocksDB entry in each range of queue offsets that would form one consume queue
+/// file of `size` bytes. Goes queue by queue until `visit` returns false.
 fn visit_first_entry_per_file(
     database: &Database,
     from: Option<(QueueKey, i64)>,
@@ -573,7 +589,8 @@ fn visit_first_entry_per_file(
     }
 }
 
-/// Returns the start offset in bytes of the queue file that would hold entry `number`, for files of the given size.
+/// Returns the start offset in bytes of the queue file that would hold entry `number`, for files of
+/// the given size.
 fn queue_file_start(number: i64, size: i64) -> i64 {
     let offset = number.wrapping_mul(i64::from(UNIT));
     offset.wrapping_sub(offset.checked_rem_euclid(size).unwrap_or(0))

@@ -1,4 +1,5 @@
-//! The browser part of `cargo xtask bench`: measures how long the page takes to show a verdict, after a drop and with `storescope open`.
+//! The browser part of `cargo xtask bench`: measures how long the page takes to show a verdict,
+//! after a drop and with `storescope open`.
 
 use e2e::{Browser, Page, Result};
 use serde_json::{Value, json};
@@ -20,7 +21,8 @@ fn main() -> Result<()> {
     }
 }
 
-/// Compares recovery of a long log with the browser's fastest plain read. `settings` has the form of command-line options.
+/// Compares recovery of a long log with the browser's fastest plain read. `settings` has the form
+/// of command-line options.
 fn measure_long_log(name: &str, store: &Path, settings: &str) -> Result<()> {
     let options: Vec<&str> = settings.split_whitespace().collect();
     let folder = store.file_name().unwrap_or_default().to_string_lossy();
@@ -63,7 +65,8 @@ fn measure_default_store(store: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Returns the MiB that the running descendants of a process have read, according to Linux. That includes all workers of the browser.
+/// Returns the MiB that the running descendants of a process have read, according to Linux. That
+/// includes all workers of the browser.
 fn mib_read_by_descendants(ancestor: u32) -> f64 {
     let field = |process: u32, file: &str, name: &str| -> Option<u64> {
         let text = fs::read_to_string(format!("/proc/{process}/{file}")).ok()?;
@@ -149,7 +152,8 @@ fn medians<const N: usize>(
     }))
 }
 
-/// Times the verdict with `storescope open`, from the browser's request for the page. Also returns the longest main-thread task.
+/// Times the verdict with `storescope open`, from the browser's request for the page. Also returns
+/// the longest main-thread task.
 fn time_with_open(store: &Path, options: &[&str]) -> Result<(f64, f64)> {
     let page = Page::open(store, options)?;
     Visit::new(page.url())?.verdict()
@@ -196,14 +200,16 @@ impl Visit {
         self.number(work)
     }
 
-    /// Returns the milliseconds until the verdict, and those of the longest main-thread task until a second after it.
+    /// Returns the milliseconds until the verdict, and those of the longest main-thread task until
+    /// a second after it.
     fn verdict(&self) -> Result<(f64, f64)> {
         let took = self.until("verdict")?;
         thread::sleep(Duration::from_secs(1));
         Ok((took, self.number("longestTask")?))
     }
 
-    /// Returns the milliseconds until an element appeared. The page records the time itself, because frequent polling would slow it down.
+    /// Returns the milliseconds until an element appeared. The page records the time itself,
+    /// because frequent polling would slow it down.
     fn until(&self, id: &str) -> Result<f64> {
         self.until_polling(id, Duration::from_millis(250))
     }

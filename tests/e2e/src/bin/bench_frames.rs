@@ -1,5 +1,5 @@
-//! `cargo xtask bench --only frames`: measures frame times while a user scrolls a table of a million rows, or moves through timelines of
-//! up to a million steps.
+//! `cargo xtask bench --only frames`: measures frame times while a user scrolls a table of a
+//! million rows, or moves through timelines of up to a million steps.
 
 use e2e::{Browser, Page, Result};
 use serde_json::json;
@@ -55,7 +55,8 @@ const FRAMES: &str = r##"
     return times;
 "##;
 
-/// Moves to the middle of the timeline and selects the highest speed. It unfolds the steps there, or playback would skip them in one move.
+/// Moves to the middle of the timeline and selects the highest speed. It unfolds the steps there,
+/// or playback would skip them in one move.
 const TO_THE_MIDDLE: &str = r##"
     const middle = Math.floor(document.getElementById("position").dataset.of / 2);
     location.hash += `&step=${middle}`;

@@ -1,9 +1,11 @@
-//! `cargo xtask bench --only lab`: measures the time from a click in the crash lab to the first frame that shows the new outcome.
+//! `cargo xtask bench --only lab`: measures the time from a click in the crash lab to the first
+//! frame that shows the new outcome.
 
 use e2e::{Browser, Page, Result};
 use serde_json::json;
 
-/// Clicks a button in the lab, and returns the milliseconds until the view shows the outcome for the given number of edits.
+/// Clicks a button in the lab, and returns the milliseconds until the view shows the outcome for
+/// the given number of edits.
 const EDIT: &str = r##"
     const [button, wanted] = arguments;
     const start = performance.now();

@@ -1,4 +1,5 @@
-//! Takes the manual's screenshots, using the samples that real brokers wrote. `cargo xtask pictures` runs this program.
+//! Takes the manual's screenshots, using the samples that real brokers wrote.
+//! `cargo xtask pictures` runs this program.
 
 use e2e::{Browser, ColourScheme, Page, Result};
 use std::{env, path::PathBuf};

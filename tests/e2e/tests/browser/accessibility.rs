@@ -1,4 +1,5 @@
-//! Audits every view with axe-core, in both themes and at desktop and phone sizes. No serious violation is allowed.
+//! Audits every view with axe-core, in both themes and at desktop and phone sizes. No serious
+//! violation is allowed.
 
 use e2e::{Browser, Page, Result};
 use serde_json::json;
@@ -23,8 +24,8 @@ const VIEWS: [&str; 13] = [
 ];
 const THEMES: [&str; 2] = ["light", "dark"];
 
-/// Returns the serious violations on the current page, one line for each element. With `only_colours`, it checks only the rules that a
-/// theme can break.
+/// Returns the serious violations on the current page, one line for each element. With
+/// `only_colours`, it checks only the rules that a theme can break.
 fn audit(browser: &Browser, only_colours: bool) -> Result<Vec<String>> {
     let violations = browser.js(
         "const runOnly = arguments[0] ? ['color-contrast', 'link-in-text-block'] : undefined;
@@ -36,7 +37,8 @@ fn audit(browser: &Browser, only_colours: bool) -> Result<Vec<String>> {
     Ok(serde_json::from_value(violations)?)
 }
 
-/// Waits until the page's text is the same twice in a row, which means that the view has received its data.
+/// Waits until the page's text is the same twice in a row, which means that the view has received
+/// its data.
 fn wait_until_settled(browser: &Browser) -> Result<()> {
     let mut before = None;
     browser.wait_for("the view to settle", |browser| {
@@ -46,7 +48,8 @@ fn wait_until_settled(browser: &Browser) -> Result<()> {
     })
 }
 
-/// Selects a theme and turns off transitions, during which the audit would see intermediate colours.
+/// Selects a theme and turns off transitions, during which the audit would see intermediate
+/// colours.
 fn set_theme(browser: &Browser, theme: &str) -> Result<()> {
     let features = json!([
         { "name": "prefers-color-scheme", "value": theme },

@@ -1,4 +1,5 @@
-//! A redacted capsule has results but no files. The page must not offer anything that needs the files.
+//! A redacted capsule has results but no files. The page must not offer anything that needs the
+//! files.
 
 use e2e::{Browser, Result, TempDir};
 use serde_json::json;

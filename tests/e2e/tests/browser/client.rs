@@ -1,4 +1,5 @@
-//! Tests the WebDriver client itself on a minimal document, so that a failure here is not a fault of the storescope page.
+//! Tests the WebDriver client itself on a minimal document, so that a failure here is not a fault
+//! of the storescope page.
 
 use e2e::{Browser, ColourScheme, Page, Result, TempDir};
 use serde_json::{Value, json};
@@ -21,7 +22,8 @@ fn on_disk() -> Result<TempDir> {
     Ok(folder)
 }
 
-/// Opens an empty document from the page's server. The application must not be loaded, or it could interfere at any time.
+/// Opens an empty document from the page's server. The application must not be loaded, or it could
+/// interfere at any time.
 fn empty_page() -> Result<Browser> {
     let browser = Browser::start()?;
     browser.goto(&format!("{}zh.json", Page::shared()?.url()))?;

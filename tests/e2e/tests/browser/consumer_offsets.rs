@@ -1,4 +1,5 @@
-//! Tests the Consumers view (committed offsets and a second node), and the comparison with a pasted broker log.
+//! Tests the Consumers view (committed offsets and a second node), and the comparison with a pasted
+//! broker log.
 
 use crate::case::{self, Case};
 use crate::texts::has_text;
@@ -7,7 +8,8 @@ use serde_json::json;
 use std::fs;
 use std::path::Path;
 
-/// Group `orders` has consumed 30 messages of TopicA. Its offset in TopicB is past the end of the queue, as after a failover.
+/// Group `orders` has consumed 30 messages of TopicA. Its offset in TopicB is past the end of the
+/// queue, as after a failover.
 const BROKER_OFFSETS: &str = r#"{"offsetTable":{"TopicA@orders":{0:30},"TopicB@orders":{2:5000}}}"#;
 /// A broadcast consumer keeps its offsets in its user's home directory.
 const CLIENT_FILE: &str = ".rocketmq_offsets/10.0.0.7@DEFAULT/readers/offsets.json";
@@ -39,7 +41,8 @@ fn groups_show_their_offsets_and_can_be_compared_with_another_node() -> Result<(
     let config = "store/config/consumerOffset.json";
     let files = [(config, BROKER_OFFSETS), (clients.as_str(), CLIENT_OFFSETS)];
     let (browser, _store) = drop_case("positions", "clean-shutdown", &files)?;
-    // The files are intact, but one group's offset will be reset. The advice must say so before the broker is started.
+    // The files are intact, but one group's offset will be reset. The advice must say so before the
+    // broker is started.
     browser.wait_for("what consumers need", |browser| {
         browser.exists("#to-positions")
     })?;
@@ -92,7 +95,8 @@ fn groups_show_their_offsets_and_can_be_compared_with_another_node() -> Result<(
     Ok(())
 }
 
-/// The log of the real 4.9.3 on this store, except for the last number. That differs, as if the broker had started on other files.
+/// The log of the real 4.9.3 on this store, except for the last number. That differs, as if the
+/// broker had started on other files.
 const BROKER_LOG: &str = "\
 2023-11-16 02:05:00.001 INFO main - last shutdown normally
 2023-11-16 02:05:00.003 INFO main - load commit log OK

@@ -1,4 +1,5 @@
-//! Tests a store that arrives in several drops: single files under download names, folders, and the choice between adding and replacing.
+//! Tests a store that arrives in several drops: single files under download names, folders, and the
+//! choice between adding and replacing.
 
 use crate::case::{self, Case, StoreFiles};
 use e2e::{Browser, Page, Result, TempDir};
@@ -27,7 +28,8 @@ fn add(browser: &Browser, paths: &[PathBuf], kind: &str) -> Result<()> {
     )
 }
 
-/// Returns processOffset, the index entries that are rebuilt, and the entries of one queue as the timeline's table gives them.
+/// Returns processOffset, the index entries that are rebuilt, and the entries of one queue as the
+/// timeline's table gives them.
 fn figures(browser: &Browser, queue: &str) -> Result<Value> {
     let outcome = browser.outcome()?;
     browser.show("recovery")?;
@@ -52,7 +54,8 @@ fn the_five_files_can_be_dropped_one_at_a_time_in_any_order() -> Result<()> {
     browser.drop_store(&folder.0)?;
     let expected = figures(&browser, "TopicA/0")?;
 
-    // A browser numbers a download whose name is taken. The second order uses the names that the broker gave, one folder for each kind.
+    // A browser numbers a download whose name is taken. The second order uses the names that the
+    // broker gave, one folder for each kind.
     let kinds = [
         ("commitLog", "commitlog/"),
         ("consumeQueue", "consumequeue/TopicA/0/"),

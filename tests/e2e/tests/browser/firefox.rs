@@ -1,4 +1,5 @@
-//! The main path in Firefox: choose a store, read the result, get the script, step through recovery, and save a report.
+//! The main path in Firefox: choose a store, read the result, get the script, step through
+//! recovery, and save a report.
 
 use crate::texts::english;
 use e2e::{Firefox, Page, Result};

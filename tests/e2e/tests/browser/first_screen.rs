@@ -29,7 +29,8 @@ const DEFAULT_STORES: [&str; 10] = [
     "kafka-torn-tails",
 ];
 
-/// Asserts that the Summary says, without scrolling, what to do, what happened, where the log ends and what is rebuilt.
+/// Asserts that the Summary says, without scrolling, what to do, what happened, where the log ends
+/// and what is rebuilt.
 pub fn assert_answers_at_a_glance(browser: &Browser, store: &str) -> Result<()> {
     browser.advice()?;
     let outcome = browser.outcome()?;
@@ -97,7 +98,8 @@ fn the_first_screen_of_ten_default_stores_answers_without_scrolling() -> Result<
     Ok(())
 }
 
-/// Selects the application's samples. The small landing program shows the same ones until shortly after the application has loaded.
+/// Selects the application's samples. The small landing program shows the same ones until shortly
+/// after the application has loaded.
 const SAMPLES: &str = "#app .sample:not([data-id^='default-'])";
 
 #[test]

@@ -1,4 +1,5 @@
-//! Tests the timeline's crosshair, range selection and overview strip, and the messages after damage.
+//! Tests the timeline's crosshair, range selection and overview strip, and the messages after
+//! damage.
 
 use crate::case::{self, Case};
 use crate::texts::assert_text;

@@ -1,4 +1,5 @@
-//! Tests everyday interaction: playback, browser history, keyboard-only use, copying, and cancelling long work.
+//! Tests everyday interaction: playback, browser history, keyboard-only use, copying, and
+//! cancelling long work.
 
 use crate::texts::{english, has_text};
 use e2e::{Browser, Page, Result, section_of};
@@ -299,7 +300,8 @@ fn long_work_shows_progress_and_can_be_cancelled() -> Result<()> {
     Ok(())
 }
 
-/// Returns a `.tar.gz` with a 2 GiB commit log. It repeats one compressed MiB, so it is quick to create.
+/// Returns a `.tar.gz` with a 2 GiB commit log. It repeats one compressed MiB, so it is quick to
+/// create.
 fn large_archive() -> Result<Vec<u8>> {
     const CHUNK: usize = 1 << 20;
     const CHUNKS: usize = 2048;
@@ -325,7 +327,8 @@ fn large_archive() -> Result<Vec<u8>> {
     Ok(archive)
 }
 
-/// Opens a lesson from the start page, answers its question, and follows the explanation to the deciding step.
+/// Opens a lesson from the start page, answers its question, and follows the explanation to the
+/// deciding step.
 fn take_a_lesson(browser: &Browser) -> Result<()> {
     let lesson = "#sample-05-one-bit";
     browser.wait_for("the lessons", |browser| browser.exists(lesson))?;

@@ -1,5 +1,6 @@
-//! Drops real Kafka log directories on the page. Tests that end offsets, truncation and rebuilt indexes match the real broker, that a clean
-//! shutdown shows the startup and check verdicts side by side, and that thousands of partitions are summarised.
+//! Drops real Kafka log directories on the page. Tests that end offsets, truncation and rebuilt
+//! indexes match the real broker, that a clean shutdown shows the startup and check verdicts side
+//! by side, and that thousands of partitions are summarised.
 
 use crate::case::StoreFiles;
 use crate::kafka_archive::{self, Case};
@@ -56,7 +57,8 @@ fn truncated_bytes(partition: &Value) -> u64 {
         .sum()
 }
 
-/// The store has no clean shutdown file, no recovery points, and a batch shorter than a header. Recovery scans and reindexes every segment.
+/// The store has no clean shutdown file, no recovery points, and a batch shorter than a header.
+/// Recovery scans and reindexes every segment.
 #[test]
 fn each_partition_of_a_dropped_directory_ends_where_the_real_broker_ends_it() -> Result<()> {
     let case = case_named("own-short-batch");
@@ -96,7 +98,8 @@ fn each_partition_of_a_dropped_directory_ends_where_the_real_broker_ends_it() ->
     Ok(())
 }
 
-/// The broker's `server.log` is dropped together with its data, and each of its lines must match a recovery step.
+/// The broker's `server.log` is dropped together with its data, and each of its lines must match a
+/// recovery step.
 #[test]
 fn a_dropped_server_log_is_compared_with_the_recovery() -> Result<()> {
     let case = case_named("crash-undamaged");
@@ -115,7 +118,8 @@ fn a_dropped_server_log_is_compared_with_the_recovery() -> Result<()> {
     Ok(())
 }
 
-/// A transaction index ends below its segment's base offset. Recovery rebuilds the indexes of two segments and truncates nothing.
+/// A transaction index ends below its segment's base offset. Recovery rebuilds the indexes of two
+/// segments and truncates nothing.
 #[test]
 fn a_partition_reports_how_many_segments_get_rebuilt_indexes() -> Result<()> {
     let case = case_named("own-txnindex-below");
@@ -137,7 +141,8 @@ fn a_partition_reports_how_many_segments_get_rebuilt_indexes() -> Result<()> {
     Ok(())
 }
 
-/// The case was recorded without the clean shutdown file. The test adds the file, so deleting it must give the recorded result.
+/// The case was recorded without the clean shutdown file. The test adds the file, so deleting it
+/// must give the recorded result.
 #[test]
 fn a_clean_shutdown_shows_both_verdicts_and_the_cost_of_deleting_its_marker() -> Result<()> {
     let case = case_named("noflag-corrupt-tail");

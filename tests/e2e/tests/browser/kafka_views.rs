@@ -1,11 +1,13 @@
-//! Tests the contents of the views of a Kafka log directory, and the links to them from steps, files, findings and URLs.
+//! Tests the contents of the views of a Kafka log directory, and the links to them from steps,
+//! files, findings and URLs.
 
 use crate::kafka_archive;
 use e2e::{Browser, Page, Result, TempDir};
 use serde_json::json;
 use std::path::Path;
 
-/// Drops the store of a case as a directory named `logs`. The directory exists as long as the second value.
+/// Drops the store of a case as a directory named `logs`. The directory exists as long as the
+/// second value.
 fn open(case: &str) -> Result<(Browser, TempDir)> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let case = kafka_archive::named(&root, "3.9.2", case);
@@ -132,7 +134,8 @@ fn records_are_listed_filtered_and_opened_by_keyboard() -> Result<()> {
     Ok(())
 }
 
-/// An index entry appears both in its file's list and in its segment's list. An invalid one is marked, and a valid one leads to its batch.
+/// An index entry appears both in its file's list and in its segment's list. An invalid one is
+/// marked, and a valid one leads to its batch.
 #[test]
 fn index_entries_are_opened_from_a_finding_a_file_and_a_link() -> Result<()> {
     let browser = Browser::at_sample("kafka-partitions", "&view=check")?;
@@ -185,7 +188,8 @@ fn index_entries_are_opened_from_a_finding_a_file_and_a_link() -> Result<()> {
     Ok(())
 }
 
-/// The page looks up an offset or a time through the indexes, as the broker does, and shows each step of the lookup.
+/// The page looks up an offset or a time through the indexes, as the broker does, and shows each
+/// step of the lookup.
 #[test]
 fn a_partition_is_read_from_an_offset_and_from_a_time() -> Result<()> {
     let browser = Browser::at_sample("kafka-partitions", "&view=queues&filter.queues=list:txn-0")?;

@@ -1,4 +1,5 @@
-//! Tests the crash lab: damage to a sample changes the outcome, and undoing it restores the outcome.
+//! Tests the crash lab: damage to a sample changes the outcome, and undoing it restores the
+//! outcome.
 
 use e2e::{Browser, Page, Result};
 use serde_json::Value;

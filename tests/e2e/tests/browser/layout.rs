@@ -1,4 +1,5 @@
-//! Tests that nothing overlaps or is clipped, on a phone, a laptop and a large screen, in both languages.
+//! Tests that nothing overlaps or is clipped, on a phone, a laptop and a large screen, in both
+//! languages.
 
 use crate::case::{self, Case};
 use e2e::{Browser, Page, Result, TempDir};

@@ -1,4 +1,5 @@
-//! Tests opening a capsule from a link, from the page's own host, and for comparison with another store.
+//! Tests opening a capsule from a link, from the page's own host, and for comparison with another
+//! store.
 
 use crate::texts::assert_text;
 use base64::Engine;

@@ -1,4 +1,5 @@
-//! Tests that the headline counts the lost messages, the table lists them, and the export contains them.
+//! Tests that the headline counts the lost messages, the table lists them, and the export contains
+//! them.
 
 use crate::texts::assert_text;
 use e2e::{Browser, Result};

@@ -1,4 +1,5 @@
-//! Tests of the built page in a real browser. They are one program, so that the page is served once and both cores stay busy to the end.
+//! Tests of the built page in a real browser. They are one program, so that the page is served once
+//! and both cores stay busy to the end.
 
 #[expect(dead_code, reason = "shared with the native tests, which use the rest")]
 #[path = "../../../support/case.rs"]

@@ -1,5 +1,6 @@
-//! Tests the ways to open a store: a directory, its parent, the file pickers, loose files and archives. Also tests choosing among several
-//! stores, and settings from `broker.conf` and from the settings panel.
+//! Tests the ways to open a store: a directory, its parent, the file pickers, loose files and
+//! archives. Also tests choosing among several stores, and settings from `broker.conf` and from the
+//! settings panel.
 
 use crate::case::{self, Case, StoreFiles};
 use crate::texts::{assert_text, has_text};
@@ -249,7 +250,8 @@ fn every_way_of_opening_a_store_gives_the_same_outcome() -> Result<()> {
     Ok(())
 }
 
-/// The landing screen appears before the application has loaded. Its controls must work, and a dropped store must open afterwards.
+/// The landing screen appears before the application has loaded. Its controls must work, and a
+/// dropped store must open afterwards.
 #[test]
 fn a_store_dropped_before_the_application_loads_is_opened() -> Result<()> {
     let folder = TempDir::new("early", |_| {})?;
@@ -283,7 +285,8 @@ fn a_store_dropped_before_the_application_loads_is_opened() -> Result<()> {
     Ok(())
 }
 
-/// The directory has the stores of two brokers. The page opens the first and offers the second, and Back returns to the first.
+/// The directory has the stores of two brokers. The page opens the first and offers the second, and
+/// Back returns to the first.
 #[test]
 fn one_of_several_stores_can_be_chosen() -> Result<()> {
     let folder = TempDir::new("several", |_| {})?;
@@ -308,7 +311,8 @@ fn one_of_several_stores_can_be_chosen() -> Result<()> {
     Ok(())
 }
 
-/// With `checkCRCOnRecover=false` the broker keeps a corrupt message. The panel shows where the setting came from, and can override it.
+/// With `checkCRCOnRecover=false` the broker keeps a corrupt message. The panel shows where the
+/// setting came from, and can override it.
 #[test]
 fn settings_come_from_broker_conf_and_from_the_panel() -> Result<()> {
     let folder = TempDir::new("conf", |_| {})?;

@@ -1,4 +1,5 @@
-//! Tests logs that are long enough to be scanned in parallel, by web workers in the browser and by threads on the host.
+//! Tests logs that are long enough to be scanned in parallel, by web workers in the browser and by
+//! threads on the host.
 
 use crate::{case, kafka_archive};
 use e2e::{Browser, Page, Result, TempDir};
@@ -91,7 +92,8 @@ fn messages_of_any_length_may_span_stripes_before_and_after_the_truncation() -> 
     Ok(())
 }
 
-/// A tool that mirrors a cluster sends such bodies. They make each stripe guess a wrong first record.
+/// A tool that mirrors a cluster sends such bodies. They make each stripe guess a wrong first
+/// record.
 #[test]
 fn messages_inside_a_body_are_not_taken_for_log_records() -> Result<()> {
     let (mut log, mut inner) = (Vec::new(), Vec::new());
@@ -133,7 +135,8 @@ fn browser_counting_reads() -> Result<Browser> {
     Ok(browser)
 }
 
-/// Opens a store on a fresh page with the given pool settings. Returns the outcome, and the bytes that the pool and the main worker read.
+/// Opens a store on a fresh page with the given pool settings. Returns the outcome, and the bytes
+/// that the pool and the main worker read.
 fn recover_with_pool(pool: &Value, store: &Path, browser: &Browser) -> Result<(Value, Value)> {
     browser.js("window.name = arguments[0]", &json!([pool.to_string()]))?;
     let name = store.file_name().unwrap_or_default().to_string_lossy();
@@ -146,7 +149,8 @@ fn recover_with_pool(pool: &Value, store: &Path, browser: &Browser) -> Result<(V
     Ok((browser.outcome()?, browser.js("return read", &json!([]))?))
 }
 
-/// A broken worker pool gives the same outcome, only more slowly. So this test checks how many bytes were read.
+/// A broken worker pool gives the same outcome, only more slowly. So this test checks how many
+/// bytes were read.
 #[test]
 fn the_verdict_and_losses_of_a_long_log_use_the_parallel_scan() -> Result<()> {
     let mut log = Vec::new();
@@ -164,7 +168,8 @@ fn the_verdict_and_losses_of_a_long_log_use_the_parallel_scan() -> Result<()> {
     Ok(())
 }
 
-/// The reference is the command line, which other tests compare with the real brokers on the same stores.
+/// The reference is the command line, which other tests compare with the real brokers on the same
+/// stores.
 #[test]
 fn real_stores_give_the_same_outcome_with_any_worker_pool() -> Result<()> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");

@@ -1,4 +1,5 @@
-//! Tests repair plans: the page finds them by itself, exports one as a script, and plays it next to the unrepaired recovery.
+//! Tests repair plans: the page finds them by itself, exports one as a script, and plays it next to
+//! the unrepaired recovery.
 
 use crate::case::{self, Case};
 use e2e::{Browser, Page, Result, TempDir};
@@ -10,7 +11,8 @@ fn damaged() -> Case {
     Case::open(&case::cases_folder(&root).join("4.9.3/crash-crc-first-file-rescan"))
 }
 
-/// One bit is flipped. Without a repair, recovery truncates all later messages; the best plan loses only the corrupt one.
+/// One bit is flipped. Without a repair, recovery truncates all later messages; the best plan loses
+/// only the corrupt one.
 #[test]
 fn the_best_plan_can_be_opened_exported_and_played_next_to_the_plain_recovery() -> Result<()> {
     let store = TempDir::new("plans", |folder| damaged().store().write_to(folder))?;

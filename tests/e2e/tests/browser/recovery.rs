@@ -1,4 +1,5 @@
-//! Drops real crashed RocketMQ stores on the page, and compares the result with the real broker and with the command line.
+//! Drops real crashed RocketMQ stores on the page, and compares the result with the real broker and
+//! with the command line.
 
 use crate::case::{self, Case, StoreFiles};
 use crate::texts::assert_text;
@@ -137,7 +138,8 @@ fn entries_before(store: &StoreFiles, slots: usize) -> Vec<(i64, i64)> {
     entries
 }
 
-/// A body bit is flipped in the last file of a crashed store. Recovery drops four messages, their queue entries, and an index file.
+/// A body bit is flipped in the last file of a crashed store. Recovery drops four messages, their
+/// queue entries, and an index file.
 #[test]
 fn a_crashed_store_shows_what_the_real_broker_truncated_lost_and_rebuilt() -> Result<()> {
     let case = case_named("crash-crc-last-file");
@@ -209,7 +211,8 @@ fn lost_queues_show_the_units_that_the_real_broker_rebuilds() -> Result<()> {
     Ok(())
 }
 
-/// RocketMQ 4.9 does not start with an empty commit log file. The verdict must say so and name the file.
+/// RocketMQ 4.9 does not start with an empty commit log file. The verdict must say so and name the
+/// file.
 #[test]
 fn a_failed_startup_is_shown_as_a_verdict() -> Result<()> {
     let browser = open_page()?;
@@ -223,7 +226,8 @@ fn a_failed_startup_is_shown_as_a_verdict() -> Result<()> {
     Ok(())
 }
 
-/// The page and the command line use the same library, so their JSON must be identical, except for what only the host shows.
+/// The page and the command line use the same library, so their JSON must be identical, except for
+/// what only the host shows.
 #[test]
 fn twenty_stores_give_the_outcome_of_the_command_line_byte_for_byte() -> Result<()> {
     let storescope = e2e::command_line()?;
@@ -249,7 +253,8 @@ fn twenty_stores_give_the_outcome_of_the_command_line_byte_for_byte() -> Result<
     Ok(())
 }
 
-/// Removes the last two premises of the advice: the free space and the owners. A dropped folder shows neither.
+/// Removes the last two premises of the advice: the free space and the owners. A dropped folder
+/// shows neither.
 fn without_host_premises(outcome: &str) -> String {
     let from = outcome.rfind(",{\"subject\":\"space\"").unwrap();
     let to = outcome.rfind("],\"dependsOn\":").unwrap();
@@ -341,7 +346,8 @@ fn read_map_table(browser: &Browser) -> Result<Replay> {
     })
 }
 
-/// At each step, the map's table must equal a replay of the trace up to that step. Until they are truncated, the queues keep their old ends.
+/// At each step, the map's table must equal a replay of the trace up to that step. Until they are
+/// truncated, the queues keep their old ends.
 #[test]
 fn the_map_table_matches_a_replay_of_the_trace_at_every_step() -> Result<()> {
     let browser = open_page()?;

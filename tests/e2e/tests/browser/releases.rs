@@ -1,5 +1,5 @@
-//! Tests one store under several broker versions: the version selector, the chips on the verdict, and the side-by-side view. The expected
-//! results come from the real brokers.
+//! Tests one store under several broker versions: the version selector, the chips on the verdict,
+//! and the side-by-side view. The expected results come from the real brokers.
 
 use crate::case::{self, Case, StoreFiles};
 use crate::texts::{assert_text, english};
@@ -79,7 +79,8 @@ fn wait_release(browser: &Browser, release: &str) -> Result<()> {
     })
 }
 
-/// The last log file is empty: 4.9 does not start, and 5.x deletes the file. The URL records the version, so Back restores the previous one.
+/// The last log file is empty: 4.9 does not start, and 5.x deletes the file. The URL records the
+/// version, so Back restores the previous one.
 #[test]
 fn the_selector_recovers_the_store_with_another_release() -> Result<()> {
     let name = "crash-last-file-empty";
@@ -111,7 +112,8 @@ fn the_selector_recovers_the_store_with_another_release() -> Result<()> {
     Ok(())
 }
 
-/// A chip says that other versions start, and opens the comparison. A row that differs leads to its step in either version.
+/// A chip says that other versions start, and opens the comparison. A row that differs leads to its
+/// step in either version.
 #[test]
 fn a_chip_opens_the_release_that_differs_and_a_row_its_step() -> Result<()> {
     let browser = Browser::at_sample("refused", "")?;
@@ -158,7 +160,8 @@ fn a_chip_opens_the_release_that_differs_and_a_row_its_step() -> Result<()> {
     Ok(())
 }
 
-/// The queues lagged behind the log at a clean shutdown. 4.9 dispatches the missing entries, and 5.1 does not.
+/// The queues lagged behind the log at a clean shutdown. 4.9 dispatches the missing entries, and
+/// 5.1 does not.
 #[test]
 fn a_link_leads_to_two_releases_side_by_side() -> Result<()> {
     let units = |release: &str| -> Result<usize> {
@@ -234,7 +237,8 @@ fn a_chip_says_when_all_releases_agree() -> Result<()> {
     Ok(())
 }
 
-/// The recovery point checkpoint has a line that is not a number. 2.8 takes the directory offline, and 3.9 uses an empty checkpoint.
+/// The recovery point checkpoint has a line that is not a number. 2.8 takes the directory offline,
+/// and 3.9 uses an empty checkpoint.
 #[test]
 fn kafka_releases_can_be_compared_side_by_side() -> Result<()> {
     let name = "own-checkpoint-number";
@@ -271,7 +275,8 @@ fn kafka_releases_can_be_compared_side_by_side() -> Result<()> {
     Ok(())
 }
 
-/// Comparing a large store takes long, so the page waits until the user asks for one version or for all.
+/// Comparing a large store takes long, so the page waits until the user asks for one version or for
+/// all.
 #[test]
 fn a_large_store_is_compared_only_on_request() -> Result<()> {
     let store = on_disk("large", &golden("4.9.3", "crash-last-file-empty").store())?;

@@ -1,5 +1,5 @@
-//! Tests that the page's report equals the command line's and opens from disk, and that a capsule or an archive gives the same outcome as
-//! its store.
+//! Tests that the page's report equals the command line's and opens from disk, and that a capsule
+//! or an archive gives the same outcome as its store.
 
 use crate::case::{self, Case};
 use crate::texts::english;
@@ -28,15 +28,17 @@ fn drop_on_page(path: &Path) -> Result<(Browser, String)> {
         |browser| browser.exists("#verdict"),
     )?;
     let mut outcome = browser.outcome()?;
-    // It mentions retention, which depends on modification times. Archives and capsules of test stores have none.
+    // It mentions retention, which depends on modification times. Archives and capsules of test
+    // stores have none.
     outcome["advice"]["sentence"].take();
     // The last premise is the owners, which only an archive shows.
     outcome["advice"]["basis"][5].take();
     Ok((browser, outcome.to_string()))
 }
 
-/// Returns a report's lines without the creation time, the link to the picture, which a copied report does not have, and the basis, in which
-/// only the command line has the free space and the owners.
+/// Returns a report's lines without the creation time, the link to the picture, which a copied
+/// report does not have, and the basis, in which only the command line has the free space and the
+/// owners.
 fn lines(report: &str) -> Vec<&str> {
     let created = english("report.made");
     let others = [

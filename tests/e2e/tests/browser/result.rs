@@ -88,7 +88,8 @@ fn assert_same_action_as_the_command_line(browser: &Browser, store: &Path) -> Re
     Ok(())
 }
 
-/// Losses and Consumers open on the user's topics, and each number of the summary is that of the rows that it selects.
+/// Losses and Consumers open on the user's topics, and each number of the summary is that of the
+/// rows that it selects.
 fn assert_internal_topics_are_folded(browser: &Browser) -> Result<()> {
     let digits = |css: &str| -> Result<String> {
         Ok(browser

@@ -1,4 +1,5 @@
-//! Tests that an HTML capsule opens from disk, makes no network request, and works like the served page.
+//! Tests that an HTML capsule opens from disk, makes no network request, and works like the served
+//! page.
 
 use e2e::{Browser, Result, TempDir};
 use serde_json::json;
@@ -51,7 +52,8 @@ fn an_html_capsule_opens_from_disk_without_network_requests() -> Result<()> {
         &folder.0,
         "storescope-capsule.html",
     )?;
-    // Some services reject attachments over 25 MB, and base64 adds a third. This page is an unoptimised build.
+    // Some services reject attachments over 25 MB, and base64 adds a third. This page is an
+    // unoptimised build.
     assert!(fs::metadata(&page)?.len() < 16 << 20);
 
     let browser = open_from_disk(&page)?;

@@ -15,8 +15,9 @@ pub fn incident(name: &str) -> Result<TempDir> {
     Ok(store)
 }
 
-/// Drops the archive of a real broker's store, and waits until the page shows it in place of any other. An archive knows its holes, whereas
-/// the browser would read gigabytes of zeros from the extracted files.
+/// Drops the archive of a real broker's store, and waits until the page shows it in place of any
+/// other. An archive knows its holes, whereas the browser would read gigabytes of zeros from the
+/// extracted files.
 pub fn drop_archive(browser: &Browser, name: &str) -> Result<()> {
     let archive = archive_path(name).canonicalize()?;
     browser.open_until(
@@ -54,8 +55,8 @@ fn message(topic: &str, queue_offset: u64, log_offset: u64, time_ms: u64) -> Vec
     .concat()
 }
 
-/// Returns a crashed RocketMQ store with 500 commit log files. Each old file has one message and a filler. The last one has 20,000
-/// messages, and a flipped bit in the tenth from the end.
+/// Returns a crashed RocketMQ store with 500 commit log files. Each old file has one message and a
+/// filler. The last one has 20,000 messages, and a flipped bit in the tenth from the end.
 pub fn five_hundred_log_files() -> Result<TempDir> {
     const TOPICS: [&str; 2] = ["payments-settlement-events-europe-west", "Orders"];
     const FIRST_TIME_MS: u64 = 1_790_000_000_000;

@@ -1,4 +1,5 @@
-//! Looks up the page's texts by key in `src/language/texts/`, so that the tests do not depend on their wording.
+//! Looks up the page's texts by key in `src/language/texts/`, so that the tests do not depend on
+//! their wording.
 
 use std::{fs, path::Path, sync::LazyLock};
 use toml::Table;
@@ -32,7 +33,8 @@ pub fn chinese(key: &str) -> &'static str {
     template(key, "zh")
 }
 
-/// Returns true if `shown` contains the English text for `key` with the given slot values. Any other slot matches anything.
+/// Returns true if `shown` contains the English text for `key` with the given slot values. Any
+/// other slot matches anything.
 pub fn has_text(shown: &str, key: &str, slots: &[(&str, &str)]) -> bool {
     contains_template(shown, english(key), slots)
 }

@@ -1,4 +1,5 @@
-//! Tests the contents of the views of a RocketMQ store, and the links to them from steps, files, findings and URLs.
+//! Tests the contents of the views of a RocketMQ store, and the links to them from steps, files,
+//! findings and URLs.
 
 use crate::texts::assert_text;
 use e2e::{Browser, Page, Result};
@@ -236,7 +237,8 @@ fn the_byte_view_links_fields_to_bytes_and_can_jump_and_search() -> Result<()> {
     Ok(())
 }
 
-/// A hazard is damage that the broker does not report. The headline names it, and its finding leads to its step and to its message's bytes.
+/// A hazard is damage that the broker does not report. The headline names it, and its finding leads
+/// to its step and to its message's bytes.
 #[test]
 fn a_hazard_leads_to_its_step_and_its_bytes() -> Result<()> {
     let browser = Browser::at_sample("queues-behind", "")?;

@@ -1,10 +1,12 @@
-//! Tests that the page survives the crash of a worker: it explains the failure, keeps the store open, and starts a new worker.
+//! Tests that the page survives the crash of a worker: it explains the failure, keeps the store
+//! open, and starts a new worker.
 
 use crate::texts::assert_text;
 use e2e::{Browser, Page, Result};
 use serde_json::json;
 
-/// Opens the page with its workers in `window.workers`, by name. `die` imitates a crash: an error event, and no more messages.
+/// Opens the page with its workers in `window.workers`, by name. `die` imitates a crash: an error
+/// event, and no more messages.
 fn open(hash: &str) -> Result<Browser> {
     let browser = Browser::start()?;
     let keep_workers = "window.workers = {};

@@ -139,7 +139,8 @@ fn predict(program: &Path, setup: &Setup, folder: &Path, options: &[&str]) -> Re
     fs::write(folder.join("recover.json"), &output.stdout)?;
     let result: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
     let mut findings = result["findings"].as_array().into_iter().flatten();
-    // Owners and modes give a warning and no verdict, because ACLs and further groups may allow more.
+    // Owners and modes give a warning and no verdict, because ACLs and further groups may allow
+    // more.
     let warns_of_owners = result["advice"]["action"] == "configure"
         && findings.any(|finding| finding["id"] == "owners-mixed");
     Ok(match output.status.code() {

@@ -11,7 +11,8 @@ use storescope::recovery::result::basis::{Basis, Subject};
 use storescope::recovery::result::plan::{ExpectedPlanResult, Plan};
 use storescope::view_model::advice;
 
-/// The findings about a held lock. The files of a running broker show nothing about its next startup.
+/// The findings about a held lock. The files of a running broker show nothing about its next
+/// startup.
 const LOCK_FINDINGS: [&str; 2] = [ids::LOCK_HELD, ids::K_LOCK_HELD];
 
 /// The plan that `--plan` names, or else the advised one.

@@ -1,4 +1,5 @@
-//! The `repair` command prints the changes of a plan, applies them to a copy or to the store itself, or reverts them.
+//! The `repair` command prints the changes of a plan, applies them to a copy or to the store
+//! itself, or reverts them.
 //!
 //! This module chooses the plan and reports the result. [`crate::store_writer`] changes the files.
 
@@ -112,7 +113,8 @@ fn root_on_disk(args: &Args) -> Result<PathBuf> {
     Ok(disk::common_folder(&args.paths).map_err(|error| error.to_string())?)
 }
 
-/// Lists the input before the analysis reads it, so that any later change shows. An archive has no listing.
+/// Lists the input before the analysis reads it, so that any later change shows. An archive has no
+/// listing.
 fn list_before_analysis(args: &Args) -> Result<Listing> {
     if !args.paths.iter().all(|path| path.is_dir()) {
         return Ok(Listing::default());
@@ -126,7 +128,8 @@ fn list_before_analysis(args: &Args) -> Result<Listing> {
     Listing::read(&root, &directories)
 }
 
-/// Opens the undo file of an earlier run of the same command, if there is one. No other file is ever replaced.
+/// Opens the undo file of an earlier run of the same command, if there is one. No other file is
+/// ever replaced.
 fn open_earlier_undo_file(path: &Path) -> Result<Option<UndoFile>> {
     if !path.is_symlink() && !path.exists() {
         return Ok(None);
@@ -237,7 +240,8 @@ impl Chosen<'_> {
                 .discarded_log_ranges(progress)
         });
         let discarded = discarded.map_err(|error| error.to_string())?;
-        // The analysis is not used while the locks are held, because it could close its own handle of a lock file.
+        // The analysis is not used while the locks are held, because it could close its own handle
+        // of a lock file.
         let repair = Repair {
             location,
             analysed,
@@ -249,7 +253,8 @@ impl Chosen<'_> {
         Ok(self.report().verify_and_print(&Done::InPlace(&undo)))
     }
 
-    /// Applies a repair whose undo file exists, although the store is unchanged. The options may now lead to another plan.
+    /// Applies a repair whose undo file exists, although the store is unchanged. The options may
+    /// now lead to another plan.
     fn repeat(&self, disk: &mut HostDisk, undo: &UndoFile) -> Result<ExitCode> {
         self.choice.ensure_settled()?;
         if Promise::read(undo)?.steps != self.promise.steps {

@@ -1,6 +1,7 @@
 //! What a plan promises, and the check of the repaired files against it.
 //!
-//! An undo file keeps the promise as `plan.json`, because a half-repaired store no longer shows which plan was chosen.
+//! An undo file keeps the promise as `plan.json`, because a half-repaired store no longer shows
+//! which plan was chosen.
 
 use super::Result;
 use super::choice::Choice;

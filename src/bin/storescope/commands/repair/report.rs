@@ -196,7 +196,8 @@ impl<'a> Report<'a> {
         }
     }
 
-    /// Adds `paths` and the plan's other settings, each on a line that can be pasted into the broker's settings file.
+    /// Adds `paths` and the plan's other settings, each on a line that can be pasted into the
+    /// broker's settings file.
     fn add_settings(&mut self, heading: &str, paths: &[(String, String)]) {
         let paths = paths.iter().map(|(name, value)| (name, value));
         let settings: Vec<_> = paths.chain(self.promise.settings()).collect();

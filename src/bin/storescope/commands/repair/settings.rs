@@ -14,7 +14,8 @@ use storescope::{Analysis, salvage};
 pub struct PathSettings {
     /// The complete new values.
     pub values: Vec<(String, String)>,
-    /// True if no settings file was read, so that a list may have more entries than the files suggest.
+    /// True if no settings file was read, so that a list may have more entries than the files
+    /// suggest.
     pub is_inferred: bool,
     /// Lists whose other entries are unknown: the setting, the directory, and its copy.
     pub replacements: Vec<(String, String, String)>,
@@ -110,7 +111,8 @@ pub fn for_copy(
     Ok(settings)
 }
 
-/// Returns the places of a path of the store in the copy. There are several for a commit log that is spread over several folders.
+/// Returns the places of a path of the store in the copy. There are several for a commit log that
+/// is spread over several folders.
 fn paths_in_copy(
     target: &Target<'_>,
     directory: usize,

@@ -1,6 +1,7 @@
 //! Maps the steps of a plan to the files on this host.
 //!
-//! The analysis sees one tree, which may have been joined from several log directories or commit log folders.
+//! The analysis sees one tree, which may have been joined from several log directories or commit
+//! log folders.
 
 use super::Result;
 use crate::args::Args;
@@ -108,7 +109,8 @@ impl<'a> Target<'a> {
         Err(why.to_owned().into())
     }
 
-    /// Converts ranges of the repaired store's files to ranges of the files that are on disk now. Bytes that the plan adds are left out.
+    /// Converts ranges of the repaired store's files to ranges of the files that are on disk now.
+    /// Bytes that the plan adds are left out.
     pub fn in_original_files(
         &self,
         plan: &Plan,
@@ -163,7 +165,8 @@ fn location(analysis: &Analysis, root: PathBuf, own: &[Directory<'_>]) -> Result
     })
 }
 
-/// Returns the real name of a path below `folder`. The analysis escapes names that are not in UTF-8.
+/// Returns the real name of a path below `folder`. The analysis escapes names that are not in
+/// UTF-8.
 fn resolve(root: Option<&Path>, folder: &RelativePath, path: &StorePath) -> Result<RelativePath> {
     let literal = folder.join(path.as_str())?;
     let Some(root) = root else {
@@ -192,7 +195,8 @@ impl<'a> Directory<'a> {
         })
     }
 
-    /// Returns where a file is, or where a new one belongs: in the folder that the files beside it were taken from.
+    /// Returns where a file is, or where a new one belongs: in the folder that the files beside it
+    /// were taken from.
     fn place_of(&self, root: Option<&Path>, path: &StorePath) -> Result<RelativePath> {
         if let Some(real) = self.displaced.get(path) {
             return Ok(real.clone());

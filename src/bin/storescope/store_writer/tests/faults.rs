@@ -10,7 +10,8 @@ pub enum Fault {
     Kill,
     /// The disk is full: half of a write arrives, and the program continues.
     NoSpace,
-    /// The power fails before the next sync, and the operation never reaches the disk although later ones do.
+    /// The power fails before the next sync, and the operation never reaches the disk although
+    /// later ones do.
     LostWrite,
 }
 
@@ -73,7 +74,8 @@ impl Disk for FaultyDisk {
             (None, Operation::Write(_, bytes)) => {
                 self.written_bytes.push((path.to_owned(), bytes.len()))
             }
-            // Thousands of real syncs would take minutes. The log shows whether they are in the right places.
+            // Thousands of real syncs would take minutes. The log shows whether they are in the
+            // right places.
             (None, Operation::Sync) => return path.metadata().map(drop),
             (None, _) => {}
         }

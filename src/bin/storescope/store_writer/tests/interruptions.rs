@@ -41,7 +41,8 @@ fn reference() -> Reference {
     }
 }
 
-/// Returns each operation number with each fault. Only a change of content can be lost without the ones after it.
+/// Returns each operation number with each fault. Only a change of content can be lost without the
+/// ones after it.
 fn faults(disk: &FaultyDisk) -> Vec<(usize, Fault)> {
     assert!(disk.log.len() > 50);
     let of_operation = |(number, (_, kind)): (usize, &(_, Kind))| {

@@ -1,4 +1,5 @@
-//! Interrupts and fails every operation of a repair in turn, on a small store that has every kind of change.
+//! Interrupts and fails every operation of a repair in turn, on a small store that has every kind
+//! of change.
 
 mod faults;
 mod fixture;

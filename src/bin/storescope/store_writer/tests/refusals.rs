@@ -84,7 +84,8 @@ fn damage_anywhere_in_the_content_of_an_undo_file_is_detected() {
     let store = Fixture::new();
     store.repair(&mut FaultyDisk::default()).unwrap();
     let bytes = fs::read(&store.undo).unwrap();
-    // These are in the manifest, in the original bytes, in the repaired bytes and in the discarded log data.
+    // These are in the manifest, in the original bytes, in the repaired bytes and in the discarded
+    // log data.
     let contents: [&[u8]; 4] = [b"sharedLength", &[7; 30], &[20; 12], &[2; 200]];
     for content in contents {
         let mut damaged = bytes.clone();

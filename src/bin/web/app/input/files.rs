@@ -17,13 +17,15 @@ pub struct InputPaths {
     pub dirs: Vec<String>,
 }
 
-/// The input paths, with their handles and sizes in the same order. A handle is a `Blob`, or a small file that `static/folder.js` has read.
+/// The input paths, with their handles and sizes in the same order. A handle is a `Blob`, or a
+/// small file that `static/folder.js` has read.
 #[derive(Clone, Default)]
 pub struct InputFiles {
     pub names: InputPaths,
     pub handles: Vec<JsValue>,
     pub sizes: Vec<u64>,
-    /// True for a store that `storescope open` serves. Its files stay on the host, so none can be added.
+    /// True for a store that `storescope open` serves. Its files stay on the host, so none can be
+    /// added.
     pub is_served: bool,
 }
 
@@ -49,7 +51,8 @@ impl InputFiles {
         }
     }
 
-    /// Returns these files together with those of a later drop. `store` is the path of the open store within this input.
+    /// Returns these files together with those of a later drop. `store` is the path of the open
+    /// store within this input.
     pub fn combined_with(&self, store: &str, dropped: &Self) -> Self {
         let paths = drops::combine(self.listing(), store, dropped.listing());
         let mut both = Self::default();
@@ -75,13 +78,15 @@ impl InputFiles {
         both
     }
 
-    /// If everything is inside one folder, names the input after that folder and makes the paths relative to it.
+    /// If everything is inside one folder, names the input after that folder and makes the paths
+    /// relative to it.
     pub(super) fn strip_root_folder(mut self) -> Self {
         if let [only] = self.names.files.as_slice()
             && self.names.dirs.is_empty()
             && !only.contains('/')
         {
-            // A single file is probably an archive. Name the input after the file, because links identify an input by its name.
+            // A single file is probably an archive. Name the input after the file, because links
+            // identify an input by its name.
             self.names.name.clone_from(only);
             return self;
         }
@@ -127,8 +132,8 @@ pub(super) fn files_from_picker(list: &[File]) -> InputFiles {
     files.strip_root_folder()
 }
 
-/// Returns the stores that the `storescope open` command serves, in order. Each store is represented by an empty placeholder file, whose
-/// name tells the worker which store to read.
+/// Returns the stores that the `storescope open` command serves, in order. Each store is
+/// represented by an empty placeholder file, whose name tells the worker which store to read.
 pub fn stores_served_by_cli() -> impl Iterator<Item = InputFiles> {
     let window = web_sys::window();
     let nodes = window.and_then(|window| Reflect::get(&window, &"storescope-nodes".into()).ok());

@@ -1,7 +1,9 @@
-//! Opens the files of a dropped folder through Chromium's `FileSystemHandle` API, which is twice as fast as `FileSystemEntry`. The handle
-//! API silently omits names that are invalid on Windows, such as the topic `a|b`, so it is used only to open files and never to list them.
+//! Opens the files of a dropped folder through Chromium's `FileSystemHandle` API, which is twice as
+//! fast as `FileSystemEntry`. The handle API silently omits names that are invalid on Windows, such
+//! as the topic `a|b`, so it is used only to open files and never to list them.
 //!
-//! The work runs in a worker (`static/folder.js`), because garbage-collecting so many handles would block the page for a second.
+//! The work runs in a worker (`static/folder.js`), because garbage-collecting so many handles would
+//! block the page for a second.
 
 use crate::js;
 use crate::landing::fetch;
@@ -12,11 +14,12 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::Worker;
 use yew::Callback;
 
-/// Opens all files in the given folders, and returns a map from each file's full path to the file. `on_progress`
-/// receives the number of files opened so far.
+/// Opens all files in the given folders, and returns a map from each file's full path to the file.
+/// `on_progress` receives the number of files opened so far.
 pub async fn open_files(handles: &JsValue, on_progress: Callback<usize>) -> Option<Map> {
-    // Do not wait for the folder handles, because for a system folder the browser may first prompt the user. `Promise::race` yields the
-    // handles if they are ready, and the empty array otherwise.
+    // Do not wait for the folder handles, because for a system folder the browser may first prompt
+    // the user. `Promise::race` yields the handles if they are ready, and the empty array
+    // otherwise.
     let handles = Promise::race(&Array::of2(handles, &Array::new()));
     let settled = Array::from(&JsFuture::from(handles).await.ok()?).into_iter();
     let folders: Array = settled

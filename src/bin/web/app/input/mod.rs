@@ -1,4 +1,5 @@
-//! Collects the files of a store from a drop, a file picker, a sample, a capsule (an exported analysis) or the `storescope open` command.
+//! Collects the files of a store from a drop, a file picker, a sample, a capsule (an exported
+//! analysis) or the `storescope open` command.
 
 mod files;
 mod fs_handles;

@@ -1,4 +1,5 @@
-//! Fetches a sample store or a capsule (an exported analysis). Each sample store is one bundle file:
+//! Fetches a sample store or a capsule (an exported analysis). Each sample store is one bundle
+//! file:
 //!
 //! | bytes | content |
 //! |---|---|
@@ -57,8 +58,8 @@ pub async fn load_sample(id: &str) -> Result<InputFiles, String> {
     Ok(files)
 }
 
-/// Loads a capsule (an exported analysis) that is embedded in the link or stored on the page's own origin. Other origins are refused, so
-/// that a link cannot make the page contact another host.
+/// Loads a capsule (an exported analysis) that is embedded in the link or stored on the page's own
+/// origin. Other origins are refused, so that a link cannot make the page contact another host.
 pub async fn load_exported_analysis(address: &str) -> Result<InputFiles, String> {
     let capsule: Blob = match address.strip_prefix(INLINE_PREFIX) {
         Some(inline) => {

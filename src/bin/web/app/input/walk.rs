@@ -1,4 +1,5 @@
-//! Turns dropped or picked files and folders into paths and file handles. Folders are walked recursively.
+//! Turns dropped or picked files and folders into paths and file handles. Folders are walked
+//! recursively.
 //!
 //! A large folder is walked in time slices, so that the page stays responsive.
 
@@ -15,15 +16,17 @@ use web_sys::{
 };
 use yew::Callback;
 
-/// The progress of reading a dropped folder: the number of files listed, and the number that the browser has opened.
+/// The progress of reading a dropped folder: the number of files listed, and the number that the
+/// browser has opened.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct FolderWalkProgress {
     pub listed: usize,
     pub opened: usize,
 }
 
-/// Collects all dropped or picked files, including those in subfolders. For a large folder, `on_listed` receives the listing early, so that
-/// a preview of the result can be shown. Files that the preview does not need have `null` handles in that listing.
+/// Collects all dropped or picked files, including those in subfolders. For a large folder,
+/// `on_listed` receives the listing early, so that a preview of the result can be shown. Files that
+/// the preview does not need have `null` handles in that listing.
 pub async fn collect_files(
     input: DroppedOrPickedFiles,
     on_progress: Callback<FolderWalkProgress>,
@@ -74,8 +77,8 @@ pub async fn collect_files(
     Ok(files.strip_root_folder())
 }
 
-/// Opens only the files that the preview of the result needs. Returns `None` if there are too many, or if one cannot be opened. The error
-/// is then reported later, when all files are opened.
+/// Opens only the files that the preview of the result needs. Returns `None` if there are too many,
+/// or if one cannot be opened. The error is then reported later, when all files are opened.
 async fn files_for_preview(names: &InputPaths, entries: &[FileSystemEntry]) -> Option<InputFiles> {
     let is_needed = preview::preview_file_filter(names.dirs.iter().map(String::as_str));
     let needed = |at: &usize| is_needed(&names.files[*at]);
@@ -100,9 +103,11 @@ async fn files_for_preview(names: &InputPaths, entries: &[FileSystemEntry]) -> O
     })
 }
 
-/// A folder with more files than this counts as large: it gets an early preview, and its files are opened through the faster handle API.
+/// A folder with more files than this counts as large: it gets an early preview, and its files are
+/// opened through the faster handle API.
 const LARGE_FOLDER_FILES: usize = 500;
-/// The number of concurrent requests. It is small because the page is blocked while the browser resolves each entry.
+/// The number of concurrent requests. It is small because the page is blocked while the browser
+/// resolves each entry.
 const CONCURRENT_REQUESTS: usize = 32;
 /// The length of one time slice, after which the page may render and handle input.
 const TIME_SLICE_MS: f64 = 25.0;
@@ -123,7 +128,8 @@ impl TimeSlicer {
     }
 }
 
-/// Lists the folders recursively. Returns the entries of all files, in the order in which their paths are added to `names`.
+/// Lists the folders recursively. Returns the entries of all files, in the order in which their
+/// paths are added to `names`.
 async fn list_recursively(
     mut found: Vec<FileSystemEntry>,
     names: &mut InputPaths,
@@ -146,7 +152,8 @@ async fn list_recursively(
         }
         let chunk = readers.split_off(readers.len().saturating_sub(CONCURRENT_REQUESTS));
         let batches = await_all(chunk.iter().map(read_entries)).await?;
-        // Each `readEntries` call returns up to a hundred entries, so a folder is read again until the call returns an empty list.
+        // Each `readEntries` call returns up to a hundred entries, so a folder is read again until
+        // the call returns an empty list.
         for (reader, batch) in chunk.into_iter().zip(batches) {
             let batch = Array::from(&batch);
             readers.extend((batch.length() > 0).then_some(reader));

@@ -1,7 +1,9 @@
-//! The views, which render what the view model computes. They are grouped by the sections of the page, plus shared widgets and the shell.
+//! The views, which render what the view model computes. They are grouped by the sections of the
+//! page, plus shared widgets and the shell.
 //!
-//! Most views are plain functions. A component has state only for an interaction in progress, such as a search or playback.
-//! The user's position (view, step, selection and filter) is always in the route.
+//! Most views are plain functions. A component has state only for an interaction in progress, such
+//! as a search or playback. The user's position (view, step, selection and filter) is always in the
+//! route.
 
 mod browse;
 mod compare;
@@ -82,7 +84,8 @@ impl ViewProps {
         requested.unwrap_or_else(|| self.loaded.initial_step())
     }
 
-    /// Returns the recovery options with the detected release filled in, so that edits to a copy cannot change which release is used.
+    /// Returns the recovery options with the detected release filled in, so that edits to a copy
+    /// cannot change which release is used.
     pub fn options_with_pinned_release(&self) -> RecoveryOptions {
         let broker = &self.loaded.outcome.broker;
         RecoveryOptions {
@@ -124,7 +127,8 @@ impl ViewProps {
     }
 }
 
-/// Sends a view's query, and passes the reply to the view as a message. `to_message` may return an `Option`, to ignore some replies.
+/// Sends a view's query, and passes the reply to the view as a message. `to_message` may return an
+/// `Option`, to ignore some replies.
 fn send_query<C, Q, M>(ctx: &Context<C>, query: Q, to_message: impl Fn(Q::Reply) -> M + 'static)
 where
     C: Component<Properties = ViewProps>,
@@ -143,7 +147,8 @@ where
 #[derive(Clone, Copy)]
 pub struct StepRenderContext<'s> {
     pub loaded: &'s LoadedStore,
-    /// The state of the log and queues before the selected step. For a step in a collapsed group, it is the state before the whole group.
+    /// The state of the log and queues before the selected step. For a step in a collapsed group,
+    /// it is the state before the whole group.
     pub before: &'s StoreStateAtStep,
     pub now: &'s StoreStateAtStep,
     pub selected: u32,

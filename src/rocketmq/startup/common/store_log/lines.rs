@@ -1,8 +1,9 @@
 //! Every line that the broker logs on its recovery threads, in the wording of each release.
 //!
-//! A row gives one wording: level, log file, release range and text. A release without a matching row does not print the line. In a text,
-//! `$STORE` is `storePathRootDir`, `#` is a duration, and a newline starts an exception. The `{file}` slot holds a file name that every
-//! store has; all other text slots hold user data.
+//! A row gives one wording: level, log file, release range and text. A release without a matching
+//! row does not print the line. In a text, `$STORE` is `storePathRootDir`, `#` is a duration, and a
+//! newline starts an exception. The `{file}` slot holds a file name that every store has; all other
+//! text slots hold user data.
 
 use crate::recovery::replay::trace::LogLevel;
 use crate::recovery::server_log;
@@ -29,7 +30,8 @@ impl LogFile {
     }
 }
 
-/// Defines one static per log statement. The syntax is `NAME { Level File Since [to Until] "text"; … }`
+/// Defines one static per log statement. The syntax is
+/// `NAME { Level File Since [to Until] "text"; … }`
 macro_rules! lines {
     ($($name:ident { $($level:ident $file:ident $since:ident $(to $until:ident)? $text:literal;)+ })*) => {
         $(pub static $name: BrokerLogStatement = BrokerLogStatement {
@@ -46,7 +48,8 @@ macro_rules! lines {
 }
 
 lines! {
-    // Lines printed in any phase: deleting a file, creating a directory, or an offset outside all files
+    // Lines printed in any phase: deleting a file, creating a directory, or an offset outside all
+    // files
     UNMAPPED {
         Info Store R4_4_0 "unmap file[REF:0] $STORE/{path} OK";
     }

@@ -1,8 +1,9 @@
-//! Reproduces the lines that the broker writes to `store.log` and `storeerror.log` during startup, so that a line in a real broker's log
-//! can be matched to the simulated recovery step that prints it.
+//! Reproduces the lines that the broker writes to `store.log` and `storeerror.log` during startup,
+//! so that a line in a real broker's log can be matched to the simulated recovery step that prints
+//! it.
 //!
-//! Recovery code names a line and supplies its values, and the `lines` module has the wording of each release. Lines of threads that take
-//! no part in recovery are not reproduced.
+//! Recovery code names a line and supplies its values, and the `lines` module has the wording of
+//! each release. Lines of threads that take no part in recovery are not reproduced.
 
 pub(crate) mod lines;
 mod records;
@@ -16,12 +17,14 @@ use crate::recovery::server_log::{PendingLogLines, fill_template};
 use crate::rocketmq::release::SupportedRelease;
 use lines::{BrokerLogStatement, ReleaseLogWording};
 
-/// Collects the simulated broker's log lines until they are attached to a recovery step. Optionally also keeps a transcript of all lines.
+/// Collects the simulated broker's log lines until they are attached to a recovery step. Optionally
+/// also keeps a transcript of all lines.
 pub(crate) struct SimulatedBrokerLog {
     release: SupportedRelease,
     waiting: PendingLogLines<SupportedRelease>,
     transcript: Option<Vec<String>>,
-    /// The phase (`load` or `start`) and the thread name. They prefix each transcript line, to match the logs recorded from real brokers.
+    /// The phase (`load` or `start`) and the thread name. They prefix each transcript line, to
+    /// match the logs recorded from real brokers.
     phase_and_thread: (&'static str, &'static str),
     /// The current `MessageStoreState`, for the state transition lines.
     state: &'static str,
@@ -44,8 +47,9 @@ impl SimulatedBrokerLog {
         self.phase_and_thread = (phase, thread);
     }
 
-    /// Adds a line to the simulated broker log, unless the simulated release has no such line. `values` is called only for a line that is
-    /// kept, because a scan may print a line for every message.
+    /// Adds a line to the simulated broker log, unless the simulated release has no such line.
+    /// `values` is called only for a line that is kept, because a scan may print a line for every
+    /// message.
     #[inline]
     pub fn print(&mut self, line: &'static BrokerLogStatement, values: impl FnOnce() -> Facts) {
         let Some(row) = line.row(self.release) else {
@@ -68,7 +72,8 @@ impl SimulatedBrokerLog {
             "store.log" => "RocketmqStore",
             _ => "RocketmqStoreError",
         };
-        // The transcript has one line per log statement, so an exception's stack trace is joined onto the line of its message.
+        // The transcript has one line per log statement, so an exception's stack trace is joined
+        // onto the line of its message.
         let (text, _) = fill_template(row.text, &values);
         let text = text.replace("\n\t", " ").replace('\n', " | ");
         let level = row.level.as_str();
@@ -89,7 +94,8 @@ impl SimulatedBrokerLog {
         self.print(line, || facts! { from = from, to = state });
     }
 
-    /// Prints the warning of `MappedFileQueue#findMappedFileByOffset` if the offset is outside the range of the files.
+    /// Prints the warning of `MappedFileQueue#findMappedFileByOffset` if the offset is outside the
+    /// range of the files.
     pub fn print_not_matched(&mut self, files: &MappedFileQueue, offset: i64) {
         let (Some(first), Some(last)) = (files.files.first(), files.files.last()) else {
             return;
@@ -119,7 +125,8 @@ impl SimulatedBrokerLog {
     }
 }
 
-/// Formats a time like `UtilAll#timeMillisToHumanString`, such as `20231116020142118`. The broker's time zone is assumed to be UTC.
+/// Formats a time like `UtilAll#timeMillisToHumanString`, such as `20231116020142118`. The broker's
+/// time zone is assumed to be UTC.
 pub(crate) fn format_timestamp(ms: i64) -> String {
     let (year, month, day) = calendar::date_from_days(ms.div_euclid(DAY_MS));
     let (hours, minutes, seconds, millis) = calendar::time_of_day(ms);

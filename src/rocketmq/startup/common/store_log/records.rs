@@ -35,11 +35,13 @@ impl StartupContext<'_> {
                 &lines::DUP_INFO,
                 || facts! { found = found.clone().map_or(Fact::from("null"), Fact::text) },
             ),
-            // The broker's log line shows the record's body CRC as the "expected" property CRC, so read the body CRC to reproduce the line.
+            // The broker's log line shows the record's body CRC as the "expected" property CRC, so
+            // read the body CRC to reproduce the line.
             RejectReason::PropertyCrc { computed, .. } => {
                 let mut body = [0; 4];
                 if let Some(file) = self.store.get(path) {
-                    // The error can be ignored: the scan has just read these bytes, and a read error would have stopped it.
+                    // The error can be ignored: the scan has just read these bytes, and a read
+                    // error would have stopped it.
                     let _ = file.read_exact_at(at.saturating_add(8), &mut body);
                 }
                 let body = i32::from_be_bytes(body);
@@ -76,7 +78,8 @@ impl StartupContext<'_> {
     }
 }
 
-/// Returns the text of the Java exception that the broker logs for an invalid record, with the top stack frame where that is certain.
+/// Returns the text of the Java exception that the broker logs for an invalid record, with the top
+/// stack frame where that is certain.
 fn exception_text(reject: &RejectReason) -> Option<String> {
     Some(match reject {
         RejectReason::Underflow { .. } => "java.nio.BufferUnderflowException: null".to_owned(),

@@ -1,5 +1,5 @@
-//! The Files view lists every file with its role, its size before and after recovery, what recovery does to it, and
-//! the effect of deleting it.
+//! The Files view lists every file with its role, its size before and after recovery, what recovery
+//! does to it, and the effect of deleting it.
 
 use crate::app::query;
 use crate::app::views::widgets::view_links::render_show_in_view_buttons;
@@ -21,7 +21,8 @@ use storescope::view_model::navigation::route::{Navigation, View};
 use storescope::what_if::{OutcomeSummary, WhatIf};
 use yew::prelude::*;
 
-/// The maximum number of rows. A store may have ten thousand files, so the user filters by name to reach the rest.
+/// The maximum number of rows. A store may have ten thousand files, so the user filters by name to
+/// reach the rest.
 const MAX_ROWS: usize = 400;
 /// The number of rows that are added each time the user scrolls near the end.
 const ROWS_PER_BATCH: usize = 80;
@@ -131,11 +132,12 @@ pub fn FilesView(props: &ViewProps) -> Html {
     }
 }
 
-/// Returns the first files that match all the search words, and the total number of matches. A word may match the path, the role, or the
-/// label of what recovery does to the file.
+/// Returns the first files that match all the search words, and the total number of matches. A word
+/// may match the path, the role, or the label of what recovery does to the file.
 fn matching_files(files: &[FileFate], words: &str, language: Language) -> (Vec<FileFate>, usize) {
     let words: Vec<String> = words.split_whitespace().map(str::to_lowercase).collect();
-    // Cache the lowercase labels, because thousands of files have the same role and the same recovery result.
+    // Cache the lowercase labels, because thousands of files have the same role and the same
+    // recovery result.
     let mut labels = HashMap::new();
     let mut all = files.iter().filter(|file| {
         let text = |key: &str| language.find(key).unwrap_or("").to_lowercase();
@@ -160,8 +162,8 @@ fn matching_files(files: &[FileFate], words: &str, language: Language) -> (Vec<F
     (first, count)
 }
 
-/// Renders the options of a drop-down list of files, for use in other views. If there are too many files, the last option says how many are
-/// left out; the user selects those in the Files view.
+/// Renders the options of a drop-down list of files, for use in other views. If there are too many
+/// files, the last option says how many are left out; the user selects those in the Files view.
 pub fn render_file_options(
     files: &[&StorePath],
     chosen: Option<&StorePath>,
@@ -293,7 +295,8 @@ struct FileRecoveryStepListProps {
     view: ViewProps,
 }
 
-/// Lists the recovery steps that affect a file. If there are too many steps to search within one frame, a worker searches them.
+/// Lists the recovery steps that affect a file. If there are too many steps to search within one
+/// frame, a worker searches them.
 #[component]
 fn FileRecoveryStepList(props: &FileRecoveryStepListProps) -> Html {
     let ViewProps {

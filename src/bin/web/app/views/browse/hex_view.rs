@@ -1,4 +1,5 @@
-//! The hex view of a file. It colours bytes by field, shows gaps and checksums, and can jump to an offset or search.
+//! The hex view of a file. It colours bytes by field, shows gaps and checksums, and can jump to an
+//! offset or search.
 //!
 //! The hex dump is next to the field table in a wide container, and above it in a narrow one.
 
@@ -376,8 +377,8 @@ impl HexView {
                 let start = at;
                 at += (run.hex.len() as u64 + 1) / 3;
                 let of = run.field;
-                // Highlight these bytes if they overlap a short selection, such as a search hit, which may cover only
-                // a few bytes of a field.
+                // Highlight these bytes if they overlap a short selection, such as a search hit,
+                // which may cover only a few bytes of a field.
                 let chosen = start < place.offset + place.length.clamp(1, 64)
                     && place.offset < at
                     && place.length <= 64;
@@ -394,8 +395,8 @@ impl HexView {
                     .map(|row| row.name.clone());
                 let onclick = link.batch_callback(move |_: MouseEvent| match of {
                     Some(_) => vec![Msg::Field(of)],
-                    // The clicked bytes belong to no field of the decoded record. Move the selection there, so that their own record is
-                    // decoded.
+                    // The clicked bytes belong to no field of the decoded record. Move the
+                    // selection there, so that their own record is decoded.
                     None => vec![Msg::Choose(start)],
                 });
                 html! { <span {class} title={name} {onclick}>{ &run.hex }</span> }

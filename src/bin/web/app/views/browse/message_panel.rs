@@ -1,4 +1,5 @@
-//! Shows one message or record: its fields, its properties or headers, and its payload as text, JSON or hex.
+//! Shows one message or record: its fields, its properties or headers, and its payload as text,
+//! JSON or hex.
 
 use crate::app::views::ViewProps;
 use crate::app::views::widgets::clipboard;
@@ -56,7 +57,8 @@ impl MessageTab {
     }
 }
 
-/// Renders the content of a tab. The Bytes tab is empty here, because the caller mounts the hex view for it.
+/// Renders the content of a tab. The Bytes tab is empty here, because the caller mounts the hex
+/// view for it.
 pub fn render_message_tab(tab: MessageTab, message: &MessageDetails, props: &ViewProps) -> Html {
     match tab {
         MessageTab::Fields => render_fields(message, props.language),

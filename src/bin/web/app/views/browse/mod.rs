@@ -1,4 +1,5 @@
-//! The Browse section shows the contents of the store: files, partitions, messages, queues, indexes and bytes.
+//! The Browse section shows the contents of the store: files, partitions, messages, queues, indexes
+//! and bytes.
 
 pub mod files;
 pub mod hex_view;

@@ -1,5 +1,5 @@
-//! The Partitions view lists every Kafka partition with its verdict, worst first. For the selected partition it draws the segments on
-//! an offset axis and lists the recovery steps.
+//! The Partitions view lists every Kafka partition with its verdict, worst first. For the selected
+//! partition it draws the segments on an offset axis and lists the recovery steps.
 
 use crate::app::views::timeline::partition_summary;
 use crate::app::views::widgets::legend::fill_for_tone;

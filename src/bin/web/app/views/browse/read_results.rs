@@ -1,4 +1,5 @@
-//! Renders the results of reading the store as the broker does: a key's hash chain, a consumer's pull, and a Kafka fetch.
+//! Renders the results of reading the store as the broker does: a key's hash chain, a consumer's
+//! pull, and a Kafka fetch.
 
 use crate::app::views::{ViewProps, sentence};
 use storescope::contents::rows::{

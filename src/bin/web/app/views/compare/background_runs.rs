@@ -1,5 +1,6 @@
-//! Queues the background jobs and keeps their results. The jobs simulate other releases, repair plans and the user's own edits, and build
-//! repair scripts. They run one at a time in workers, so that the page stays responsive.
+//! Queues the background jobs and keeps their results. The jobs simulate other releases, repair
+//! plans and the user's own edits, and build repair scripts. They run one at a time in workers, so
+//! that the page stays responsive.
 
 use crate::app::query;
 use crate::app::query_sender::ComparisonWorkerEvent;
@@ -14,8 +15,8 @@ use storescope::view_model::compare::side_by_side::RecoveryComparison;
 use storescope::what_if::WhatIf;
 use yew::Callback;
 
-/// Stores up to this size are compared across releases automatically. Each comparison reads the store again, so a larger store is compared
-/// only when the user asks.
+/// Stores up to this size are compared across releases automatically. Each comparison reads the
+/// store again, so a larger store is compared only when the user asks.
 const MAX_AUTOMATIC_BYTES: u64 = 256 << 20;
 
 /// A request to start or stop a background simulation, or an event from the worker that runs it.
@@ -26,7 +27,8 @@ pub enum BackgroundRunMsg {
     One(String),
     /// Searches for repair plans that lose fewer messages than an unrepaired startup.
     Plans,
-    /// Searches for repair plans that lose fewer messages than starting the broker on the store as it is.
+    /// Searches for repair plans that lose fewer messages than starting the broker on the store as
+    /// it is.
     Script(usize),
     /// Generates the shell script that carries out the repair plan with this index.
     Archive(usize),
@@ -41,17 +43,20 @@ pub enum BackgroundRunMsg {
 /// The comparison with another recovery, or the reason why that recovery failed.
 pub type ComparisonResult = Result<PtrEqRc<RecoveryComparison>, String>;
 
-/// The queue of background simulations (other releases, repair plans and the user's edits), and their results.
+/// The queue of background simulations (other releases, repair plans and the user's edits), and
+/// their results.
 #[derive(Clone, Default, PartialEq)]
 pub struct BackgroundSimulationQueue {
-    /// The releases, oldest first, in groups that recover identically. It is empty until the worker has replied.
+    /// The releases, oldest first, in groups that recover identically. It is empty until the worker
+    /// has replied.
     pub release_groups: Vec<Vec<String>>,
     /// The finished comparisons, by full release name.
     pub by_release: BTreeMap<String, ComparisonResult>,
     pub plans: Option<Result<PtrEqRc<Vec<Plan>>, String>>,
     /// The generated scripts and their download URLs, by plan index.
     pub scripts: BTreeMap<usize, Result<PtrEqRc<(Script, String)>, String>>,
-    /// The download URLs of repaired stores, by plan index. They become invalid when the worker ends.
+    /// The download URLs of repaired stores, by plan index. They become invalid when the worker
+    /// ends.
     pub archives: BTreeMap<usize, Result<String, String>>,
     pub repairs: Option<Result<PtrEqRc<Vec<Repair>>, String>>,
     /// The edits that the user simulated most recently, and the result of that simulation.
@@ -95,7 +100,8 @@ impl BackgroundSimulationQueue {
         }
     }
 
-    /// Returns true if the store is small enough that its recovery is simulated for all other broker releases without the user asking.
+    /// Returns true if the store is small enough that its recovery is simulated for all other
+    /// broker releases without the user asking.
     pub fn should_auto_compare_releases(loaded: &LoadedStore) -> bool {
         recovery_reached_verdict(loaded)
             && loaded.opened.bytes <= MAX_AUTOMATIC_BYTES
@@ -249,8 +255,8 @@ impl BackgroundSimulationQueue {
                     )
                 });
             }
-            // Send this query to the recovery worker, not the comparison worker. The recovery worker has already read the store, and it
-            // keeps the repair plans for the exports.
+            // Send this query to the recovery worker, not the comparison worker. The recovery
+            // worker has already read the store, and it keeps the repair plans for the exports.
             BackgroundJob::Plans => {
                 let is_about_to_start = props.loaded.is_users_live_store();
                 let on_event = on_event.clone();
@@ -295,7 +301,8 @@ impl BackgroundSimulationQueue {
         Some(())
     }
 
-    /// Returns the groups of releases that recover identically, except the group of the shown release.
+    /// Returns the groups of releases that recover identically, except the group of the shown
+    /// release.
     fn other_release_groups<'o>(
         &'o self,
         loaded: &'o LoadedStore,
@@ -316,8 +323,9 @@ impl BackgroundSimulationQueue {
             .collect()
     }
 
-    /// Yields one tuple for each group of releases that recover identically: the group, the release that is simulated to represent it, and
-    /// the result if it is ready. The group of the shown release is skipped.
+    /// Yields one tuple for each group of releases that recover identically: the group, the release
+    /// that is simulated to represent it, and the result if it is ready. The group of the shown
+    /// release is skipped.
     pub fn release_group_results<'o>(
         &'o self,
         loaded: &'o LoadedStore,
@@ -329,8 +337,8 @@ impl BackgroundSimulationQueue {
         })
     }
 
-    /// Returns how each other group of releases differs from the shown recovery, or `None` until all groups have been
-    /// simulated successfully.
+    /// Returns how each other group of releases differs from the shown recovery, or `None` until
+    /// all groups have been simulated successfully.
     pub fn all_release_differences<'o>(
         &'o self,
         loaded: &'o LoadedStore,
@@ -350,7 +358,8 @@ impl BackgroundSimulationQueue {
     }
 }
 
-/// Returns true unless the store is unreadable. An unreadable store gets no verdict, and simulating other releases would fail too.
+/// Returns true unless the store is unreadable. An unreadable store gets no verdict, and simulating
+/// other releases would fail too.
 pub fn recovery_reached_verdict(loaded: &LoadedStore) -> bool {
     loaded.outcome.end.kind != EndKind::Unreadable
 }

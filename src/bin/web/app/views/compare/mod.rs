@@ -1,4 +1,5 @@
-//! Compares the shown recovery with other releases and stores, and runs those simulations in the background.
+//! Compares the shown recovery with other releases and stores, and runs those simulations in the
+//! background.
 
 pub mod background_runs;
 mod other_store;

@@ -1,5 +1,5 @@
-//! Compares the shown recovery with that of another store, such as a replica or the same store after a repair. The other store may also be
-//! given as a capsule (an exported analysis).
+//! Compares the shown recovery with that of another store, such as a replica or the same store
+//! after a repair. The other store may also be given as a capsule (an exported analysis).
 
 use super::second_store::SecondStoreComparison;
 use super::side_by_side_table::{ComparedRecovery, render_side_by_side};
@@ -20,8 +20,8 @@ pub fn render_store_comparison(view: &ViewProps) -> Html {
         view.loaded.request.clone(),
     );
     let query = move |opened: Option<Box<StoreSummary>>| {
-        // An exported analysis records its own release and settings. Any other input is recovered with the open store's release and
-        // settings.
+        // An exported analysis records its own release and settings. Any other input is recovered
+        // with the open store's release and settings.
         let is_capsule = opened.is_some_and(|opened| opened.capsule.is_some());
         let asked = match is_capsule {
             true => RecoveryOptions::default(),

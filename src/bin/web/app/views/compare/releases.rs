@@ -24,7 +24,8 @@ pub fn ReleaseComparison(props: &BackgroundRunProps) -> Html {
     } = &props.view;
     let requested = requested_release(&props.view);
     {
-        // A link may select a release that has not been simulated yet, so start that simulation here.
+        // A link may select a release that has not been simulated yet, so start that simulation
+        // here.
         let run = props.run.clone();
         let is_open = requested.as_ref().is_some_and(|release| {
             !background.by_release.contains_key(release) && !background.is_stopped
@@ -71,7 +72,8 @@ pub fn ReleaseComparison(props: &BackgroundRunProps) -> Html {
     }
 }
 
-/// Returns the release that the route selects, if it belongs to this broker and differs from the shown one.
+/// Returns the release that the route selects, if it belongs to this broker and differs from the
+/// shown one.
 fn requested_release(view: &ViewProps) -> Option<String> {
     let requested = view.route.filter(View::Releases);
     let known = release_picker::supported_releases(&view.loaded);
@@ -94,7 +96,8 @@ fn current_release_label(view: &ViewProps) -> String {
     format!("{} {}", broker.family, broker.release)
 }
 
-/// Returns the default release to compare with: the first whose result differs, or else the newest that has finished.
+/// Returns the default release to compare with: the first whose result differs, or else the newest
+/// that has finished.
 fn default_release_to_compare(
     background: &BackgroundSimulationQueue,
     view: &ViewProps,
@@ -187,7 +190,8 @@ fn render_run_all_button(props: &BackgroundRunProps) -> Html {
     }
 }
 
-/// Renders one row for each other group of releases that recover identically, with its main difference from the shown recovery.
+/// Renders one row for each other group of releases that recover identically, with its main
+/// difference from the shown recovery.
 fn render_release_groups(chosen: Option<&str>, props: &BackgroundRunProps) -> Html {
     let view = &props.view;
     let language = view.language;

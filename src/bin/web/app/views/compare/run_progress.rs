@@ -5,7 +5,8 @@ use crate::app::views::ViewProps;
 use storescope::facts;
 use yew::prelude::*;
 
-/// The properties of a view that starts background simulations, such as those of other releases or repair plans.
+/// The properties of a view that starts background simulations, such as those of other releases or
+/// repair plans.
 #[derive(Clone, PartialEq, Properties)]
 pub struct BackgroundRunProps {
     pub view: ViewProps,
@@ -25,7 +26,8 @@ pub fn render_run_progress(props: &BackgroundRunProps) -> Html {
         <>
         <progress max={of.map(|of| of.max(1).to_string())} value={done.map(|done| done.to_string())} />
         <span class="quiet" role="status">{ progress_text(run, props) }</span>
-        // The search for repair plans needs no stop button here. It is an ordinary query, so it gets the cancel button for slow queries.
+        // The search for repair plans needs no stop button here. It is an ordinary query, so it
+        // gets the cancel button for slow queries.
         if *run != BackgroundJob::Plans { <button class="small" id="beside-stop" onclick={stop}>{ props.view.language.text("beside.stop") }</button> }
         </>
     }

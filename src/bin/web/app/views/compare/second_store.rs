@@ -1,5 +1,5 @@
-//! Opens a second store for a comparison: another node of `storescope open`, a dropped store, or a saved summary of one.
-//! A dedicated worker reads it, answers one query, and is then terminated.
+//! Opens a second store for a comparison: another node of `storescope open`, a dropped store, or a
+//! saved summary of one. A dedicated worker reads it, answers one query, and is then terminated.
 
 use crate::app::input::{self, InputFiles};
 use crate::app::query::Query;
@@ -30,7 +30,8 @@ pub struct SecondStoreComparisonProps<Q: Query> {
     /// The open store's recovery, if the worker needs it to answer the query.
     #[prop_or_default]
     pub baseline: Option<PtrEqRc<LoadedStore>>,
-    /// Builds the query for the second store. The argument is that store's summary if `baseline` is set, and `None` otherwise.
+    /// Builds the query for the second store. The argument is that store's summary if `baseline` is
+    /// set, and `None` otherwise.
     pub query: Callback<Option<Box<StoreSummary>>, Q>,
     pub show: Callback<Rc<Q::Reply>, Result<Html, String>>,
 }
@@ -119,7 +120,8 @@ impl<Q: Query> Component for SecondStoreComparison<Q> {
         let ondrop = {
             let on_files = on_files.clone();
             move |event: DragEvent| {
-                // Mark the drop as handled, so that the window's listener does not open the files as the main store.
+                // Mark the drop as handled, so that the window's listener does not open the files
+                // as the main store.
                 event.prevent_default();
                 if let Some(transfer) = event.data_transfer() {
                     on_files.emit(DroppedOrPickedFiles::from_drop(&transfer));

@@ -1,4 +1,5 @@
-//! Shows two recoveries in two columns: their verdicts, and the steps at which they diverge, each linked to the timeline.
+//! Shows two recoveries in two columns: their verdicts, and the steps at which they diverge, each
+//! linked to the timeline.
 
 use crate::app::views::{ViewProps, sentence};
 use storescope::facts;
@@ -9,7 +10,8 @@ use storescope::view_model::navigation::route::{Navigation, Route};
 use storescope::view_model::summary::consequence;
 use yew::prelude::*;
 
-/// The right column: its label, its comparison with the shown recovery, and the route that opens it, if there is one.
+/// The right column: its label, its comparison with the shown recovery, and the route that opens
+/// it, if there is one.
 pub struct ComparedRecovery<'b> {
     pub name: String,
     pub comparison: &'b RecoveryComparison,
@@ -92,8 +94,8 @@ fn render_divergent_steps(left: &str, other: &ComparedRecovery<'_>, view: &ViewP
     }
 }
 
-/// Renders a step at which the two recoveries differ. A click on the row opens the step in the shown recovery, or in the other recovery if
-/// the shown one has no such step.
+/// Renders a step at which the two recoveries differ. A click on the row opens the step in the
+/// shown recovery, or in the other recovery if the shown one has no such step.
 fn render_divergent_step(
     pair: &DivergentStep,
     other_route: &Option<Route>,

@@ -1,4 +1,5 @@
-//! Lists every published release of the store's broker, with the number and date of the tests against the real broker.
+//! Lists every published release of the store's broker, with the number and date of the tests
+//! against the real broker.
 
 use crate::app::query;
 use crate::app::views::ViewProps;

@@ -1,4 +1,5 @@
-//! The Consumers view shows where each group resumes on each queue, and which messages it receives again or skips.
+//! The Consumers view shows where each group resumes on each queue, and which messages it receives
+//! again or skips.
 
 use super::other_node::NodeComparison;
 use crate::app::input;
@@ -19,7 +20,8 @@ use storescope::view_model::results::reconcile::describe_consumer_totals;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-/// The id and CSS class of each column of the groups' table. The heading's text key is `positions.<id>`.
+/// The id and CSS class of each column of the groups' table. The heading's text key is
+/// `positions.<id>`.
 const COLUMNS: [(&str, Option<&str>); 7] = [
     ("group", None),
     ("queue", None),
@@ -31,7 +33,8 @@ const COLUMNS: [(&str, Option<&str>); 7] = [
 ];
 /// The maximum number of rows in a table. `storescope offsets` prints them all.
 const MAX_ROWS: usize = 300;
-/// The summary by group starts expanded only up to this many groups, so that the findings below it stay visible.
+/// The summary by group starts expanded only up to this many groups, so that the findings below it
+/// stay visible.
 const MAX_EXPANDED_GROUPS: usize = 8;
 
 /// The component of the Consumers view.
@@ -95,8 +98,8 @@ fn user_groups(offsets: &Offsets) -> BTreeSet<&str> {
     of_users.map(|row| row.group.as_str()).collect()
 }
 
-/// Renders a table with the totals of each consumer group. If every group has only one queue, the table would repeat
-/// the main table and is omitted.
+/// Renders a table with the totals of each consumer group. If every group has only one queue, the
+/// table would repeat the main table and is omitted.
 fn render_group_summary(offsets: &Offsets, language: Language) -> Html {
     let mut all = consumer_offsets::totals_by_group(offsets);
     if all.len() == offsets.groups.len() {
@@ -130,7 +133,8 @@ fn render_group_summary(offsets: &Offsets, language: Language) -> Html {
     }
 }
 
-/// Renders the first finding of each kind, with the others of that kind collapsed under it. The user's groups come first.
+/// Renders the first finding of each kind, with the others of that kind collapsed under it. The
+/// user's groups come first.
 fn render_findings_by_kind(offsets: &Offsets, props: &ViewProps) -> Html {
     let (mut incidents, others) = consumer_offsets::incidents(offsets, props.language);
     let user_groups = user_groups(offsets);
@@ -181,7 +185,8 @@ fn render_omitted_row_count(hidden: usize, language: Language) -> Html {
     }
 }
 
-/// Renders the offsets in the user's topics, and folds those in retry and internal topics below them.
+/// Renders the offsets in the user's topics, and folds those in retry and internal topics below
+/// them.
 fn render_group_tables(offsets: &Offsets, filter: &str, language: Language) -> Html {
     if offsets.groups.is_empty() {
         return html! { <p class="say"><b>{ language.text("positions.none") }</b></p> };
@@ -276,7 +281,8 @@ fn render_legend(language: Language) -> Html {
     }
 }
 
-/// Draws a queue as a bar with its redelivered and skipped ranges, a line at the committed offset and a triangle where the group resumes.
+/// Draws a queue as a bar with its redelivered and skipped ranges, a line at the committed offset
+/// and a triangle where the group resumes.
 fn render_queue_bar(ruler: ConsumerOffsetDrawing) -> Html {
     let bar = |(from, to): (i64, i64), class: &'static str| {
         let width = to.saturating_sub(from).max(4);

@@ -1,5 +1,6 @@
-//! Compares the open store with a second node, given as its files or as the output of `storescope offsets --json`.
-//! The comparison shows what is lost if only one of the two nodes is kept.
+//! Compares the open store with a second node, given as its files or as the output of
+//! `storescope offsets --json`. The comparison shows what is lost if only one of the two nodes is
+//! kept.
 
 use crate::app::query;
 use crate::app::state::PtrEqRc;

@@ -1,6 +1,8 @@
-//! The crash lab. The user picks a location, applies damage to it, and sees the new recovery next to the original one.
+//! The crash lab. The user picks a location, applies damage to it, and sees the new recovery next
+//! to the original one.
 //!
-//! The URL holds all the damage that has been applied. The damaged copy is opened like any other store, so every other view shows it too.
+//! The URL holds all the damage that has been applied. The damaged copy is opened like any other
+//! store, so every other view shows it too.
 
 use super::write_messages::{WriteMessagesForm, route_with_pinned_release};
 use crate::app::query;
@@ -31,7 +33,8 @@ use storescope::what_if::WhatIf;
 use web_sys::{Element, HtmlElement, HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
-/// A user action or a worker reply in the crash lab, the view that applies simulated damage to a copy of the store.
+/// A user action or a worker reply in the crash lab, the view that applies simulated damage to a
+/// copy of the store.
 pub enum Msg {
     Width(f64),
     /// The user clicked on the diagram of the log.
@@ -48,7 +51,8 @@ pub enum Msg {
     Apply(SimulatedWriteOrFault),
 }
 
-/// The crash lab: a view in which the user damages a copy of the store and sees how the recovery changes.
+/// The crash lab: a view in which the user damages a copy of the store and sees how the recovery
+/// changes.
 pub struct DamageSimulatorView {
     width: f64,
     drawing: NodeRef,
@@ -57,7 +61,8 @@ pub struct DamageSimulatorView {
     /// The records around the selected location.
     records: Option<RecordsRequest>,
     inspected: Option<Box<InspectedBytes>>,
-    /// The unflushed data that a power failure could lose from the selected location onwards. It is `None` outside the log.
+    /// The unflushed data that a power failure could lose from the selected location onwards. It is
+    /// `None` outside the log.
     at_risk: Option<PowerLossRisk>,
     /// The recovery of the undamaged store, for comparison.
     before: Option<Box<RecoveryComparison>>,
@@ -102,7 +107,8 @@ impl Component for DamageSimulatorView {
             self.measure = WidthObserver::observe(element, ctx.link().callback(Msg::Width));
             let is_changed = !ctx.props().loaded.request.has_no_store_edits();
             if is_changed && let Some(now) = self.now.cast::<HtmlElement>() {
-                // Applying damage recreates this view and removes the button that had the focus, so move the focus to the new verdict.
+                // Applying damage recreates this view and removes the button that had the focus, so
+                // move the focus to the new verdict.
                 let _ = now.focus();
             }
         }
@@ -206,8 +212,8 @@ fn request_records_around(
 }
 
 impl DamageSimulatorView {
-    /// Requests the fields at the selected location, the records around it, and the unflushed data after it that a
-    /// power failure could lose.
+    /// Requests the fields at the selected location, the records around it, and the unflushed data
+    /// after it that a power failure could lose.
     fn request_selected_location_details(&mut self, ctx: &Context<Self>) {
         let props = ctx.props();
         (self.inspected, self.at_risk) = (None, None);
@@ -243,8 +249,8 @@ impl DamageSimulatorView {
         });
     }
 
-    /// Gets the recovery of the undamaged store, for comparison. The page usually has that result already. If a link opened the damaged
-    /// copy directly, a worker simulates the undamaged store.
+    /// Gets the recovery of the undamaged store, for comparison. The page usually has that result
+    /// already. If a link opened the damaged copy directly, a worker simulates the undamaged store.
     fn load_undamaged_recovery(&mut self, ctx: &Context<Self>) {
         let props = ctx.props();
         let loaded = &props.loaded;
@@ -338,8 +344,8 @@ impl DamageSimulatorView {
         }
     }
 
-    /// Renders the form for selecting a location by file and offset, which works without a mouse, and for editing the
-    /// fields at that location.
+    /// Renders the form for selecting a location by file and offset, which works without a mouse,
+    /// and for editing the fields at that location.
     fn render_location_form(&self, ctx: &Context<Self>) -> Html {
         let (props, link) = (ctx.props(), ctx.link());
         let language = props.language;
@@ -504,7 +510,8 @@ impl DamageSimulatorView {
             }
         };
         let actions = &route.asked.actions;
-        // A lesson or a repair plan may have edited the copy before this view opened. Show all those edits as the first list entry.
+        // A lesson or a repair plan may have edited the copy before this view opened. Show all
+        // those edits as the first list entry.
         let edits = &route.asked.edits;
         let changed = (!edits.is_empty()).then(|| {
             let facts = facts! { files = plans::changed_files(edits).join(", ") };
@@ -537,7 +544,8 @@ impl DamageSimulatorView {
     }
 }
 
-/// Shortens a path to the form `commitlog/…000016384`, because log file names differ only in their last digits.
+/// Shortens a path to the form `commitlog/…000016384`, because log file names differ only in their
+/// last digits.
 fn shorten_path(path: &StorePath) -> String {
     match path.parent().as_str() {
         "" => path.as_str().to_owned(),

@@ -1,4 +1,5 @@
-//! The Lesson view describes a crash, asks the user to predict the recovery, and then reveals and explains the result.
+//! The Lesson view describes a crash, asks the user to predict the recovery, and then reveals and
+//! explains the result.
 //!
 //! Until the user has answered, it shows only the store before recovery.
 
@@ -37,14 +38,16 @@ pub struct LessonView {
     _width_observer: Option<WidthObserver>,
     /// The state of the log, queues and index before recovery, for the diagram.
     initial_map: StoreStateAtStep,
-    /// The outcome as JSON, in which the lesson looks up the correct answer. It is `None` until the worker replies.
+    /// The outcome as JSON, in which the lesson looks up the correct answer. It is `None` until the
+    /// worker replies.
     outcome: Option<Value>,
     consumer_offsets: Value,
     /// True right after an answer, so that the explanation is scrolled into view on a small screen.
     is_answered_now: bool,
 }
 
-/// Returns the index of the answer that the user chose in the quiz. The URL holds it, so that it survives a visit to another view.
+/// Returns the index of the answer that the user chose in the quiz. The URL holds it, so that it
+/// survives a visit to another view.
 fn selected_answer(ctx: &Context<LessonView>) -> Option<usize> {
     ctx.props().route.filter(View::Lesson).parse().ok()
 }
@@ -163,7 +166,8 @@ impl LessonView {
         }
     }
 
-    /// Renders the log, queues and index: before recovery until the user answers, and after recovery from then on.
+    /// Renders the log, queues and index: before recovery until the user answers, and after
+    /// recovery from then on.
     fn render_log_diagram(&self, ctx: &Context<Self>) -> Html {
         let ViewProps {
             loaded, language, ..

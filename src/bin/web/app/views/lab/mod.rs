@@ -1,4 +1,5 @@
-//! The Lab section teaches recovery with lessons, simulated damage and a comparison of the two brokers.
+//! The Lab section teaches recovery with lessons, simulated damage and a comparison of the two
+//! brokers.
 
 pub mod crash_lab;
 pub mod designs;

@@ -1,4 +1,5 @@
-//! The crash lab's form for writing messages to a copy of the store with a simulated broker, and for choosing when that broker crashes.
+//! The crash lab's form for writing messages to a copy of the store with a simulated broker, and
+//! for choosing when that broker crashes.
 
 use crate::app::views::ViewProps;
 use storescope::broker::RecoveryOptions;
@@ -8,7 +9,8 @@ use storescope::view_model::navigation::route::{Navigation, Route};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-/// A form field: its id, its current value, and the function that applies typed text to the message.
+/// A form field: its id, its current value, and the function that applies typed text to the
+/// message.
 type FormField = (&'static str, String, fn(&mut SimulatedMessageSpec, String));
 
 /// The component of the form.
@@ -115,7 +117,8 @@ pub fn WriteMessagesForm(props: &ViewProps) -> Html {
     }
 }
 
-/// Returns the current route with the detected release filled in, so that damage to the copy cannot change which release is used.
+/// Returns the current route with the detected release filled in, so that damage to the copy cannot
+/// change which release is used.
 pub fn route_with_pinned_release(props: &ViewProps) -> Route {
     Route {
         asked: RecoveryOptions {

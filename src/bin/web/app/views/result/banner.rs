@@ -1,4 +1,5 @@
-//! The banner at the top of the Result and Timeline sections. It shows the recommended action, the cause of the problem and the fix.
+//! The banner at the top of the Result and Timeline sections. It shows the recommended action, the
+//! cause of the problem and the fix.
 
 use super::plans::SCRIPT_FILTER;
 use crate::app::views::compare::background_runs::recovery_reached_verdict;
@@ -16,8 +17,8 @@ use storescope::view_model::navigation::route::{Navigation, View};
 use storescope::view_model::summary::{self, Summary};
 use yew::prelude::*;
 
-/// Returns the summary of the result with the recommended action. Returns `None` while the repair plans are being simulated, and for an
-/// edited copy of the store, which gets no recommendation.
+/// Returns the summary of the result with the recommended action. Returns `None` while the repair
+/// plans are being simulated, and for an edited copy of the store, which gets no recommendation.
 pub fn summary_with_recommendation(view: &ViewProps) -> Option<Summary> {
     let ViewProps {
         loaded, background, ..
@@ -44,7 +45,8 @@ pub fn render_full_banner(view: &ViewProps, summary: Option<&Summary>) -> Html {
         text.map(|text| html! { <p {id}><b>{ language.text(label) }</b>{ " " }{ sentence::render_sentence(text) }</p> })
     };
     let basis = Basis::of(&view.loaded.outcome, view.repair_plans());
-    // What a crash may have kept from the disk qualifies the advice to start. Beside any other advice it is background.
+    // What a crash may have kept from the disk qualifies the advice to start. Beside any other
+    // advice it is background.
     let unflushed = basis
         .unflushed_after
         .filter(|_| summary.action != AdvisedAction::Start)
@@ -70,7 +72,8 @@ pub fn render_full_banner(view: &ViewProps, summary: Option<&Summary>) -> Html {
             </details>
         </>
     };
-    // Omit the button for the best repair plan if the analysis is incomplete, because no plan is recommended then.
+    // Omit the button for the best repair plan if the analysis is incomplete, because no plan is
+    // recommended then.
     let button = match summary.is_fix_export {
         true => (view.loaded.has_file_contents()).then(|| render_export_button(view)),
         false => (summary.action != AdvisedAction::Unknown).then(|| render_plan_button(view)),
@@ -78,7 +81,8 @@ pub fn render_full_banner(view: &ViewProps, summary: Option<&Summary>) -> Html {
     render_banner_frame(summary, details, button.unwrap_or_default())
 }
 
-/// Renders a short banner with only the recommended action, and a button that opens the Result view for the details.
+/// Renders a short banner with only the recommended action, and a button that opens the Result view
+/// for the details.
 pub fn render_compact_banner(view: &ViewProps) -> Html {
     let Some(summary) = summary_with_recommendation(view) else {
         return render_banner_without_advice(view);
@@ -149,7 +153,8 @@ fn render_plan_button(view: &ViewProps) -> Html {
     html! { <button id="to-plans" class="primary" onclick={view.navigate_on_click(route)}>{ view.language.text(label) }</button> }
 }
 
-/// Offers to say whether the node has replicas, if the answer decides the action or has already been given. This is the page's `--replicas`.
+/// Offers to say whether the node has replicas, if the answer decides the action or has already
+/// been given. This is the page's `--replicas`.
 fn render_replicas_prompt(view: &ViewProps, basis: &Basis) -> Html {
     let chosen = view.route.asked.replicas;
     if chosen.is_none() && !basis.role.is_decisive || !view.loaded.has_file_contents() {
@@ -174,7 +179,8 @@ fn render_replicas_prompt(view: &ViewProps, basis: &Basis) -> Html {
     }
 }
 
-/// Asks the user for the broker version, if the version was guessed and another version would give a different result.
+/// Asks the user for the broker version, if the version was guessed and another version would give
+/// a different result.
 fn render_release_prompt(view: &ViewProps) -> Html {
     let ViewProps {
         loaded,

@@ -1,4 +1,5 @@
-//! The cards next to the result diagram: the ways to start the broker, the key numbers and the warnings.
+//! The cards next to the result diagram: the ways to start the broker, the key numbers and the
+//! warnings.
 
 use crate::app::views::{ViewProps, sentence};
 use storescope::decode::num::long_of;
@@ -10,10 +11,12 @@ use storescope::view_model::results::consumer_offsets;
 use storescope::view_model::summary::{PlanComparisonRow, Summary, Warning};
 use yew::prelude::*;
 
-/// The number of repair plans shown next to the option of starting the broker without repairs. The Plans view lists all plans.
+/// The number of repair plans shown next to the option of starting the broker without repairs. The
+/// Plans view lists all plans.
 const MAX_REPAIRS: usize = 2;
 const MAX_NUMBERS: usize = 3;
-/// The approximate word limit for all visible warnings together. Further warnings are collapsed under a single entry.
+/// The approximate word limit for all visible warnings together. Further warnings are collapsed
+/// under a single entry.
 const WARNING_WORDS: usize = 16;
 const MAX_WARNINGS: usize = 2;
 

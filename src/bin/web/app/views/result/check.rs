@@ -1,4 +1,5 @@
-//! The Check view lists everything that is wrong with the store, including what recovery ignores, with links to the bytes.
+//! The Check view lists everything that is wrong with the store, including what recovery ignores,
+//! with links to the bytes.
 
 use super::server_log::ServerLogComparison;
 use crate::app::query;
@@ -110,8 +111,8 @@ pub fn render_finding(finding: &Finding, title: Option<String>, props: &ViewProp
     }
 }
 
-/// Renders links to the messages that startup harms without reporting an error. The first message is skipped, because the finding already
-/// links to it.
+/// Renders links to the messages that startup harms without reporting an error. The first message
+/// is skipped, because the finding already links to it.
 fn render_affected_messages(hazard: &Hazard, props: &ViewProps) -> Html {
     let others = hazard.places.get(1..).unwrap_or(&[]);
     if others.is_empty() {

@@ -1,5 +1,5 @@
-//! The Losses view lists every message that consumers will not receive, with the reason and whether it can still be read.
-//! The list can be downloaded, unredacted, for resending the messages.
+//! The Losses view lists every message that consumers will not receive, with the reason and whether
+//! it can still be read. The list can be downloaded, unredacted, for resending the messages.
 
 use super::lost_topics::{render_filter_toggle, render_losses_by_topic};
 use crate::app::query;
@@ -27,7 +27,8 @@ use storescope::view_model::results::reconcile::describe_unlisted_losses;
 use web_sys::{HtmlInputElement, Url};
 use yew::prelude::*;
 
-/// A user action or a worker reply. The `u32` in a reply identifies the filter that it belongs to, so that stale replies are ignored.
+/// A user action or a worker reply. The `u32` in a reply identifies the filter that it belongs to,
+/// so that stale replies are ignored.
 pub enum Msg {
     Filter(String),
     /// The user has asked to scan a log that is too large to scan automatically.
@@ -59,7 +60,8 @@ pub struct LossesView {
     read_error: Option<ReadError>,
     /// The topics that lose the most messages.
     topics: Vec<LostTopic>,
-    /// A counter that is incremented whenever the filter is applied. Replies that carry an earlier value are stale and ignored.
+    /// A counter that is incremented whenever the filter is applied. Replies that carry an earlier
+    /// value are stale and ignored.
     search: u32,
     total: u64,
     cached_rows: RowCache<Loss>,
@@ -136,7 +138,8 @@ impl Component for LossesView {
             Msg::Topics(topics) => self.topics = topics,
             Msg::Rows(_, _, Err(read_error)) => {
                 self.read_error = Some(read_error);
-                // Forget the cached rows and pending requests, so that the next scroll repeats the failed query.
+                // Forget the cached rows and pending requests, so that the next scroll repeats the
+                // failed query.
                 self.cached_rows = RowCache::default();
             }
             Msg::Rows(_, from, Ok(rows)) => {
@@ -304,7 +307,8 @@ impl LossesView {
         }
     }
 
-    /// Renders the download button. It asks for confirmation first, because the file contains real topics and keys.
+    /// Renders the download button. It asks for confirmation first, because the file contains real
+    /// topics and keys.
     fn render_download_button(&self, ctx: &Context<Self>) -> Html {
         let (link, language) = (ctx.link(), ctx.props().language);
         let to =
@@ -396,7 +400,8 @@ impl LossesView {
     }
 }
 
-/// Lists the harmful side effects of startup that the broker does not report, other than the messages counted as lost.
+/// Lists the harmful side effects of startup that the broker does not report, other than the
+/// messages counted as lost.
 fn render_other_startup_side_effects(view: &ViewProps) -> Html {
     let (language, terms) = (view.language, view.broker_glossary());
     let costs = view.loaded.outcome.hazards();

@@ -1,4 +1,5 @@
-//! The summary of the losses by topic, above the table of the Losses view. Each number is a button that filters the table.
+//! The summary of the losses by topic, above the table of the Losses view. Each number is a button
+//! that filters the table.
 
 use crate::app::views::ViewProps;
 use storescope::contents::loss_table::LostTopic;
@@ -16,7 +17,8 @@ const MAX_TOPICS: usize = 200;
 /// The maximum number of hours that are listed separately for a topic.
 const MAX_HOURS: usize = 12;
 
-/// Renders the lost user messages of each topic, or else its other lost records. `topics` counts both kinds together.
+/// Renders the lost user messages of each topic, or else its other lost records. `topics` counts
+/// both kinds together.
 pub fn render_losses_by_topic(view: &ViewProps, topics: &[LostTopic], of_users: bool) -> Html {
     let (loaded, language) = (&view.loaded, view.language);
     let mut counts = loaded.diagram.user_losses_by_topic(&loaded.outcome);
@@ -71,8 +73,8 @@ fn topic_term(topic: &str) -> String {
     message_filter::format_term("topic", topic)
 }
 
-/// Renders the hours in which a topic's lost messages were stored. Their counts include every kind of record, so they are only shown if the
-/// table lists all of the topic's losses.
+/// Renders the hours in which a topic's lost messages were stored. Their counts include every kind
+/// of record, so they are only shown if the table lists all of the topic's losses.
 fn render_hours(topic: &LostTopic, is_all_listed: bool, view: &ViewProps) -> Html {
     let hours = topic.hours.iter().take(MAX_HOURS).map(|(hour, lost)| {
         let time = numbers::time(*hour);

@@ -1,5 +1,6 @@
-//! A form with which the user simulates their own changes: any repairs, the deletion of one file, another release and other settings. The
-//! result is shown next to the recovery of the unmodified store.
+//! A form with which the user simulates their own changes: any repairs, the deletion of one file,
+//! another release and other settings. The result is shown next to the recovery of the unmodified
+//! store.
 
 use crate::app::views::ViewProps;
 use crate::app::views::compare::background_runs::{BackgroundJob, BackgroundRunMsg};

@@ -1,4 +1,5 @@
-//! The Result section. Its first view says what to do and why, with a diagram of the losses and the key numbers.
+//! The Result section. Its first view says what to do and why, with a diagram of the losses and the
+//! key numbers.
 
 pub mod banner;
 mod cards;
@@ -20,7 +21,8 @@ use storescope::view_model::summary::happened::what_happened;
 use web_sys::Element;
 use yew::prelude::*;
 
-/// The maximum number of queues or partitions in the diagram's table. The Browse section lists them all.
+/// The maximum number of queues or partitions in the diagram's table. The Browse section lists them
+/// all.
 const MAX_TABLE_ROWS: usize = 500;
 
 /// The component of the Result view.

@@ -1,4 +1,5 @@
-//! The Plans view lists the ways to start the broker, best first, each with its steps, its losses, its cost and a repair script.
+//! The Plans view lists the ways to start the broker, best first, each with its steps, its losses,
+//! its cost and a repair script.
 
 use super::manual_edits::ManualEditsForm;
 use crate::app::state::PtrEqRc;
@@ -18,7 +19,8 @@ use storescope::view_model::summary::summary;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-/// The filter value in the route that makes the Plans view open with the script of the best plan expanded.
+/// The filter value in the route that makes the Plans view open with the script of the best plan
+/// expanded.
 pub const SCRIPT_FILTER: &str = "script";
 
 /// The component of the Plans view.
@@ -95,14 +97,16 @@ pub fn PlansView(props: &BackgroundRunProps) -> Html {
 struct PlanCard<'p> {
     number: usize,
     plan: &'p Plan,
-    /// The plan's name in the summary. It is `None` for the only plan, which is to start the store as it is.
+    /// The plan's name in the summary. It is `None` for the only plan, which is to start the store
+    /// as it is.
     title: Option<&'p Sentence>,
     unrepaired: &'p ExpectedPlanResult,
     plans: &'p PtrEqRc<Vec<Plan>>,
     speed: u64,
 }
 
-/// Renders why startup takes as long as it does, what would shorten it, and the field for the assumed disk speed.
+/// Renders why startup takes as long as it does, what would shorten it, and the field for the
+/// assumed disk speed.
 fn render_startup_time(speed: &UseStateHandle<u64>, view: &ViewProps) -> Html {
     let language = view.language;
     let cause = startup_time::describe_scan_start(&view.loaded.outcome, language);
@@ -198,7 +202,8 @@ impl PlanCard<'_> {
     /// Renders the button that opens the timeline of the repaired copy.
     fn render_timeline_button(&self, view: &ViewProps) -> Html {
         let (number, plans, from) = (self.number, self.plans.clone(), view.clone());
-        // Build the route only on click, because it holds every edit of the repair plan and there may be very many.
+        // Build the route only on click, because it holds every edit of the repair plan and there
+        // may be very many.
         let onclick = move |_: MouseEvent| {
             if let Some(plan) = plans.get(number) {
                 let there = from.route.in_view(View::Recovery);
@@ -282,7 +287,8 @@ impl PlanCard<'_> {
     }
 }
 
-/// Renders the command that applies the advised plan on the broker's host, with the options that the user has chosen on the page.
+/// Renders the command that applies the advised plan on the broker's host, with the options that
+/// the user has chosen on the page.
 fn render_repair_command(view: &ViewProps) -> Html {
     let request = &view.loaded.request;
     let broker = (request.release.iter()).map(|release| format!(" --broker {release}"));
@@ -298,7 +304,8 @@ fn render_script_usage(view: &ViewProps) -> Html {
     html! { <p id="script-usage">{ sentence::render_sentence(&view.language.sentence("plans.script.use", &facts! { file = FILE })) }</p> }
 }
 
-/// Renders the buttons that copy and download the script, after a warning if it contains real names.
+/// Renders the buttons that copy and download the script, after a warning if it contains real
+/// names.
 fn render_script_download((script, zip): &(Script, String), view: &ViewProps) -> Html {
     let language = view.language;
     let text = script.text.clone();

@@ -1,4 +1,5 @@
-//! Compares the replicas if the input holds the stores of several nodes. It says which node should lead, and what to do with the others.
+//! Compares the replicas if the input holds the stores of several nodes. It says which node should
+//! lead, and what to do with the others.
 
 use super::super::{ViewProps, sentence};
 use crate::app::query;

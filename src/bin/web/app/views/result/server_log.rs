@@ -1,5 +1,6 @@
-//! Compares the broker's server log, pasted or included in the input, with the simulation. Each log line of the last startup is linked to
-//! its simulated step, and marked if it differs. Older lines that report a truncation or a deletion get an explanation.
+//! Compares the broker's server log, pasted or included in the input, with the simulation. Each log
+//! line of the last startup is linked to its simulated step, and marked if it differs. Older lines
+//! that report a truncation or a deletion get an explanation.
 
 use crate::app::query;
 use crate::app::views::{ViewProps, sentence};

@@ -1,4 +1,5 @@
-//! The Export dialog. It offers the report, the capsule (a small export of the analysis that can be reopened), a link and the JSON.
+//! The Export dialog. It offers the report, the capsule (a small export of the analysis that can be
+//! reopened), a link and the JSON.
 
 use super::author_notes::render_author_notes;
 use super::export_messages::MessageExportForm;
@@ -42,13 +43,13 @@ enum ExportStatus {
     Waiting,
     Saved,
     Copied,
-    /// The analysis was saved as a file that can be reopened. If names were redacted, the value is the table that maps each replacement
-    /// name to the real one.
+    /// The analysis was saved as a file that can be reopened. If names were redacted, the value is
+    /// the table that maps each replacement name to the real one.
     Capsule(Option<String>),
     /// The exported analysis is too long to embed in a link. The value is its length in characters.
     TooLong(usize),
-    /// Copying failed, because the browser allows it only shortly after a click. The value is the finished text,
-    /// which a second click copies.
+    /// Copying failed, because the browser allows it only shortly after a click. The value is the
+    /// finished text, which a second click copies.
     PressAgain(CopyButton, String),
     Failed(String),
 }
@@ -75,7 +76,8 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
     let toggle_names = {
         let status = status.clone();
         move |_: Event| {
-            // Discard any text that is still waiting to be copied, because it was generated with the previous redaction setting.
+            // Discard any text that is still waiting to be copied, because it was generated with
+            // the previous redaction setting.
             status.set(ExportStatus::Nothing);
             names.set(!with_names);
         }
@@ -236,8 +238,8 @@ fn download_exported_analysis(
     }
 }
 
-/// Renders the button that saves the table from replacement names to real names. The table is for the author and is never part of the
-/// redacted export.
+/// Renders the button that saves the table from replacement names to real names. The table is for
+/// the author and is never part of the redacted export.
 fn render_save_name_mapping_button(status: &ExportStatus, language: Language) -> Html {
     let ExportStatus::Capsule(Some(names)) = status else {
         return html! {};
@@ -267,7 +269,8 @@ fn status_text(status: &ExportStatus, language: Language) -> String {
     }
 }
 
-/// Returns true if other people can open this page's URL. A `file:` URL works only locally, and a `storescope open` URL must stay secret.
+/// Returns true if other people can open this page's URL. A `file:` URL works only locally, and a
+/// `storescope open` URL must stay secret.
 fn is_page_shareable() -> bool {
     let protocol = web_sys::window().and_then(|window| window.location().protocol().ok());
     let is_private = js::get_property(&js_sys::global(), "storescope-private").is_some();

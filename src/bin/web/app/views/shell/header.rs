@@ -1,4 +1,5 @@
-//! The bar at the top: the store, the sections, the broker version, Export, and the page's own settings.
+//! The bar at the top: the store, the sections, the broker version, Export, and the page's own
+//! settings.
 
 use super::workbench::Dialog;
 use crate::app::state::{LoadedStore, PtrEqRc};

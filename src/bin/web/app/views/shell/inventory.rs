@@ -1,4 +1,5 @@
-//! Shows which kinds of file the input has: as a notice above every section, and as a table with the buttons that add files.
+//! Shows which kinds of file the input has: as a notice above every section, and as a table with
+//! the buttons that add files.
 
 use super::workbench::Dialog;
 use crate::app::views::ViewProps;

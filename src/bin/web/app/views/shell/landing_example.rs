@@ -1,5 +1,6 @@
-//! The example on the landing page: a small animated diagram of a real recovery, with the current step as its caption. It plays until the
-//! user's first input, unless the system prefers reduced motion. A button and a slider control it.
+//! The example on the landing page: a small animated diagram of a real recovery, with the current
+//! step as its caption. It plays until the user's first input, unless the system prefers reduced
+//! motion. A button and a slider control it.
 
 use crate::app::state::{LoadedStore, PtrEqRc};
 use crate::app::views::timeline::map::diagram::{LogDiagramOptions, render_log_diagram};
@@ -39,7 +40,8 @@ pub struct LandingPageRecoveryDemo {
     node: NodeRef,
     width: f64,
     _width_observer: Option<WidthObserver>,
-    /// The shown recovery step. `None` shows the final state, with the caption of the step that decides the verdict.
+    /// The shown recovery step. `None` shows the final state, with the caption of the step that
+    /// decides the verdict.
     step: Option<u32>,
     now: StoreStateAtStep,
     rows: Vec<StepRow>,

@@ -1,4 +1,5 @@
-//! The frame around the views: the header, the screen of an open store, the dialogs, and the screens shown before a store is open.
+//! The frame around the views: the header, the screen of an open store, the dialogs, and the
+//! screens shown before a store is open.
 
 mod author_notes;
 pub mod explained_log;

@@ -1,4 +1,5 @@
-//! The screen for an input that contains no store. It says what was expected, what was found, and what to drop instead.
+//! The screen for an input that contains no store. It says what was expected, what was found, and
+//! what to drop instead.
 
 use super::inventory::{FileActions, render_inventory_table, render_latest_drop};
 use crate::app::state::InputWithoutStore;

@@ -1,5 +1,6 @@
-//! The notices at the top of every section and of the Export dialog. They warn that the result is provisional, or that it describes an
-//! edited copy or an exported analysis instead of the user's original files.
+//! The notices at the top of every section and of the Export dialog. They warn that the result is
+//! provisional, or that it describes an edited copy or an exported analysis instead of the user's
+//! original files.
 
 use crate::app::views::{ViewProps, sentence};
 use storescope::broker::RecoveryOptions;
@@ -9,8 +10,8 @@ use storescope::view_model::navigation::route::Route;
 use storescope::view_model::results::plans;
 use yew::prelude::*;
 
-/// Renders the notices. The result is provisional while a worker checks that the files' unused space holds only zeros, and `verifying` then
-/// holds the checked and total bytes.
+/// Renders the notices. The result is provisional while a worker checks that the files' unused
+/// space holds only zeros, and `verifying` then holds the checked and total bytes.
 pub fn render_notices(view: &ViewProps, verifying: Option<(u64, u64)>) -> Html {
     html! {
         <>
@@ -44,7 +45,8 @@ fn render_edited_notice(view: &ViewProps) -> Html {
     let Some(edits) = describe_edits(view) else {
         return html! {};
     };
-    // The button returns to the original store. Any simulated damage moves to the redo list, so that the user can apply it again.
+    // The button returns to the original store. Any simulated damage moves to the redo list, so
+    // that the user can apply it again.
     let undone = view.route.all_undone();
     let unedited = view
         .unmodified

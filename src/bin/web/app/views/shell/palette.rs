@@ -128,7 +128,8 @@ impl Component for CommandPalette {
 }
 
 impl CommandPalette {
-    /// Schedules the next slice of the search, after the browser has had a chance to render and handle input.
+    /// Schedules the next slice of the search, after the browser has had a chance to render and
+    /// handle input.
     fn schedule_search_slice(&mut self, ctx: &Context<Self>) {
         let link = ctx.link().clone();
         let is_over = self.search.is_finished(&ctx.props().view.loaded.outcome);

@@ -11,7 +11,8 @@ use storescope::view_model::results::preview;
 use yew::html::Scope;
 use yew::prelude::*;
 
-/// Dropping at least this many files takes seconds, so the page then suggests a faster way to open the store.
+/// Dropping at least this many files takes seconds, so the page then suggests a faster way to open
+/// the store.
 const SLOW_DROP_FILES: usize = 4000;
 
 /// Renders the screen for a load in progress, with the preview of its result if there is one.

@@ -1,5 +1,5 @@
-//! The Settings dialog shows the release and every broker setting that affects recovery, with the source of each value.
-//! Running with new settings adds an entry to the browser's history.
+//! The Settings dialog shows the release and every broker setting that affects recovery, with the
+//! source of each value. Running with new settings adds an entry to the browser's history.
 
 use crate::app::views::ViewProps;
 use crate::app::views::widgets::release_picker::ReleasePicker;
@@ -23,7 +23,8 @@ pub struct SettingsProps {
 /// An edit in the dialog, or its submission.
 pub enum Msg {
     Release(Option<String>),
-    /// Sets a value. An empty value removes the override, so that the value from the files or the broker's default applies again.
+    /// Sets a value. An empty value removes the override, so that the value from the files or the
+    /// broker's default applies again.
     Set(String, String),
     Reset,
     Run,

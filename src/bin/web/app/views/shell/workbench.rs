@@ -1,4 +1,5 @@
-//! The frame around an open store. It shows the current view and the dialogs, and handles the keys that work in every view.
+//! The frame around an open store. It shows the current view and the dialogs, and handles the keys
+//! that work in every view.
 
 use super::export::{self, ExportDialog};
 use super::export_messages;
@@ -51,11 +52,11 @@ use yew::prelude::*;
 pub struct OpenStoreScreenProps {
     pub view: ViewProps,
     pub files: FileActions,
-    /// The checked and total bytes, while a worker checks that the files' unused space holds only zeros. The result
-    /// is provisional until then.
+    /// The checked and total bytes, while a worker checks that the files' unused space holds only
+    /// zeros. The result is provisional until then.
     pub verifying: Option<(u64, u64)>,
-    /// True if the user has cancelled the recovery worker. Background jobs, such as the search for repair plans, then
-    /// start only on request.
+    /// True if the user has cancelled the recovery worker. Background jobs, such as the search for
+    /// repair plans, then start only on request.
     pub is_cancelled: bool,
     pub dialog: Option<Dialog>,
     pub set_dialog: Callback<Option<Dialog>>,
@@ -108,17 +109,20 @@ pub struct OpenStoreScreen {
     /// True if a dialog has just opened and must take the focus.
     dialog_needs_focus: bool,
     focus_before_dialog: Option<HtmlElement>,
-    /// A shortcut chosen in the palette. It waits until the palette has closed, because shortcuts are disabled while a dialog is open.
+    /// A shortcut chosen in the palette. It waits until the palette has closed, because shortcuts
+    /// are disabled while a dialog is open.
     action_after_dialog: Option<PaletteAction>,
     /// The toast at the bottom of the page, and the timer that hides it.
     toast: Option<(String, Timeout)>,
     background: BackgroundSimulationQueue,
     /// The bytes that the running background simulation has read so far, and the total to read.
     progress: Option<(u64, u64)>,
-    /// True once the consumer offsets have been requested, so that the worker is asked only once, however many views need them.
+    /// True once the consumer offsets have been requested, so that the worker is asked only once,
+    /// however many views need them.
     has_requested_offsets: bool,
     consumer_offsets: Option<Result<PtrEqRc<ConsumerOffsets>, String>>,
-    /// The timer that starts the background simulations (repair plans and other releases) after the first render.
+    /// The timer that starts the background simulations (repair plans and other releases) after the
+    /// first render.
     _background_timer: Option<Timeout>,
     copy: Callback<String>,
     _keys: Option<EventListener>,
@@ -152,7 +156,8 @@ impl Component for OpenStoreScreen {
                         if is_small {
                             link.send_message(Msg::RequestOffsets);
                         }
-                        // The recommended action depends on the repair plans, so they are simulated for a store of any size.
+                        // The recommended action depends on the repair plans, so they are simulated
+                        // for a store of any size.
                         if is_unmodified {
                             link.send_message(Msg::Background(BackgroundRunMsg::Plans));
                         }
@@ -327,7 +332,8 @@ impl OpenStoreScreen {
             progress: self.progress,
             run: ctx.link().callback(Msg::Background),
         };
-        // Add a heading for screen readers, except in the Timeline and Result views, whose banner serves as the heading.
+        // Add a heading for screen readers, except in the Timeline and Result views, whose banner
+        // serves as the heading.
         let heading = (!matches!(view, View::Recovery | View::Result))
             .then(|| props.broker_specific_text(view.title()));
         let content = match view {

@@ -1,4 +1,5 @@
-//! The timeline's byte panel: a hex dump coloured by field, and a table of the fields. Selecting a field in one highlights it in the other.
+//! The timeline's byte panel: a hex dump coloured by field, and a table of the fields. Selecting a
+//! field in one highlights it in the other.
 
 use super::messages::{BytesRequest, PAGE_BYTES, TimelineMsg, TimelineSender};
 use crate::app::views::widgets::clipboard;
@@ -120,7 +121,8 @@ fn render_bytes(
     }
 }
 
-/// Renders the button for the previous or next page of bytes. It is disabled at the ends of the file.
+/// Renders the button for the previous or next page of bytes. It is disabled at the ends of the
+/// file.
 fn render_page_button(
     key: &'static str,
     icon: Html,

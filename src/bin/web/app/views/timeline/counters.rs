@@ -1,4 +1,5 @@
-//! Shows how much the broker has read, written and removed up to the current step, and how much in that step.
+//! Shows how much the broker has read, written and removed up to the current step, and how much in
+//! that step.
 
 use crate::app::views::StepRenderContext;
 use storescope::facts;

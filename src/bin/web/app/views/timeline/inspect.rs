@@ -9,11 +9,13 @@ use storescope::recovery::replay::trace::StoreSnapshotPoint;
 use storescope::view_model::layout::selection;
 use yew::prelude::*;
 
-/// The number of log bytes on each side of an offset whose records are shown in the enlarged strip below the log diagram.
+/// The number of log bytes on each side of an offset whose records are shown in the enlarged strip
+/// below the log diagram.
 const MAGNIFIER_BYTES: u64 = 2048;
 
 impl TimelineView {
-    /// Returns the location to inspect: the selected record, or else the location of the selected step.
+    /// Returns the location to inspect: the selected record, or else the location of the selected
+    /// step.
     pub(super) fn selected_location<'s>(&'s self, ctx: &'s Context<Self>) -> Option<&'s Location> {
         let picked = ctx.props().route.place.as_ref();
         picked.or_else(|| {
@@ -39,7 +41,8 @@ impl TimelineView {
         }
     }
 
-    /// Fetches the fields of a location, and a page of bytes that starts at `from` or at the location.
+    /// Fetches the fields of a location, and a page of bytes that starts at `from` or at the
+    /// location.
     pub(super) fn request_bytes(
         &mut self,
         ctx: &Context<Self>,
@@ -71,7 +74,8 @@ impl TimelineView {
         });
     }
 
-    /// Fetches the records around a log offset for the enlarged strip below the log diagram, unless they have already been requested.
+    /// Fetches the records around a log offset for the enlarged strip below the log diagram, unless
+    /// they have already been requested.
     pub(super) fn request_records(&mut self, ctx: &Context<Self>, around: i64) {
         if self.records.as_ref().map(|requested| requested.around) == Some(around) {
             return;

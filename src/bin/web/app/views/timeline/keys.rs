@@ -5,8 +5,8 @@ use crate::app::views::widgets::keyboard::{is_dialog_open, is_pressed_inside, is
 use storescope::view_model::layout::selection::StepMove;
 use web_sys::KeyboardEvent;
 
-/// Returns the timeline action for a key. Navigation keys are ignored inside an element with the `data-own-keys` attribute, because such an
-/// element handles them itself.
+/// Returns the timeline action for a key. Navigation keys are ignored inside an element with the
+/// `data-own-keys` attribute, because such an element handles them itself.
 pub(super) fn action_for_key(event: &KeyboardEvent) -> Option<TimelineMsg> {
     if !is_shortcut_key(event) || is_dialog_open() {
         return None;

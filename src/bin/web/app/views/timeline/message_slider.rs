@@ -1,4 +1,5 @@
-//! A slider for a recovery step that reads many messages. It moves through that step one message at a time.
+//! A slider for a recovery step that reads many messages. It moves through that step one message at
+//! a time.
 
 use super::messages::{TimelineMsg, TimelineSender};
 use super::playback::Playback;

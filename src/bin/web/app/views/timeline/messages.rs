@@ -1,5 +1,5 @@
-//! The UI messages and data types that the timeline shares with its panels and drawings, so that these do not depend
-//! on the timeline component.
+//! The UI messages and data types that the timeline shares with its panels and drawings, so that
+//! these do not depend on the timeline component.
 
 use super::skipped_check;
 use storescope::broker::LogRecordSpan;

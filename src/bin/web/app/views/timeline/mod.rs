@@ -1,5 +1,5 @@
-//! The Timeline section replays the recovery of one store. The log diagram (the map), the step list and the panels
-//! all show the selected step.
+//! The Timeline section replays the recovery of one store. The log diagram (the map), the step list
+//! and the panels all show the selected step.
 
 mod byte_panel;
 mod counters;
@@ -90,15 +90,16 @@ pub struct TimelineView {
     field: Option<usize>,
     folds: ExpandedRowGroups,
     partition_folds: ExpandedRowGroups,
-    /// The name of the partition that the selected step concerns, and the range of its segments. The log diagram
-    /// shows this range until the user zooms.
+    /// The name of the partition that the selected step concerns, and the range of its segments.
+    /// The log diagram shows this range until the user zooms.
     partition: Option<(String, (i64, i64))>,
     /// True if the diagram shows where the consumer groups resume.
     shows_consumers: bool,
     consumers: Option<ResumePoints>,
     table: bool,
     skipped_check: SkippedValidationCard,
-    /// The recovery of the unmodified store, if an edited copy is open. It is drawn below the copy's recovery for comparison.
+    /// The recovery of the unmodified store, if an edited copy is open. It is drawn below the
+    /// copy's recovery for comparison.
     unmodified: Option<UnmodifiedRecovery>,
     panel: SidePanel,
     /// The element to scroll to after the next render.
@@ -176,7 +177,8 @@ impl Component for TimelineView {
         let ViewProps {
             loaded, language, ..
         } = ctx.props();
-        // Rebuild the verdict when the language changes, and when the worker sends the count of lost messages after the first render.
+        // Rebuild the verdict when the language changes, and when the worker sends the count of
+        // lost messages after the first render.
         if old.language != *language || old.loaded.outcome.losses != loaded.outcome.losses {
             self.verdict = loaded.basis.verdict(&loaded.outcome, *language);
         }
@@ -226,7 +228,8 @@ impl Component for TimelineView {
                 | TimelineMsg::ByMessage { .. }
         ) {
             self.playback.stop(loaded);
-            // When the user selects a step, switch the side panel from the sample's description to the explanation of that step.
+            // When the user selects a step, switch the side panel from the sample's description to
+            // the explanation of that step.
             if self.panel == SidePanel::Story {
                 self.panel = SidePanel::Rule;
             }
@@ -538,8 +541,8 @@ impl Component for TimelineView {
 }
 
 impl TimelineView {
-    /// Returns true once the browser has measured the width of the drawings. They are not rendered earlier, which also splits the first
-    /// render into two short tasks.
+    /// Returns true once the browser has measured the width of the drawings. They are not rendered
+    /// earlier, which also splits the first render into two short tasks.
     fn is_laid_out(&self) -> bool {
         self.width > 0.0
     }
@@ -581,7 +584,8 @@ impl TimelineView {
         svg::render_diagram("partition-map", &drawn, interaction, html! {})
     }
 
-    /// Chooses the partition for the log diagram: the one that the broker is loading at the selected step, or else the most affected one.
+    /// Chooses the partition for the log diagram: the one that the broker is loading at the
+    /// selected step, or else the most affected one.
     fn update_shown_partition(&mut self, ctx: &Context<Self>) {
         let outcome = &ctx.props().loaded.outcome;
         let step = self.playback.selected;
@@ -608,7 +612,8 @@ impl TimelineView {
         false
     }
 
-    /// Updates the diagram and the panels to the position in the route: the end of a step, or a message inside a step.
+    /// Updates the diagram and the panels to the position in the route: the end of a step, or a
+    /// message inside a step.
     fn sync_with_route(&mut self, ctx: &Context<Self>) {
         let ViewProps { loaded, route, .. } = ctx.props();
         let step = ctx.props().selected_step();
@@ -655,7 +660,8 @@ impl TimelineView {
         self.queues = self
             .choice
             .apply(&loaded.layout.queues, &loaded.replay.last);
-        // The diagram has rows for only the first few queues, so move the queues that have a consumer group to the front.
+        // The diagram has rows for only the first few queues, so move the queues that have a
+        // consumer group to the front.
         if let Some(readers) = &self.consumers {
             self.queues
                 .sort_by_key(|(_, name)| !readers.contains_key(name));
@@ -677,8 +683,8 @@ impl TimelineView {
         self.reveal_selected_step();
     }
 
-    /// Scrolls the step list to the selected step. After a long jump, scrolling is delayed by one frame, because it replaces every row and
-    /// would double the render time.
+    /// Scrolls the step list to the selected step. After a long jump, scrolling is delayed by one
+    /// frame, because it replaces every row and would double the render time.
     fn scroll_list_to_selected_step(&mut self, ctx: &Context<Self>) {
         let at = steps::row_index_of(&self.rows, self.playback.selected).unwrap_or(0);
         if self.window.is_empty() || self.window.contains(&at) {

@@ -1,4 +1,5 @@
-//! Summarizes the recovery of a Kafka directory: the number of partitions with each verdict, and the worst partitions.
+//! Summarizes the recovery of a Kafka directory: the number of partitions with each verdict, and
+//! the worst partitions.
 
 use crate::app::views::{ViewProps, sentence};
 use storescope::language::numbers;
@@ -78,7 +79,8 @@ pub fn render_verdict_chip(
     }
 }
 
-/// Returns the route to the step that decides a partition's verdict, with the diagram zoomed to its segments and its row pinned on top.
+/// Returns the route to the step that decides a partition's verdict, with the diagram zoomed to its
+/// segments and its row pinned on top.
 pub fn partition_route(props: &ViewProps, partition: &PartitionFate) -> Route {
     let ViewProps { loaded, route, .. } = props;
     let step = partitions::deciding_step(&loaded.outcome, partition);

@@ -1,8 +1,10 @@
-//! Tracks the playback position in the recovery and the state of the store at that position, and advances the position during playback.
+//! Tracks the playback position in the recovery and the state of the store at that position, and
+//! advances the position during playback.
 //!
-//! Inside a step that reads many messages, playback can stop at any message. These stops are called sub-steps. A worker computes them on
-//! demand, and until they arrive, the store is shown as it was before the step. Any other scan, truncation or rebuild is played in
-//! interpolated frames, at which playback cannot stop.
+//! Inside a step that reads many messages, playback can stop at any message. These stops are called
+//! sub-steps. A worker computes them on demand, and until they arrive, the store is shown as it was
+//! before the step. Any other scan, truncation or rebuild is played in interpolated frames, at
+//! which playback cannot stop.
 
 use crate::app::state::LoadedStore;
 use gloo::timers::callback::Timeout;
@@ -27,7 +29,8 @@ pub struct Playback {
     frames: VecDeque<Frame>,
 }
 
-/// The state of the request for the sub-steps (the states after single messages) in one range of the log.
+/// The state of the request for the sub-steps (the states after single messages) in one range of
+/// the log.
 enum SubStepRequestState {
     Nothing,
     Waiting(SubStepRange),
@@ -48,7 +51,8 @@ pub const SPEEDS: [(f64, &str); 5] = [
 const STEP_MS: u32 = 900;
 /// The approximate number of frames in which one step's messages are played.
 const FRAMES_PER_STEP: usize = 24;
-/// Playback goes through a step message by message only for stores up to this size, because computing those states repeats the recovery.
+/// Playback goes through a step message by message only for stores up to this size, because
+/// computing those states repeats the recovery.
 const MAX_AUTO_SUB_STEP_BYTES: u64 = 256 << 20;
 /// A step with fewer messages than this is played as a whole instead of message by message.
 const MIN_MESSAGES_TO_ENTER: i64 = 4;
@@ -68,8 +72,8 @@ impl Playback {
         }
     }
 
-    /// Moves to the state after `step` or, if `inside` is set, to that log offset within the step. `rows` tells which
-    /// steps are collapsed into groups.
+    /// Moves to the state after `step` or, if `inside` is set, to that log offset within the step.
+    /// `rows` tells which steps are collapsed into groups.
     pub fn seek(
         &mut self,
         loaded: &LoadedStore,
@@ -149,7 +153,8 @@ impl Playback {
         }
     }
 
-    /// Stores the worker's reply with the store's state after each message of a step. Returns false if `range` is no longer wanted.
+    /// Stores the worker's reply with the store's state after each message of a step. Returns false
+    /// if `range` is no longer wanted.
     pub fn on_sub_steps(
         &mut self,
         range: SubStepRange,
@@ -165,7 +170,8 @@ impl Playback {
         is_awaited
     }
 
-    /// Returns how many of the step's messages have been read, and whether that number is exact rather than estimated.
+    /// Returns how many of the step's messages have been read, and whether that number is exact
+    /// rather than estimated.
     pub fn messages_read(&self, run: &RunOfMessages) -> (i64, bool) {
         let Some(offset) = self.inside else {
             return (run.messages, true);
@@ -182,8 +188,8 @@ impl Playback {
         }
     }
 
-    /// Returns the navigation to the point in the selected step at which `number` messages have been read. If that is all of the step's
-    /// messages, the target is the end of the step.
+    /// Returns the navigation to the point in the selected step at which `number` messages have
+    /// been read. If that is all of the step's messages, the target is the end of the step.
     pub fn navigation_to_message(&self, run: &RunOfMessages, number: i64) -> Navigation {
         let step = self.selected;
         if number >= run.messages {
@@ -204,8 +210,8 @@ impl Playback {
                     .get(at)
                     .map_or(to, |sub_step| sub_step.log_offset)
             }
-            // The worker has not sent the messages' offsets yet, so estimate the offset. The selection later moves to the last message
-            // before it.
+            // The worker has not sent the messages' offsets yet, so estimate the offset. The
+            // selection later moves to the last message before it.
             None => {
                 let part = number as f64 / run.messages.max(1) as f64;
                 from.saturating_add(((to - from) as f64 * part) as i64)
@@ -214,7 +220,8 @@ impl Playback {
         Navigation::Inside(step, offset.min(to - 1).max(from))
     }
 
-    /// Returns the navigation to the next or previous message at which playback can stop inside the selected step.
+    /// Returns the navigation to the next or previous message at which playback can stop inside the
+    /// selected step.
     pub fn navigation_to_adjacent_message(
         &self,
         run: &RunOfMessages,
@@ -281,7 +288,8 @@ impl Playback {
 
     /// Moves on to the next frame, and returns the navigation to it. Returns `None` at the end.
     pub fn advance(&mut self, loaded: &LoadedStore, rows: &[StepRow]) -> Option<Navigation> {
-        // The frames are outdated if the user has gone elsewhere, for example with the browser's back button.
+        // The frames are outdated if the user has gone elsewhere, for example with the browser's
+        // back button.
         if self
             .frames
             .pop_front()
@@ -315,10 +323,12 @@ impl Playback {
         Some(Navigation::Step(self.frames.front()?.step))
     }
 
-    /// Returns the log offset of the next frame inside the selected step, or `None` if the step ends with that frame.
+    /// Returns the log offset of the next frame inside the selected step, or `None` if the step
+    /// ends with that frame.
     fn next_offset_inside(&self, run: &RunOfMessages, offset: i64) -> Option<i64> {
         let Some(sub_steps) = self.loaded_sub_steps(run.stretch) else {
-            // Stay at this position while the per-message states are loading. If loading failed, skip to the end of the step.
+            // Stay at this position while the per-message states are loading. If loading failed,
+            // skip to the end of the step.
             return matches!(self.sub_steps, SubStepRequestState::Waiting(_)).then_some(offset);
         };
         let stride = (sub_steps.moments.len() / FRAMES_PER_STEP).max(1);
@@ -341,5 +351,6 @@ fn estimate_messages_before(run: &RunOfMessages, offset: i64) -> i64 {
     (part * run.messages as f64) as i64
 }
 
-/// A callback that asks a worker for the sub-steps (the states after single messages) in a range of the log.
+/// A callback that asks a worker for the sub-steps (the states after single messages) in a range of
+/// the log.
 pub struct SubStepRequester<'a>(pub &'a dyn Fn(SubStepRange));

@@ -1,4 +1,5 @@
-//! The playback controls of the timeline: previous, next, play, jump to either end, and jump to the step that decides the verdict.
+//! The playback controls of the timeline: previous, next, play, jump to either end, and jump to the
+//! step that decides the verdict.
 
 use super::messages::{TimelineMsg, TimelineSender};
 use super::playback::{Playback, SPEEDS};

@@ -1,4 +1,5 @@
-//! Explains the selected step with the recovery rule that it applies, and a reference to the broker's source code.
+//! Explains the selected step with the recovery rule that it applies, and a reference to the
+//! broker's source code.
 
 use crate::app::views::widgets::term_tooltips::render_with_glossary_tooltips;
 use crate::app::views::{StepRenderContext, sentence};
@@ -7,7 +8,8 @@ use storescope::view_model::common::steps;
 use storescope::view_model::compare::side_by_side;
 use yew::prelude::*;
 
-/// Explains the broker logic behind the selected step: its condition, its effect, its Java source and the releases that have it.
+/// Explains the broker logic behind the selected step: its condition, its effect, its Java source
+/// and the releases that have it.
 pub fn render_rule_panel(shown: &StepRenderContext<'_>) -> Html {
     let language = shown.language;
     let outcome = &shown.loaded.outcome;

@@ -1,5 +1,6 @@
-//! The card for a startup that skips the broker's own validation, as Kafka does after a clean shutdown. It shows the startup's verdict next
-//! to a full check of the same files. It can also simulate deleting the files that make the broker skip validation.
+//! The card for a startup that skips the broker's own validation, as Kafka does after a clean
+//! shutdown. It shows the startup's verdict next to a full check of the same files. It can also
+//! simulate deleting the files that make the broker skip validation.
 
 use crate::app::query;
 use crate::app::views::{ViewProps, sentence};
@@ -22,11 +23,13 @@ pub enum SkippedValidationMsg {
     Check,
     Checked(Box<CheckReport>),
     WhatIf,
-    /// The result of simulating startup without one set of files. The `usize` is the index of that set.
+    /// The result of simulating startup without one set of files. The `usize` is the index of that
+    /// set.
     WhatIfResult(usize, Result<Box<OutcomeSummary>, String>),
 }
 
-/// The state of the card that warns when startup skips validation. The timeline component owns this state and forwards its messages.
+/// The state of the card that warns when startup skips validation. The timeline component owns this
+/// state and forwards its messages.
 #[derive(Default)]
 pub struct SkippedValidationCard {
     checking: bool,
@@ -105,8 +108,8 @@ impl SkippedValidationCard {
         });
     }
 
-    /// Simulates startup once for each set of files that lets the broker skip validation (such as a clean-shutdown marker), with that set
-    /// deleted.
+    /// Simulates startup once for each set of files that lets the broker skip validation (such as a
+    /// clean-shutdown marker), with that set deleted.
     fn simulate_deletions(&mut self, props: &ViewProps, link: &Callback<SkippedValidationMsg>) {
         self.is_what_if_requested = true;
         let loaded = &props.loaded;
@@ -126,7 +129,8 @@ impl SkippedValidationCard {
         }
     }
 
-    /// Renders a table with one row for the unmodified startup and one for each set of deleted files.
+    /// Renders a table with one row for the unmodified startup and one for each set of deleted
+    /// files.
     fn render_what_if_table(&self, props: &ViewProps) -> Html {
         let ViewProps {
             loaded, language, ..
@@ -208,7 +212,8 @@ fn render_check_result(checked: &CheckReport, props: &ViewProps) -> Html {
         go,
         ..
     } = props;
-    // Count the problems that startup itself encounters and handles. The others stay in the files, and consumers will run into them.
+    // Count the problems that startup itself encounters and handles. The others stay in the files,
+    // and consumers will run into them.
     let handled = checked.startup_affecting_problem_count();
     let wrong = checked.problem_count().saturating_sub(handled);
     let mut verdict = Sentence::default();

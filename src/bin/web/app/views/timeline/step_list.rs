@@ -76,7 +76,8 @@ impl PartialEq for StepRowProps {
     }
 }
 
-/// One row of the list. It is a component, so that moving by one step renders only the two rows that change.
+/// One row of the list. It is a component, so that moving by one step renders only the two rows
+/// that change.
 #[component]
 fn StepRowView(line: &StepRowProps) -> Html {
     let shown = match line.row {
@@ -110,7 +111,8 @@ impl StepRowProps {
         let outcome = &self.loaded.outcome;
         let description = partition_steps::group_sentence(outcome, run, self.language);
         let last = run.last;
-        // A link or the strip can select any step of a closed group, and the panel below the list then explains that step.
+        // A link or the strip can select any step of a closed group, and the panel below the list
+        // then explains that step.
         let within = (self.current.filter(|step| *step != last))
             .and_then(|step| steps::step(&outcome.trace, step))
             .map(|step| {

@@ -1,4 +1,5 @@
-//! The panel that describes a sample store: what happened to it, what to watch for, and why the broker reacts as it does.
+//! The panel that describes a sample store: what happened to it, what to watch for, and why the
+//! broker reacts as it does.
 
 use super::messages::{TimelineMsg, TimelineSender};
 use crate::app::views::StepRenderContext;
@@ -7,7 +8,8 @@ use storescope::recovery::Facts;
 use storescope::view_model::navigation::stories;
 use yew::prelude::*;
 
-/// Renders the description of the sample store, with a button that selects the most important step of its recovery.
+/// Renders the description of the sample store, with a button that selects the most important step
+/// of its recovery.
 pub fn render_sample_description_panel(
     shown: &StepRenderContext<'_>,
     link: &TimelineSender,

@@ -1,4 +1,5 @@
-//! Shows the recovery of the unmodified store below the recovery of an edited copy, at the corresponding step.
+//! Shows the recovery of the unmodified store below the recovery of an edited copy, at the
+//! corresponding step.
 
 use super::map::diagram::{LogDiagramOptions, render_log_diagram};
 use crate::app::state::{LoadedStore, PtrEqRc};
@@ -18,7 +19,8 @@ pub struct UnmodifiedRecovery {
 }
 
 impl UnmodifiedRecovery {
-    /// Returns `None` if the shown store is itself unmodified, or if the unmodified recovery has not run.
+    /// Returns `None` if the shown store is itself unmodified, or if the unmodified recovery has
+    /// not run.
     pub fn from_props(props: &ViewProps) -> Option<Self> {
         let loaded = props.unmodified.clone()?;
         Some(Self {
@@ -36,7 +38,8 @@ impl UnmodifiedRecovery {
         self.now = self.loaded.replay.at(&outcome.trace, self.step);
     }
 
-    /// Renders the diagram of the unmodified store, with the same range of the log as the main diagram.
+    /// Renders the diagram of the unmodified store, with the same range of the log as the main
+    /// diagram.
     pub fn render(&self, shown: &StepRenderContext<'_>, window: Option<(i64, i64)>) -> Html {
         let loaded = &self.loaded;
         let language = shown.language;

@@ -80,7 +80,8 @@ fn render_process_offset_chip(shown: &StepRenderContext<'_>) -> Html {
     html! { <span class="chip" id="process-offset" data-value={offset.to_string()}>{ sentence::render_sentence(&text) }</span> }
 }
 
-/// Renders a small button for each other group of broker releases, which says how its result differs. A click opens the comparison.
+/// Renders a small button for each other group of broker releases, which says how its result
+/// differs. A click opens the comparison.
 fn render_release_chips(view: &ViewProps) -> Html {
     let ViewProps {
         loaded,
@@ -126,7 +127,8 @@ fn render_release_chips(view: &ViewProps) -> Html {
         .collect()
 }
 
-/// The maximum number of findings shown. There may be thousands, because every unknown file produces one.
+/// The maximum number of findings shown. There may be thousands, because every unknown file
+/// produces one.
 const MAX_FINDINGS: usize = 40;
 
 fn render_findings(findings: &[Finding], language: Language) -> Html {

@@ -1,4 +1,5 @@
-//! Zooms and pans the log diagram by keyboard, wheel and pointer, and fetches the records and bytes that a high zoom level shows.
+//! Zooms and pans the log diagram by keyboard, wheel and pointer, and fetches the records and bytes
+//! that a high zoom level shows.
 
 use super::TimelineView;
 use super::map::phase_strip::{NAME_COLUMN_WIDTH, closest_target_ancestor};
@@ -89,7 +90,8 @@ impl TimelineView {
         (self.width - NAME_COLUMN_WIDTH).max(1.0)
     }
 
-    /// Turns a wheel event into a zoom with Ctrl, or a pan with Shift or a horizontal wheel. `None` lets the page scroll.
+    /// Turns a wheel event into a zoom with Ctrl, or a pan with Shift or a horizontal wheel. `None`
+    /// lets the page scroll.
     pub(super) fn zoom_for_wheel(&self, event: &WheelEvent) -> Option<ZoomCommand> {
         let on_map = event
             .target()
@@ -110,7 +112,8 @@ impl TimelineView {
         (sidewards != 0.0).then(|| ZoomCommand::Pan(sidewards / self.log_diagram_width()))
     }
 
-    /// Starts or continues panning the log diagram by a drag with Shift. Returns true if the view must be rendered again.
+    /// Starts or continues panning the log diagram by a drag with Shift. Returns true if the view
+    /// must be rendered again.
     pub(super) fn on_drag(&mut self, ctx: &Context<Self>, event: &PointerEvent) -> bool {
         let (full_range, window) = self.full_and_visible_range(ctx);
         if ctx.props().route.zoom.is_none() || event.button() > 0 {
@@ -131,7 +134,8 @@ impl TimelineView {
                 return false;
             }
             if let Some(area) = closest_target_ancestor(event, ".map-area") {
-                // If capturing the pointer fails, the drag merely ends when the pointer leaves the diagram.
+                // If capturing the pointer fails, the drag merely ends when the pointer leaves the
+                // diagram.
                 let _ = area.set_pointer_capture(event.pointer_id());
             }
             self.drag = Some((x, window));
@@ -146,7 +150,8 @@ impl TimelineView {
         false
     }
 
-    /// Fetches the records of the visible range if the range is small enough, and also its bytes if it is smaller still.
+    /// Fetches the records of the visible range if the range is small enough, and also its bytes if
+    /// it is smaller still.
     pub(super) fn request_zoomed_records_and_bytes(&mut self, ctx: &Context<Self>) {
         let loaded = &ctx.props().loaded;
         let window = ctx.props().route.zoom;
@@ -185,7 +190,8 @@ impl TimelineView {
     }
 }
 
-/// Adds a non-passive wheel listener, because Yew's listeners are passive and cannot prevent scrolling.
+/// Adds a non-passive wheel listener, because Yew's listeners are passive and cannot prevent
+/// scrolling.
 pub(super) fn listen_to_wheel(
     element: &Element,
     on_wheel: Callback<WheelEvent>,

@@ -1,5 +1,5 @@
-//! Writes to the clipboard, and finds the text to copy under the pointer or the keyboard focus. That text is a number without separators,
-//! or a row with tabs between its cells.
+//! Writes to the clipboard, and finds the text to copy under the pointer or the keyboard focus.
+//! That text is a number without separators, or a row with tabs between its cells.
 
 use storescope::language::Language;
 use storescope::view_model::browse::byte_rows;
@@ -22,7 +22,8 @@ pub fn render_copy_buttons(bytes: &[u8], copy: &Callback<String>, language: Lang
     }
 }
 
-/// Returns what to copy from the hovered or focused element: the unformatted value behind a displayed number, or else its text.
+/// Returns what to copy from the hovered or focused element: the unformatted value behind a
+/// displayed number, or else its text.
 pub fn value_to_copy() -> Option<String> {
     let element = hovered_or_focused_element()?;
     let exact = element
@@ -37,7 +38,8 @@ pub fn value_to_copy() -> Option<String> {
     Some(strip_digit_separators_and_newlines(&text)).filter(|text| !text.is_empty())
 }
 
-/// Returns the table or list row under the pointer or the keyboard focus, with tabs between its cells.
+/// Returns the table or list row under the pointer or the keyboard focus, with tabs between its
+/// cells.
 pub fn row_to_copy() -> Option<String> {
     let element = hovered_or_focused_element()?;
     let row = element
@@ -64,7 +66,8 @@ fn document() -> Option<Document> {
     web_sys::window()?.document()
 }
 
-/// Returns the innermost element under the pointer, or the focused element if the pointer is only over a layout container.
+/// Returns the innermost element under the pointer, or the focused element if the pointer is only
+/// over a layout container.
 fn hovered_or_focused_element() -> Option<Element> {
     let document = document()?;
     let focused = document
@@ -82,7 +85,8 @@ fn hovered_or_focused_element() -> Option<Element> {
     hovered.or(focused)
 }
 
-/// Returns an element's visible text, or its tooltip if that holds the exact value of a rounded or drawn number.
+/// Returns an element's visible text, or its tooltip if that holds the exact value of a rounded or
+/// drawn number.
 fn element_text(element: &Element) -> Option<String> {
     let title = element.get_attribute("title");
     let is_number = |title: &String| title.starts_with(|letter: char| letter.is_ascii_digit());
@@ -130,8 +134,8 @@ pub async fn copy_to_clipboard(text: &str) -> bool {
         .is_ok()
 }
 
-/// Copies text by selecting it in a temporary text area. This is the fallback for a page served over plain HTTP,
-/// which has no Clipboard API.
+/// Copies text by selecting it in a temporary text area. This is the fallback for a page served
+/// over plain HTTP, which has no Clipboard API.
 fn copy_by_selection(text: &str) -> Option<bool> {
     let document: web_sys::HtmlDocument = web_sys::window()?.document()?.unchecked_into();
     let focused = document.active_element();

@@ -1,4 +1,5 @@
-//! Shows failures of the tool or the browser, as opposed to damage in the store: what failed, how far it got, and how to continue.
+//! Shows failures of the tool or the browser, as opposed to damage in the store: what failed, how
+//! far it got, and how to continue.
 
 use crate::app::crash_reason::CrashReason;
 use crate::app::state::{FailureCause, LoadFailure};

@@ -1,4 +1,5 @@
-//! Helpers for global keyboard shortcuts, which must not interfere with text fields, dialogs or the browser's own shortcuts.
+//! Helpers for global keyboard shortcuts, which must not interfere with text fields, dialogs or the
+//! browser's own shortcuts.
 
 use gloo::events::{EventListener, EventListenerOptions};
 use wasm_bindgen::JsCast;
@@ -21,7 +22,8 @@ pub fn listen_to_keys(on_key: Callback<KeyboardEvent>) -> Option<EventListener> 
     ))
 }
 
-/// Returns true for an unhandled key that was pressed without Ctrl, Meta or Alt, and outside any form field.
+/// Returns true for an unhandled key that was pressed without Ctrl, Meta or Alt, and outside any
+/// form field.
 pub fn is_shortcut_key(event: &KeyboardEvent) -> bool {
     let command = event.ctrl_key() || event.meta_key() || event.alt_key();
     !command && !event.default_prevented() && !is_pressed_inside(event, "input, textarea, select")

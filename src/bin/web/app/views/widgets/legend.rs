@@ -15,7 +15,8 @@ const STEP_TONES: [Tone; 6] = [
     Tone::Blank,
 ];
 
-/// Returns the SVG `fill` value for a tone, which is a colour with a meaning such as "verified" or "lost".
+/// Returns the SVG `fill` value for a tone, which is a colour with a meaning such as "verified" or
+/// "lost".
 pub fn fill_for_tone(tone: Tone) -> String {
     Paint::from_tone(tone).fill()
 }
@@ -25,7 +26,8 @@ pub fn render_pattern_defs() -> Html {
     html! { <svg class="patterns" width="0" height="0" aria-hidden="true">{ svg::render_static_element(&paint::fill_pattern_definitions()) }</svg> }
 }
 
-/// Returns the legend of the step diagram. It is the same at every step, so that the layout does not jump.
+/// Returns the legend of the step diagram. It is the same at every step, so that the layout does
+/// not jump.
 pub fn render_step_legend(language: Language) -> Html {
     render_fill_style_legend(&STEP_TONES.map(Paint::from_tone), language)
 }

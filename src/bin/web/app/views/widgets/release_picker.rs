@@ -1,4 +1,5 @@
-//! The drop-down list of broker releases, which the header, the Settings dialog and the form for manual edits share.
+//! The drop-down list of broker releases, which the header, the Settings dialog and the form for
+//! manual edits share.
 
 use crate::app::state::{LoadedStore, PtrEqRc};
 use storescope::facts;
@@ -24,7 +25,8 @@ pub fn ReleasePicker(props: &ReleasePickerProps) -> Html {
         loaded, language, ..
     } = props;
     let mut releases = supported_releases(loaded);
-    // The command line and links may give a short name such as `4.9.3`, so expand it to the full name that the list uses.
+    // The command line and links may give a short name such as `4.9.3`, so expand it to the full
+    // name that the list uses.
     let chosen = props.chosen.clone().map(|chosen| {
         let full_name = loaded.outcome.broker.release_option(&chosen);
         if releases.contains(&full_name) {
@@ -35,8 +37,8 @@ pub fn ReleasePicker(props: &ReleasePickerProps) -> Html {
     });
     let node = use_node_ref();
     {
-        // Set the value of the `<select>` directly. Once the user has changed it, the browser ignores the `selected` attribute of its
-        // options, so it would not follow the back button.
+        // Set the value of the `<select>` directly. Once the user has changed it, the browser
+        // ignores the `selected` attribute of its options, so it would not follow the back button.
         let (node, chosen) = (node.clone(), chosen.clone());
         use_effect(move || {
             if let Some(select) = node.cast::<HtmlSelectElement>() {
@@ -76,7 +78,8 @@ pub fn selected_release(event: &Event) -> Option<String> {
     Some(select.value()).filter(|release| !release.is_empty())
 }
 
-/// Returns the label of the default option. It names the detected release only if the shown recovery used it.
+/// Returns the label of the default option. It names the detected release only if the shown
+/// recovery used it.
 fn default_option_label(loaded: &LoadedStore, language: Language) -> String {
     let broker = &loaded.outcome.broker;
     let key = match broker.found.as_str() {

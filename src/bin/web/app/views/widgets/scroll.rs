@@ -5,8 +5,8 @@ use web_sys::Element;
 /// The selector of the containers that scroll independently of the page.
 const SCROLL_CONTAINERS: &str = "#steps, #palette-list, .field-area, .hex";
 
-/// Scrolls an element into view within its container, without scrolling the page. On a phone the container is far down the page, so the
-/// page would jump away from what the user is looking at.
+/// Scrolls an element into view within its container, without scrolling the page. On a phone the
+/// container is far down the page, so the page would jump away from what the user is looking at.
 pub fn scroll_within_container(element: &Element) {
     let Ok(Some(list)) = element.closest(SCROLL_CONTAINERS) else {
         return;

@@ -9,9 +9,11 @@ use yew::virtual_dom::VTag;
 /// The handlers that make a diagram interactive.
 #[derive(Clone, Copy, Default)]
 pub struct DiagramInteraction<'i> {
-    /// Receives the command of a diagram button when it is pressed. With `None`, the buttons are drawn as plain text.
+    /// Receives the command of a diagram button when it is pressed. With `None`, the buttons are
+    /// drawn as plain text.
     pub on_command: Option<&'i Callback<DiagramClickAction>>,
-    /// The glossary of broker terms. A label that contains one of these terms shows its definition as a tooltip.
+    /// The glossary of broker terms. A label that contains one of these terms shows its definition
+    /// as a tooltip.
     pub terms: Option<&'i Glossary>,
 }
 
@@ -67,7 +69,8 @@ fn render_element(element: &Element, interaction: DiagramInteraction<'_>) -> Htm
     tag.into()
 }
 
-/// Returns an SVG `<g>` element that works as a button: it reacts to a click, to Enter and to the space bar.
+/// Returns an SVG `<g>` element that works as a button: it reacts to a click, to Enter and to the
+/// space bar.
 fn svg_button(on_activate: &Callback<()>) -> VTag {
     let onclick = on_activate.reform(|_: MouseEvent| ());
     let onkeydown = on_activate.filter_reform(|event: KeyboardEvent| {

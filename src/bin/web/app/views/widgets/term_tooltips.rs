@@ -1,4 +1,5 @@
-//! Marks the technical terms in sentences, and explains the one under the pointer or the focus in a single shared tooltip, [`TermTooltip`].
+//! Marks the technical terms in sentences, and explains the one under the pointer or the focus in a
+//! single shared tooltip, [`TermTooltip`].
 
 use crate::app::views::sentence;
 use gloo::events::EventListener;
@@ -8,12 +9,14 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, HtmlElement};
 use yew::prelude::*;
 
-/// Renders a sentence in which each glossary term can take the keyboard focus and shows its definition as a tooltip.
+/// Renders a sentence in which each glossary term can take the keyboard focus and shows its
+/// definition as a tooltip.
 pub fn render_with_glossary_tooltips(sentence: &Sentence, terms: &Glossary) -> Html {
     render_sentence_with_marked_terms(sentence, terms, Some("0"))
 }
 
-/// Renders a sentence with glossary tooltips for use inside a button. The terms cannot take the focus, which belongs to the button.
+/// Renders a sentence with glossary tooltips for use inside a button. The terms cannot take the
+/// focus, which belongs to the button.
 pub fn render_button_text_with_tooltips(sentence: &Sentence, terms: &Glossary) -> Html {
     render_sentence_with_marked_terms(sentence, terms, None)
 }
@@ -121,7 +124,8 @@ impl Component for TermTooltip {
     }
 }
 
-/// Positions the tooltip below the term, or above it near the bottom of the window, and keeps it inside the window.
+/// Positions the tooltip below the term, or above it near the bottom of the window, and keeps it
+/// inside the window.
 fn position_tooltip(active_term: &Element, shown: &HtmlElement) {
     const GAP: f64 = 6.0;
     let Some(window) = web_sys::window() else {

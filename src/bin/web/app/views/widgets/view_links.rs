@@ -1,4 +1,5 @@
-//! The "Show in" buttons, which lead from a location in a file to the other views that can display it.
+//! The "Show in" buttons, which lead from a location in a file to the other views that can display
+//! it.
 
 use crate::app::views::ViewProps;
 use storescope::recovery::Location;
@@ -21,7 +22,8 @@ pub fn render_show_in_view_buttons(place: &Location, props: &ViewProps) -> Html 
     let content_views: &[View] = match file_rows::lane_kind(&loaded.outcome, &place.file) {
         Some(LaneKind::Log) => &[View::Messages],
         Some(LaneKind::Queue) => &[View::Queues],
-        // For Kafka, both the Queues view and the Index view show the contents of a segment's index files.
+        // For Kafka, both the Queues view and the Index view show the contents of a segment's index
+        // files.
         Some(LaneKind::Index) if has_records => &[View::Queues, View::Index],
         Some(LaneKind::Index) => &[View::Index],
         None => &[],

@@ -1,10 +1,12 @@
-//! Observes the width of an element. Drawings are laid out in real pixels rather than scaled, so that their text keeps its size.
+//! Observes the width of an element. Drawings are laid out in real pixels rather than scaled, so
+//! that their text keeps its size.
 
 use wasm_bindgen::prelude::*;
 use web_sys::{Element, ResizeObserver};
 use yew::Callback;
 
-/// Reports an element's inner width before its first paint and after every change, until it is dropped.
+/// Reports an element's inner width before its first paint and after every change, until it is
+/// dropped.
 pub struct WidthObserver {
     observer: ResizeObserver,
     _measure: Closure<dyn FnMut()>,

@@ -1,5 +1,6 @@
-//! The Queues and Index views list the entries of a queue or an index, each checked against the message that it points to.
-//! They can also read the store as the broker does, by looking up a key or consuming a queue.
+//! The Queues and Index views list the entries of a queue or an index, each checked against the
+//! message that it points to. They can also read the store as the broker does, by looking up a key
+//! or consuming a queue.
 
 mod render;
 
@@ -25,7 +26,8 @@ use yew::prelude::*;
 /// The number of entries that one query checks in the search for an invalid entry.
 const ENTRIES_PER_QUERY: u64 = 20_000;
 
-/// A user action or a worker reply. The `u32` in a reply identifies the list that it was requested for, so that stale replies are ignored.
+/// A user action or a worker reply. The `u32` in a reply identifies the list that it was requested
+/// for, so that stale replies are ignored.
 pub enum Msg {
     Lane(String),
     Named(String),
@@ -55,7 +57,8 @@ pub struct QueueOrIndexView {
     settings: ListRoute,
     /// The text that filters the list names.
     name_filter: String,
-    /// A counter that is incremented whenever a list is loaded. Replies that carry an earlier value are stale and ignored.
+    /// A counter that is incremented whenever a list is loaded. Replies that carry an earlier value
+    /// are stale and ignored.
     generation: u32,
     list: Option<QueueOrIndexEntryList>,
     cached_rows: RowCache<EntryRow>,
@@ -63,7 +66,8 @@ pub struct QueueOrIndexView {
     at: Option<u64>,
     pending_row: Option<u64>,
     reveal: Option<u64>,
-    /// The row that the search for the next invalid entry has reached, or `None` if no search is running.
+    /// The row that the search for the next invalid entry has reached, or `None` if no search is
+    /// running.
     seeking: Option<u64>,
     has_no_invalid_entry: bool,
     looked_up: Option<KeyQueryResult>,
@@ -132,7 +136,8 @@ impl Component for QueueOrIndexView {
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         match msg {
             Msg::Lane(name) => {
-                // Clear the selection. An entry selected in the previous queue or index file would make the view switch back to that one.
+                // Clear the selection. An entry selected in the previous queue or index file would
+                // make the view switch back to that one.
                 ctx.props().go.emit(Navigation::Choose(None));
                 self.settings.list = Some(name);
                 return self.update_route(ctx, true);
@@ -309,7 +314,8 @@ impl QueueOrIndexView {
         send_query(ctx, query::ListOf { kind, place }, Msg::ListOf);
     }
 
-    /// Selects the row at the selected location. If another queue or index file contains that location, switches to that queue or file.
+    /// Selects the row at the selected location. If another queue or index file contains that
+    /// location, switches to that queue or file.
     fn sync_selection(&mut self, ctx: &Context<Self>) {
         let (Some(place), Some(list)) = (ctx.props().route.place.clone(), &self.list) else {
             return;
@@ -378,7 +384,8 @@ impl QueueOrIndexView {
         let (settings, snapshot) = (&self.settings, self.settings.image());
         match queue_or_index_kind(ctx.props()) {
             LaneKind::Index if !settings.key.is_empty() => {
-                // If the typed time range is invalid, search all times. The form shows an error in that case.
+                // If the typed time range is invalid, search all times. The form shows an error in
+                // that case.
                 let time = time_range::parse_time_range(&settings.time).unwrap_or(0..=i64::MAX);
                 let key = KeyQuery {
                     topic: settings.topic.clone(),

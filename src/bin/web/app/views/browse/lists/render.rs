@@ -1,4 +1,5 @@
-//! Renders the Queues and Index views: the list selector, the toolbar, the entries, the selected entry and the read form.
+//! Renders the Queues and Index views: the list selector, the toolbar, the entries, the selected
+//! entry and the read form.
 
 use super::{Msg, QueueOrIndexView, available_queues_or_indexes, queue_or_index_kind};
 use crate::app::views::browse::read_results;
@@ -17,11 +18,13 @@ use storescope::view_model::browse::{byte_rows, time_range};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-/// The maximum number of queues or index files in the selector. The user filters by name to reach the rest.
+/// The maximum number of queues or index files in the selector. The user filters by name to reach
+/// the rest.
 const MAX_LISTS: usize = 150;
 
 impl QueueOrIndexView {
-    /// Renders the selector of queues or index files, with the numbers of truncated and rebuilt entries.
+    /// Renders the selector of queues or index files, with the numbers of truncated and rebuilt
+    /// entries.
     pub(super) fn render_list_selector(&self, ctx: &Context<Self>) -> Html {
         let language = ctx.props().language;
         let link = ctx.link();
@@ -41,7 +44,8 @@ impl QueueOrIndexView {
             let name = lane.name.to_owned();
             let on = self.settings.list.as_ref() == Some(&name);
             let choose = name.clone();
-            // The names share a prefix and differ at the end, so a long name is shortened in the middle.
+            // The names share a prefix and differ at the end, so a long name is shortened in the
+            // middle.
             let last = name.len().saturating_sub(12);
             let at = name
                 .rfind('/')
@@ -69,12 +73,12 @@ impl QueueOrIndexView {
         }
     }
 
-    /// Renders the list's name and size, the button that finds the next invalid entry, and the switch between the
-    /// states before and after recovery.
+    /// Renders the list's name and size, the button that finds the next invalid entry, and the
+    /// switch between the states before and after recovery.
     pub(super) fn render_toolbar(&self, ctx: &Context<Self>) -> Html {
         let (link, language) = (ctx.link(), ctx.props().language);
-        // Offer the state after reput (rebuilding queues and index from the log) only for RocketMQ. Kafka's startup ends with loading the
-        // logs.
+        // Offer the state after reput (rebuilding queues and index from the log) only for RocketMQ.
+        // Kafka's startup ends with loading the logs.
         let has_records = ctx.props().loaded.outcome.broker.has_records();
         let images = SNAPSHOT_IDS
             .into_iter()

@@ -1,6 +1,8 @@
-//! The Messages view lists every readable message or record, marks those that recovery truncates, and shows the selected one.
+//! The Messages view lists every readable message or record, marks those that recovery truncates,
+//! and shows the selected one.
 //!
-//! A worker searches the log in chunks, and the view fetches only the visible rows. [`table`] renders them.
+//! A worker searches the log in chunks, and the view fetches only the visible rows. [`table`]
+//! renders them.
 
 mod table;
 
@@ -24,11 +26,13 @@ use storescope::view_model::navigation::route::{Navigation, View};
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
-/// The number of log bytes that one query searches. The worker can answer other queries between two chunks.
+/// The number of log bytes that one query searches. The worker can answer other queries between two
+/// chunks.
 const SEARCH_CHUNK_BYTES: u64 = 16 << 20;
 const FILTER_DEBOUNCE_MS: u32 = 300;
 
-/// A user action or a worker reply. The `u32` in a reply identifies the search that it belongs to, so that stale replies are ignored.
+/// A user action or a worker reply. The `u32` in a reply identifies the search that it belongs to,
+/// so that stale replies are ignored.
 pub enum Msg {
     Typed(String),
     Filter(String),
@@ -50,7 +54,8 @@ pub struct MessagesView {
     /// The timer that applies the filter once the user stops typing.
     debounce: Option<Timeout>,
     parsed: ParsedMessageFilter,
-    /// A counter that is incremented for each new search. Replies that carry an earlier value are stale and ignored.
+    /// A counter that is incremented for each new search. Replies that carry an earlier value are
+    /// stale and ignored.
     search: u32,
     rows: u64,
     read: LogScanProgress,
@@ -150,7 +155,8 @@ impl Component for MessagesView {
                 }
             }
             Msg::Found(_, Err(error)) | Msg::Rows(_, _, Err(error)) => self.error = Some(error),
-            // The worker keeps only one search at a time. An empty reply means that another search has replaced ours, so start ours again.
+            // The worker keeps only one search at a time. An empty reply means that another search
+            // has replaced ours, so start ours again.
             Msg::Rows(_, _, Ok(rows)) if rows.is_empty() => self.restart_search(ctx),
             Msg::Rows(_, from, Ok(rows)) => {
                 let is_missed = !self.cached_rows.has(self.scroll.visible_rows(self.rows));
@@ -380,7 +386,8 @@ impl MessagesView {
             Ok(message) => message,
             Err(error) => return say(&describe_read_error(error, language)),
         };
-        // Use the row only if it contains the selected byte. A link may select any byte of a message, not just its first.
+        // Use the row only if it contains the selected byte. A link may select any byte of a
+        // message, not just its first.
         let row = self.at.and_then(|at| self.cached_rows.row(at));
         let row = row.filter(|row| {
             let end = row.place.offset + row.place.length;

@@ -230,8 +230,8 @@ impl MessagesView {
         let offset = match (&row.what, row.log_offset) {
             (RowContent::Record(record), _) => numbers::offset(record.offset),
             (RowContent::Message(_), Some(offset)) => numbers::offset(offset),
-            // Show the offset of an end-of-log row only for RocketMQ. For Kafka the value is a position in the diagram, not a partition
-            // offset.
+            // Show the offset of an end-of-log row only for RocketMQ. For Kafka the value is a
+            // position in the diagram, not a partition offset.
             (RowContent::End(_), Some(offset)) if !has_records => numbers::offset(offset),
             _ => place.clone(),
         };

@@ -1,7 +1,8 @@
-//! Compares the designs of RocketMQ and Kafka. Both brokers recover from the same crash, and a table shows side by side how each one
-//! handles it, as answers to a fixed list of questions.
+//! Compares the designs of RocketMQ and Kafka. Both brokers recover from the same crash, and a
+//! table shows side by side how each one handles it, as answers to a fixed list of questions.
 //!
-//! Both brokers stored the same purchase orders, and the top of the screen shows how many each keeps. The view model provides the answers.
+//! Both brokers stored the same purchase orders, and the top of the screen shows how many each
+//! keeps. The view model provides the answers.
 
 mod sample_recovery;
 
@@ -25,7 +26,8 @@ use storescope::view_model::navigation::route::{Navigation, Route, StoreSource};
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
 
-/// The crash scenario on which RocketMQ and Kafka are compared, and the selected question (a row of the comparison table).
+/// The crash scenario on which RocketMQ and Kafka are compared, and the selected question (a row of
+/// the comparison table).
 #[derive(Clone, PartialEq, Properties)]
 pub struct DesignComparisonProps {
     pub scene: FaultScenario,
@@ -35,7 +37,8 @@ pub struct DesignComparisonProps {
     pub go: Callback<Navigation>,
 }
 
-/// A worker event or an action of the playback controls. The `usize` is the index of one of the two brokers.
+/// A worker event or an action of the playback controls. The `usize` is the index of one of the two
+/// brokers.
 pub enum Msg {
     Fetched(usize, Result<InputFiles, String>),
     Worker(usize, WorkerEvent),
@@ -52,7 +55,8 @@ pub struct BrokerDesignComparisonView {
     _keys: Option<EventListener>,
 }
 
-/// How long playback stays on one row of the RocketMQ and Kafka comparison, which is enough to read both brokers' answers.
+/// How long playback stays on one row of the RocketMQ and Kafka comparison, which is enough to read
+/// both brokers' answers.
 const ANSWER_MS: u32 = 5000;
 /// The legend for the bar that shows what recovery does with each of the sample's messages.
 const LEGEND: [(Tone, &str); 4] = [
@@ -233,7 +237,8 @@ impl BrokerDesignComparisonView {
     }
 }
 
-/// Returns the number of the next question (row) in the comparison table, or 1 if none is selected. Returns `None` after the last.
+/// Returns the number of the next question (row) in the comparison table, or 1 if none is selected.
+/// Returns `None` after the last.
 fn next_question(step: Option<u32>) -> Option<u32> {
     Some(step.map_or(1, |step| step.saturating_add(1))).filter(|next| *next <= LAST_QUESTION)
 }
@@ -269,8 +274,8 @@ fn render_crash_scenario_link(scene: FaultScenario, is_here: bool, language: Lan
     }
 }
 
-/// Renders a column header with the broker's name, the number of messages (purchase orders) that survive, and a bar
-/// that shows what happens to each.
+/// Renders a column header with the broker's name, the number of messages (purchase orders) that
+/// survive, and a bar that shows what happens to each.
 fn render_broker_header(
     side: &DesignComparisonColumn,
     by: DesignQuestion,

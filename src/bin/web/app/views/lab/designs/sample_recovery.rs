@@ -1,4 +1,5 @@
-//! Recovers one sample for the design comparison. A dedicated worker recovers the files and lists the lost messages.
+//! Recovers one sample for the design comparison. A dedicated worker recovers the files and lists
+//! the lost messages.
 
 use crate::app::crash_reason::CrashReason;
 use crate::app::input::{self, InputFiles};
@@ -26,7 +27,8 @@ pub struct SampleRecovery {
 /// The number of lost messages to fetch. No crash scenario of the comparison loses more.
 const MAX_LOST: u64 = 1000;
 
-/// Fetches a sample's files, and the English texts for describing a recovery, which are not compiled into the page.
+/// Fetches a sample's files, and the English texts for describing a recovery, which are not
+/// compiled into the page.
 pub async fn fetch_sample_files(sample: String) -> Result<InputFiles, String> {
     fetch::load_localized_texts(Language::English).await?;
     input::load_sample(&sample).await

@@ -1,4 +1,5 @@
-//! Draws the log row of the timeline's diagram at high zoom. It shows labelled records and, at the highest zoom, single bytes by field.
+//! Draws the log row of the timeline's diagram at high zoom. It shows labelled records and, at the
+//! highest zoom, single bytes by field.
 
 use super::phase_strip::NAME_COLUMN_WIDTH;
 use crate::app::views::StepRenderContext;

@@ -11,7 +11,8 @@ use storescope::view_model::layout::timeline::MapSelection;
 use storescope::view_model::results::consumer_offsets::ResumePoints;
 use yew::prelude::*;
 
-/// A function that draws on top of the diagram's log row. It receives the horizontal scale, and the top and height of that row.
+/// A function that draws on top of the diagram's log row. It receives the horizontal scale, and the
+/// top and height of that row.
 pub type LogDiagramOverlay<'o> = &'o dyn Fn(&Scale, (f64, f64)) -> Html;
 
 /// The options for drawing the diagram of the log and its queues.
@@ -20,9 +21,11 @@ pub struct LogDiagramOptions<'m> {
     pub id: &'static str,
     /// The range of log offsets. `None` shows the whole log.
     pub window: Option<(i64, i64)>,
-    /// The settings for an interactive diagram. With `None`, the diagram is compact and shows the most affected queues.
+    /// The settings for an interactive diagram. With `None`, the diagram is compact and shows the
+    /// most affected queues.
     pub controls: Option<InteractiveDiagramSettings<'m>>,
-    /// True to draw `processOffset`, the end of the log that recovery keeps, even before the step that determines it.
+    /// True to draw `processOffset`, the end of the log that recovery keeps, even before the step
+    /// that determines it.
     pub previews_process_offset: bool,
     pub overlay: LogDiagramOverlay<'m>,
 }

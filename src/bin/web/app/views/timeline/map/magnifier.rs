@@ -1,4 +1,5 @@
-//! Draws one box for each record around the log offset of the selected step. A click shows the record's bytes.
+//! Draws one box for each record around the log offset of the selected step. A click shows the
+//! record's bytes.
 
 use super::phase_strip::NAME_COLUMN_WIDTH;
 use crate::app::views::StepRenderContext;

@@ -1,4 +1,5 @@
-//! Draws the diagram of the log and its queues at one step of recovery, and the controls around the diagram.
+//! Draws the diagram of the log and its queues at one step of recovery, and the controls around the
+//! diagram.
 
 pub mod close_up;
 pub mod diagram;

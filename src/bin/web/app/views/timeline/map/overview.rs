@@ -1,4 +1,5 @@
-//! The overview strip above the tracks. It shows the entire log and the zoomed range, which a click or a drag moves.
+//! The overview strip above the tracks. It shows the entire log and the zoomed range, which a click
+//! or a drag moves.
 
 use super::phase_strip::{NAME_COLUMN_WIDTH, closest_target_ancestor};
 use crate::app::state::{LoadedStore, PtrEqRc};

@@ -1,4 +1,5 @@
-//! The strip below the log diagram shows the phases of startup and the selected step. Clicking or dragging on it selects a step.
+//! The strip below the log diagram shows the phases of startup and the selected step. Clicking or
+//! dragging on it selects a step.
 
 use crate::app::views::StepRenderContext;
 use crate::app::views::timeline::messages::{TimelineMsg, TimelineSender};
@@ -18,8 +19,8 @@ use yew::prelude::*;
 /// The width in pixels of the column of names at the left of every drawing.
 pub const NAME_COLUMN_WIDTH: f64 = storescope::view_model::diagram::steps::NAMES_WIDTH;
 
-/// Returns the closest ancestor of the event's target that matches the selector `css`. The event's `current_target` cannot be used instead,
-/// because Yew attaches its listeners to the root element.
+/// Returns the closest ancestor of the event's target that matches the selector `css`. The event's
+/// `current_target` cannot be used instead, because Yew attaches its listeners to the root element.
 pub fn closest_target_ancestor(event: &PointerEvent, css: &str) -> Option<Element> {
     event
         .target()?
@@ -44,7 +45,8 @@ fn layout_phases(shown: &StepRenderContext<'_>) -> Vec<phase_strip::PhaseSection
     )
 }
 
-/// Renders the bar of startup phases below the log diagram. The bar is also a slider that selects a recovery step.
+/// Renders the bar of startup phases below the log diagram. The bar is also a slider that selects a
+/// recovery step.
 pub fn render_startup_phase_slider(shown: &StepRenderContext<'_>, link: &TimelineSender) -> Html {
     let language = shown.language;
     let sections = layout_phases(shown);
@@ -84,7 +86,8 @@ pub fn render_startup_phase_slider(shown: &StepRenderContext<'_>, link: &Timelin
             data-own-keys="true" {onpointerdown} {onpointermove} {onkeydown}>
             <svg width={shown.width.to_string()} height="34" aria-hidden="true">
                 <text class="name" x="0" y="14">{ language.text("strip.steps") }</text>
-                // A bar may be too narrow for its label, and one bar covers all phases of Kafka's partitions.
+                // A bar may be too narrow for its label, and one bar covers all phases of Kafka's
+                // partitions.
                 <text id="phase" x="0" y="28">{ phase }</text>
                 <PhaseBars {sections} {language} terms={shown.broker_glossary()} />
                 <path class="position-line" d={format!("M{x:.1} 3V30")} />
@@ -101,7 +104,8 @@ struct PhaseBarsProps {
     terms: Rc<Glossary>,
 }
 
-/// Draws one labelled bar per startup phase. As a separate component, it is not rendered again when the selected step changes.
+/// Draws one labelled bar per startup phase. As a separate component, it is not rendered again when
+/// the selected step changes.
 #[component]
 fn PhaseBars(props: &PhaseBarsProps) -> Html {
     let one = |section: &phase_strip::PhaseSection| {

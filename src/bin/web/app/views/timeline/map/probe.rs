@@ -1,6 +1,7 @@
 //! The crosshair and the selected range on the tracks.
 //!
-//! This component lies over the diagram and listens to the diagram's pointer events, so that moving the pointer does not draw the diagram again.
+//! This component lies over the diagram and listens to the diagram's pointer events, so that moving
+//! the pointer does not draw the diagram again.
 
 use super::phase_strip::{NAME_COLUMN_WIDTH, closest_target_ancestor};
 use super::range_bar::{RangeCounts, render_range_bar};
@@ -39,14 +40,16 @@ pub enum Msg {
 /// The crosshair with its readout, the selected range, and the bar with that range's counts.
 #[derive(Default)]
 pub struct Probe {
-    /// The crosshair's distance in pixels from the left end of the tracks, and that of its readout from their top.
+    /// The crosshair's distance in pixels from the left end of the tracks, and that of its readout
+    /// from their top.
     at: Option<(f64, f64)>,
     /// The position at which a selection began, while the user is extending it.
     anchor: Option<f64>,
     /// The latest reply, with the offset that it is for.
     row: Option<(i64, Result<Option<MessageRow>, ReadError>)>,
     counts: Option<RangeCounts>,
-    /// True while a query is unanswered. The worker keeps only one search, so the queries are sent one at a time.
+    /// True while a query is unanswered. The worker keeps only one search, so the queries are sent
+    /// one at a time.
     is_waiting: bool,
     _listeners: Vec<EventListener>,
 }
@@ -60,7 +63,8 @@ const MIN_DRAG_PIXELS: f64 = 4.0;
 const KEY_STEPS: f64 = 50.0;
 /// The height at which the readout appears when the keyboard moves the crosshair.
 const KEYBOARD_Y: f64 = 70.0;
-/// The number of bytes that one query reads, so that the worker can answer other queries in between.
+/// The number of bytes that one query reads, so that the worker can answer other queries in
+/// between.
 const SEARCH_BUDGET: u64 = 32 << 20;
 
 impl Component for Probe {
@@ -121,7 +125,8 @@ impl Component for Probe {
                 aria-label={view.language.text("readout.label")} aria-valuemin={scale.from.to_string()} aria-valuemax={scale.to.to_string()}
                 aria-valuenow={offset.unwrap_or(scale.from).to_string()} aria-valuetext={lines.as_ref().map(|lines| lines.join(". "))}
                 onkeydown={ctx.link().callback(Msg::Key)} onblur={ctx.link().callback(|_| Msg::Hide)}>
-                // The page's security policy forbids inline styles, so the parts are positioned by SVG attributes.
+                // The page's security policy forbids inline styles, so the parts are positioned by
+                // SVG attributes.
                 <svg aria-hidden="true">
                     if let Some((x, width)) = shade { <rect class="shade" x={pixels(x)} y={pixels(AXIS_HEIGHT)} width={pixels(width)} /> }
                     if let (Some((x, y)), Some(lines)) = (self.at, lines) {

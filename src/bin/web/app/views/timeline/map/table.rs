@@ -1,4 +1,5 @@
-//! The data of the log diagram as a table. It is always in the document for screen readers and tests, and is made visible on request.
+//! The data of the log diagram as a table. It is always in the document for screen readers and
+//! tests, and is made visible on request.
 
 use crate::app::views::StepRenderContext;
 use storescope::facts;
@@ -7,8 +8,8 @@ use storescope::recovery::replay::map::LaneKind;
 use storescope::view_model::layout::map_table::{self, FileLine, LaneLine, MarkLine};
 use yew::prelude::*;
 
-/// While the table is hidden, it is rendered in full only up to this many rows. A longer one is shortened, so that
-/// changing steps stays fast.
+/// While the table is hidden, it is rendered in full only up to this many rows. A longer one is
+/// shortened, so that changing steps stays fast.
 const MAX_HIDDEN_ROWS: usize = 120;
 const SHORTENED_ROWS: usize = 8;
 
@@ -44,7 +45,8 @@ pub fn render_log_diagram_as_table(shown: &StepRenderContext<'_>, visible: bool)
             <tr class="group"><th scope="colgroup" colspan={columns.to_string()}>{ text(key) }</th></tr>
         }
     };
-    // Each list of rows has its own fragment. Otherwise one added row would make Yew recreate the headings above it.
+    // Each list of rows has its own fragment. Otherwise one added row would make Yew recreate the
+    // headings above it.
     html! {
         <div class={classes!("table-area", (!visible).then_some("visually-hidden"))} tabindex={visible.then_some("0")}
             data-own-keys={visible.then_some("true")}>
@@ -87,7 +89,8 @@ fn render_offset_row(line: &MarkLine, language: Language) -> Html {
     }
 }
 
-/// The properties of a table row. Each row is a component, so that selecting another step renders only the rows that changed.
+/// The properties of a table row. Each row is a component, so that selecting another step renders
+/// only the rows that changed.
 #[derive(PartialEq, Properties)]
 struct RowProps<L: PartialEq> {
     line: L,

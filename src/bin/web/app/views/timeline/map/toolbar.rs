@@ -9,7 +9,8 @@ use storescope::view_model::layout::lane_filter::{QueueRowFilter, QueueSortOrder
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
-/// Renders the toolbar. `window` is the zoomed range of the log. If it is `None`, the diagram shows `partition`, or else the entire log.
+/// Renders the toolbar. `window` is the zoomed range of the log. If it is `None`, the diagram shows
+/// `partition`, or else the entire log.
 pub fn render_log_diagram_toolbar(
     shown: &StepRenderContext<'_>,
     (window, partition): (Option<(i64, i64)>, Option<&str>),
@@ -86,7 +87,8 @@ pub fn render_log_diagram_toolbar(
             </select>
             }
             if !table {
-            // Offer the consumer groups' offsets only for RocketMQ, because only its queues can be drawn on the log's offset axis.
+            // Offer the consumer groups' offsets only for RocketMQ, because only its queues can be
+            // drawn on the log's offset axis.
             if outcome.broker.rebuilds_entries {
             <button id="map-groups" class="small" aria-pressed={groups.to_string()} title={text("map.groups.title")}
                 onclick={link.callback(|_| TimelineMsg::ToggleConsumers)}>{ text("map.groups") }</button>
