@@ -17,6 +17,7 @@ pub(super) mod archive {
     }
 }
 
+#[cfg(not(target_arch = "wasm32"))]
 pub(super) mod disk {
     pub use crate::store::disk::{contains_path as reaches, list_two_levels_of_names as outline};
 }
