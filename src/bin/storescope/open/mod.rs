@@ -61,7 +61,7 @@ pub fn run(args: &Args) -> ExitCode {
             0,
         );
         terminal::print_notes();
-        server::serve(listener, &token, page::PageFiles::new(page, &names), nodes)
+        server::serve(listener, &token, page::PageFiles::new(page, &names), nodes, &args.options)
     });
     match served {
         Ok(()) => ExitCode::SUCCESS,

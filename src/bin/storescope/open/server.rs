@@ -2,6 +2,7 @@
 //! rejects requests from other origins.
 
 use super::page::{PageFiles, StaticFile};
+use super::worker_process::HOST_SETTINGS_VARIABLE;
 use axum::Router;
 use axum::body::{Body, Bytes};
 use axum::extract::ws::{Message, WebSocket, WebSocketUpgrade};
@@ -19,6 +20,7 @@ use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use std::sync::Arc;
 use std::time::Duration;
+use storescope::broker::RecoveryOptions;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::process::Command;
 use tokio::sync::{Mutex, mpsc};
@@ -33,6 +35,8 @@ struct ServerState {
     page: PageFiles,
     /// The paths of each node's store.
     nodes: Vec<Vec<PathBuf>>,
+    /// The [`HOST_SETTINGS_VARIABLE`] of the first node, to which the options apply.
+    host_settings: String,
 }
 
 /// Serves the page and its WebSockets until the process ends.
@@ -41,8 +45,14 @@ pub fn serve(
     token: &str,
     page: PageFiles,
     nodes: Vec<Vec<PathBuf>>,
+    options: &RecoveryOptions,
 ) -> io::Result<()> {
-    let served = Arc::new(ServerState { page, nodes });
+    let host_settings = serde_json::to_string(&options.host_settings)?;
+    let served = Arc::new(ServerState {
+        page,
+        nodes,
+        host_settings,
+    });
     let page_is_at = Redirect::permanent(&format!("/{token}/"));
     let app = Router::new()
         .route(&format!("/{token}"), get(async || page_is_at))
@@ -155,7 +165,12 @@ async fn upgrade_worker_socket(
         .max_message_size(MAX_MESSAGE_BYTES)
         .max_frame_size(MAX_MESSAGE_BYTES)
         .on_upgrade(async move |socket| {
-            if let Err(error) = relay_to_worker_process(socket, &store).await {
+            let host_settings = if node == 0 {
+                &served.host_settings
+            } else {
+                "{}"
+            };
+            if let Err(error) = relay_to_worker_process(socket, &store, host_settings).await {
                 crate::terminal::print_error(&format!("a worker process failed: {error}"));
             }
         })
@@ -189,10 +204,15 @@ async fn send_pings(socket: &Mutex<impl Sink<Message> + Unpin>, interval: Durati
 
 /// Relays frames between a worker's WebSocket and a new child process. When either side ends, so
 /// does the other.
-async fn relay_to_worker_process(socket: WebSocket, paths: &[PathBuf]) -> io::Result<()> {
+async fn relay_to_worker_process(
+    socket: WebSocket,
+    paths: &[PathBuf],
+    host_settings: &str,
+) -> io::Result<()> {
     let mut process = Command::new(own_executable())
         .args(["open", "--reader", "--"])
         .args(paths)
+        .env(HOST_SETTINGS_VARIABLE, host_settings)
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .kill_on_drop(true)

@@ -4,14 +4,20 @@
 
 use super::frame::{decode_frame, encode_frame};
 use crate::clock::now_ms;
+use crate::exit::fail;
 use crate::input::list_input_files;
+use std::collections::BTreeMap;
 use std::io::{self, Read, Write};
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::rc::Rc;
-use storescope::protocol::Response;
+use storescope::protocol::{Request, Response};
 use storescope::store::Store;
 use storescope::worker::{Host, RequestHandler};
+
+/// Gives a worker process the host settings of `--conf`, as JSON. They name paths on this host, so
+/// they are not in the page's address with the other options.
+pub const HOST_SETTINGS_VARIABLE: &str = "STORESCOPE_HOST_SETTINGS";
 
 /// Answers requests about the store at `paths` until standard input is closed.
 pub fn serve_requests(paths: &[PathBuf]) -> ExitCode {
@@ -22,11 +28,23 @@ pub fn serve_requests(paths: &[PathBuf]) -> ExitCode {
         let why = info.to_string();
         write_response(&Response::Died { why }, None);
     }));
+    let host_settings = std::env::var(HOST_SETTINGS_VARIABLE).unwrap_or_else(|_| "{}".to_owned());
+    let host_settings: BTreeMap<String, String> = match serde_json::from_str(&host_settings) {
+        Ok(settings) => settings,
+        Err(error) => return fail(&format!("{HOST_SETTINGS_VARIABLE}: {error}")),
+    };
     let mut reader = RequestHandler::new(host.clone());
     while let Ok(bytes) = read_frame(&mut io::stdin().lock()) {
         let request = decode_frame(&bytes).ok_or_else(|| "malformed request frame".to_owned());
         let answered = request.and_then(|(message, text)| {
-            let request = serde_json::from_str(message).map_err(|error| error.to_string())?;
+            let mut request: Request =
+                serde_json::from_str(message).map_err(|error| error.to_string())?;
+            if let Request::Recover { asked }
+            | Request::Glance { asked }
+            | Request::Learn { asked, .. } = &mut request
+            {
+                asked.host_settings.clone_from(&host_settings);
+            }
             reader.answer(request, text)
         });
         if let Err(why) = answered {

@@ -229,3 +229,23 @@ fn two_thousand_partitions_are_summarised_with_the_worst_first() -> Result<()> {
     assert_eq!(browser.console_errors()?, [""; 0]);
     Ok(())
 }
+
+/// The settings that name directories are not in the page's address, but must reach its workers.
+#[test]
+fn open_reports_a_directory_that_the_given_settings_file_names_and_the_store_lacks() -> Result<()> {
+    let store = on_disk("kafka-one-disk", &case_named("own-short-batch").unpacked)?;
+    let elsewhere = TempDir::new("kafka-settings", |folder| {
+        let settings = "log.dirs=/disk1/kafka,/disk2/kafka\nlog.retention.hours=168\n";
+        std::fs::write(folder.join("node.txt"), settings).unwrap();
+    })?;
+    let file = elsewhere.0.join("node.txt").display().to_string();
+    let page = Page::open(&store.0, &["--broker", "kafka-3.9.2", "--conf", &file])?;
+    assert!(!page.url().contains("disk2"), "{}", page.url());
+
+    let browser = Browser::start()?;
+    browser.goto(page.url())?;
+    browser.advice()?;
+    let findings = browser.outcome()?["findings"].to_string();
+    assert!(findings.contains("k-directories-missing"), "{findings}");
+    Ok(())
+}
