@@ -410,6 +410,20 @@ fn concatenated_archives_are_all_read() {
     assert_eq!(input_findings(&opened), Vec::<String>::new());
 }
 
+/// Headers are read in blocks of 256 KiB, and the padding after the end marker may cross into the
+/// next block.
+#[test]
+fn an_archive_may_end_anywhere_in_a_block_of_the_reader() {
+    for size in (240 << 10..260 << 10).step_by(512) {
+        let body = vec![1; size];
+        let tar = tar_of(&[("store/commitlog/00000000000000000000", Some(&body))]);
+        let padded = [tar, vec![0; 9 << 10]].concat();
+        let opened = brokers::open(input_files(&[("store.tar", padded)]));
+        let expected = [("commitlog/00000000000000000000".to_owned(), body)];
+        assert!(content(&opened.store) == expected, "{size}");
+    }
+}
+
 #[test]
 fn a_truncated_archive_shows_its_complete_entries() {
     let noise = large()[..400_000].to_vec();

@@ -51,13 +51,15 @@ pub(super) fn list_entries(
                 why: why.to_owned(),
             }))
         };
-        let block = headers.bytes_from(at, usize_of(BLOCK))?;
-        let Some(block) = block.get(..usize_of(BLOCK)) else {
+        let buffered = headers.bytes_from(at, usize_of(BLOCK))?;
+        let Some(block) = buffered.get(..usize_of(BLOCK)) else {
             // The closing zero blocks are missing. That is the only sign of a copy that was
             // interrupted exactly between two entries.
             return damage(file.size(), "the archive's end is missing");
         };
         if is_zeros(block) {
+            // The search may refill the buffer, which must not be borrowed then.
+            drop(buffered);
             match next_concatenated_archive(&headers, at)? {
                 Some(next) => at = next,
                 None => return Ok(None),
