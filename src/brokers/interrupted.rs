@@ -20,7 +20,7 @@ pub(super) fn interrupted_recovery_finding(
     // If file names and sizes do not show what recovery reads, assume all of it. A limit that is
     // too long does no harm.
     let bytes = match broker
-        .preview_startup(store, options)
+        .steps_before_log_scan(store, options)
         .map(|preview| preview.reads)
     {
         Ok(Some(bytes)) => bytes,

@@ -73,7 +73,7 @@ pub fn preview_startup(store: &Store, options: &RecoveryOptions) -> Option<Start
         && Evidence::from_capsule_if_options_match(store, options).is_none();
     let preview = is_large.then(|| {
         model_for(store, options)
-            .preview_startup(store, options)
+            .steps_before_log_scan(store, options)
             .ok()
     });
     preview.flatten().filter(|result| !result.steps.is_empty())

@@ -39,7 +39,7 @@ pub(super) fn check_file_permissions(
         }
         _ => {}
     }
-    let use_of = broker.required_file_access(store, options);
+    let use_of = broker.required_permissions(store, options);
     let inner = input.files().filter_map(|(path, _)| path.below(folder));
     let files: Vec<StorePath> = inner
         .map(StorePath::new)

@@ -134,7 +134,7 @@ impl broker::StoreDetector for Kafka {
         format::layout::is_read_by_broker(path)
     }
 
-    fn required_file_access<'s>(
+    fn required_permissions<'s>(
         &self,
         store: &'s Store,
         options: &RecoveryOptions,
@@ -215,7 +215,7 @@ impl broker::StartupSimulator for Kafka {
         Ok(recovered)
     }
 
-    fn preview_startup(
+    fn steps_before_log_scan(
         &self,
         store: &Store,
         options: &RecoveryOptions,
@@ -242,7 +242,7 @@ impl broker::StartupSimulator for Kafka {
         Ok(preview)
     }
 
-    fn tested_releases(&self) -> Vec<matrix::TestedRelease> {
+    fn all_releases_with_test_status(&self) -> Vec<matrix::TestedRelease> {
         matrix::parse_release_test_table(include_str!("../../docs/releases/kafka.tsv"))
     }
 

@@ -135,7 +135,7 @@ impl broker::StoreDetector for RocketMq {
         format::layout::is_read(path)
     }
 
-    fn required_file_access<'s>(
+    fn required_permissions<'s>(
         &self,
         store: &'s Store,
         options: &RecoveryOptions,
@@ -255,7 +255,7 @@ impl broker::StartupSimulator for RocketMq {
         Ok(recovered)
     }
 
-    fn preview_startup(
+    fn steps_before_log_scan(
         &self,
         store: &Store,
         options: &RecoveryOptions,
@@ -290,7 +290,7 @@ impl broker::StartupSimulator for RocketMq {
         )?)
     }
 
-    fn tested_releases(&self) -> Vec<matrix::TestedRelease> {
+    fn all_releases_with_test_status(&self) -> Vec<matrix::TestedRelease> {
         matrix::parse_release_test_table(include_str!("../../docs/releases/rocketmq.tsv"))
     }
 

@@ -88,7 +88,7 @@ impl BrowseState {
                 Answer::ListOf(broker.queue_or_index_of_file(store, kind, &place.file))
             }
             Question::Entries { list } => {
-                Answer::Entries(broker.queue_or_index_entries(contents, &list))
+                Answer::Entries(broker.check_all_entries(contents, &list))
             }
             Question::FirstWrong { list } => {
                 Answer::FirstWrong(broker.first_invalid_entry(contents, &list))

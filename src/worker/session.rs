@@ -277,7 +277,7 @@ impl StoreSession {
                 let named = |group: Vec<&str>| group.into_iter().map(str::to_owned).collect();
                 Answer::Courses(groups.map(named).collect())
             }
-            Question::Matrix => Answer::Matrix(self.broker().tested_releases()),
+            Question::Matrix => Answer::Matrix(self.broker().all_releases_with_test_status()),
             Question::Beside(mut what_if) => {
                 what_if.asked = what_if
                     .asked

@@ -440,7 +440,7 @@ forward_methods! {
         fn file_uses<'s>(
             store: &'s Store,
             options: &RecoveryOptions
-        ) -> RequiredAccessLookup<'s> = required_file_access;
+        ) -> RequiredAccessLookup<'s> = required_permissions;
         fn gather(input: &Store) -> Option<(Store, Vec<Finding>)> = arrange_loose_files;
         fn find_conf(input: &Store) -> Option<BrokerConf> = find_settings_file;
         fn read_conf(
@@ -461,7 +461,7 @@ forward_methods! {
         fn foresee(
             store: &Store,
             options: &RecoveryOptions
-        ) -> Result<StartupPreview, BadRequest> = preview_startup;
+        ) -> Result<StartupPreview, BadRequest> = steps_before_log_scan;
         fn glance(
             listed: &Store,
             options: &RecoveryOptions
@@ -473,7 +473,7 @@ forward_methods! {
             limit: u32,
             progress: &mut dyn FnMut(Progress)
         ) -> Result<SubSteps, BadRequest> = record_playback_steps;
-        fn matrix() -> Vec<matrix::TestedRelease> = tested_releases;
+        fn matrix() -> Vec<matrix::TestedRelease> = all_releases_with_test_status;
         fn courses(store: &Store) -> ReleaseGroups = compatible_releases;
     }
     StoreAnalyzer {
@@ -602,7 +602,7 @@ forward_methods! {
         fn entries(
             contents: BrowseContext<'_>,
             list: &QueueOrIndexEntryList
-        ) -> Result<Vec<EntryRow>, ReadError> = queue_or_index_entries;
+        ) -> Result<Vec<EntryRow>, ReadError> = check_all_entries;
         fn first_wrong(
             contents: BrowseContext<'_>,
             list: &QueueOrIndexEntryList

@@ -127,7 +127,7 @@ pub trait StoreBrowser: StoreDetector {
     }
 
     /// Returns all entries of `list`, each checked against its message or batch.
-    fn queue_or_index_entries(
+    fn check_all_entries(
         &self,
         contents: BrowseContext<'_>,
         list: &QueueOrIndexEntryList,

@@ -61,7 +61,7 @@ pub trait StoreDetector {
     }
 
     /// Returns how the broker uses each file of the store, and each folder that contains one.
-    fn required_file_access<'s>(
+    fn required_permissions<'s>(
         &self,
         _store: &'s Store,
         _options: &RecoveryOptions,

@@ -22,7 +22,7 @@ pub trait StartupSimulator: StoreDetector {
     ) -> Result<RecoveryResult, BadRequest>;
 
     /// Returns a preview of the startup: the steps that come before the log is scanned.
-    fn preview_startup(
+    fn steps_before_log_scan(
         &self,
         _store: &Store,
         _options: &RecoveryOptions,
@@ -54,7 +54,7 @@ pub trait StartupSimulator: StoreDetector {
     }
 
     /// Returns every published release, with how the simulation was tested against it.
-    fn tested_releases(&self) -> Vec<matrix::TestedRelease> {
+    fn all_releases_with_test_status(&self) -> Vec<matrix::TestedRelease> {
         Vec::new()
     }
 
