@@ -30,6 +30,10 @@ pub(super) mod contents_entries {
     pub use crate::rocketmq::contents::entries::{entry_list as list, for_each_row as each};
 }
 
+pub(super) mod contents_inspect {
+    pub use crate::rocketmq::contents::inspect::settings_of as options_of;
+}
+
 pub(super) mod contents_messages {
     pub use crate::rocketmq::contents::messages::{
         for_each_message as each, read_message_details as open,

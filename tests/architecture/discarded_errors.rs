@@ -105,6 +105,7 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
             ("brokers/archives", "open_archive"),
             ("store/archive/zip", "read_up_to"),
             ("what_if/mod", "count_losses"),
+            ("store/disk", "open"),
         ],
     ),
     (

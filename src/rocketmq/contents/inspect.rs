@@ -469,5 +469,6 @@ pub fn settings_of(store: &Store, options: &crate::broker::RecoveryOptions) -> S
         .map(|chosen| chosen.options)
         .unwrap_or_default()
 }
+
 #[doc(hidden)]
-pub use self::settings_of as options_of;
+pub use crate::rocketmq::compat::contents_inspect::*;
