@@ -118,6 +118,35 @@ fn a_partition_is_repaired_byte_for_byte_from_a_replica() {
     );
 }
 
+/// On real brokers, a filler over the entire range left the two logs different.
+#[test]
+fn a_replica_that_ends_inside_the_damage_gives_the_batches_that_it_has() {
+    let lagging = incident("kafka-replica-1-intact");
+    let intact_bytes = fs::read(lagging.store.join(SEGMENT)).unwrap();
+    let mut batch_ends = vec![0];
+    while batch_ends.len() < 8 {
+        let start = batch_ends[batch_ends.len() - 1];
+        let length = u32::from_be_bytes(intact_bytes[start + 8..start + 12].try_into().unwrap());
+        batch_ends.push(start + 12 + length as usize);
+    }
+    let (damage, replica_end) = (batch_ends[2]..batch_ends[6], batch_ends[4]);
+    fs::write(lagging.store.join(SEGMENT), &intact_bytes[..replica_end]).unwrap();
+    let mut damaged = incident("kafka-replica-1-intact");
+    overwrite(
+        &damaged.store.join(SEGMENT),
+        damage.start as u64,
+        &vec![0; damage.len()],
+    );
+    damaged
+        .options
+        .extend(["--replicas", "1"].map(str::to_owned));
+
+    let (copy, _) = repair(&with_node(damaged, &lagging.store));
+    let repaired = fs::read(copy.join(SEGMENT)).unwrap();
+    assert!(repaired[..replica_end] == intact_bytes[..replica_end]);
+    assert!(repaired[damage.end..] == intact_bytes[damage.end..]);
+}
+
 #[test]
 fn two_commit_logs_that_are_damaged_in_different_places_repair_each_other() {
     const OTHER_DAMAGE: u64 = 1 << 20;

@@ -12,6 +12,7 @@ use crate::kafka::analysis::offset_evidence::{
     InputSegment, KnownOffsetRange, OffsetEvidence, scan_known_offsets,
 };
 use crate::kafka::contents::walk::requested_release;
+use crate::kafka::format::batch::HEADER_U64;
 use crate::kafka::format::checkpoint;
 use crate::kafka::format::layout;
 use crate::kafka::open::cluster::read_node_id;
@@ -129,61 +130,101 @@ impl LogCopy for PartitionReplica {
     /// indexes of each changed segment are deleted, so that startup rebuilds them, including the
     /// transaction index.
     fn fill(&self, gap: &LogGap, source: &Store) -> Result<Option<Vec<Edit>>, ReadError> {
-        let mut writes: Vec<(&InputSegment, u64, Vec<u8>)> = Vec::new();
-        for entry in &gap.entries {
-            let segment = self
-                .segments
-                .iter()
-                .rfind(|segment| segment.base <= entry.offset);
-            let Some((segment, file)) = segment.zip(source.get(&entry.place.file)) else {
-                return Ok(None);
-            };
-            if writes
-                .last()
-                .is_none_or(|(last, ..)| last.path != segment.path)
-            {
-                let previous = gap
-                    .previous
-                    .as_ref()
-                    .filter(|previous| previous.place.file == segment.path);
-                writes.push((
-                    segment,
-                    previous.map_or(0, |previous| location_end(&previous.place)),
-                    Vec::new(),
-                ));
-            }
-            let batch = read_range(&**file, entry.place.offset..location_end(&entry.place));
-            let batch = batch.map_err(|error| error.in_file(entry.place.file.as_str()))?;
-            writes
-                .last_mut()
-                .into_iter()
-                .for_each(|(.., bytes)| bytes.extend_from_slice(&batch));
-        }
+        let Some(writes) = self.read_missing_batches(gap, source)? else {
+            return Ok(None);
+        };
         let mut edits = Vec::new();
-        for (segment, offset, bytes) in writes {
-            let (path, end) = (
-                segment.path.clone(),
-                offset.saturating_add(u64_of(bytes.len())),
-            );
-            match gap.next.as_ref().filter(|next| next.place.file == path) {
-                Some(next) if next.place.offset != end => return Ok(None),
+        for write in writes {
+            let segment = write.segment;
+            let end = write.position.saturating_add(u64_of(write.bytes.len()));
+            let next_in_segment = gap
+                .next
+                .as_ref()
+                .filter(|next| next.place.file == segment.path);
+            match next_in_segment {
+                Some(next) if !fits_before(gap, end, next) => return Ok(None),
                 None if segment.file.size() > end => edits.push(Edit::Truncate {
-                    path: path.clone(),
+                    path: segment.path.clone(),
                     length: end,
                 }),
                 _ => {}
             }
-            let indexes = [layout::INDEX, layout::TIME_INDEX]
-                .map(|ending| layout::segment_file_path(&path.parent(), segment.base, ending, ""));
             edits.push(Edit::Write {
-                path,
-                offset,
-                bytes: HexBytes(bytes),
+                path: segment.path.clone(),
+                offset: write.position,
+                bytes: HexBytes(write.bytes),
             });
-            edits.extend(indexes.map(Edit::delete));
+            for extension in [layout::INDEX, layout::TIME_INDEX] {
+                let index =
+                    layout::segment_file_path(&segment.path.parent(), segment.base, extension, "");
+                edits.push(Edit::delete(index));
+            }
         }
         Ok(Some(edits))
     }
+}
+
+/// Batches from another replica, and the position in a segment where they belong.
+struct SegmentWrite<'s> {
+    segment: &'s InputSegment,
+    position: u64,
+    bytes: Vec<u8>,
+}
+
+impl PartitionReplica {
+    /// Reads the batches of `gap` from the replica `source`, and groups them by this node's
+    /// segments. Returns `None` if a batch belongs before the first segment.
+    fn read_missing_batches(
+        &self,
+        gap: &LogGap,
+        source: &Store,
+    ) -> Result<Option<Vec<SegmentWrite<'_>>>, ReadError> {
+        let mut writes: Vec<SegmentWrite<'_>> = Vec::new();
+        for entry in &gap.entries {
+            let location = &entry.place;
+            let segment = self
+                .segments
+                .iter()
+                .rfind(|segment| segment.base <= entry.offset);
+            let Some((segment, source_file)) = segment.zip(source.get(&location.file)) else {
+                return Ok(None);
+            };
+            let batch = read_range(&**source_file, location.offset..location_end(location))
+                .map_err(|error| error.in_file(location.file.as_str()))?;
+            match writes.last_mut() {
+                Some(write) if write.segment.path == segment.path => write.bytes.extend(batch),
+                _ => writes.push(SegmentWrite {
+                    segment,
+                    position: gap_start_in_file(gap, &segment.path),
+                    bytes: batch,
+                }),
+            }
+        }
+        Ok(Some(writes))
+    }
+}
+
+fn gap_start_in_file(gap: &LogGap, path: &StorePath) -> u64 {
+    match &gap.previous {
+        Some(previous) if previous.place.file == *path => location_end(&previous.place),
+        _ => 0,
+    }
+}
+
+/// Returns true if the copied batches, which end at byte `end`, fit before the intact batch `next`.
+///
+/// The log of a lagging replica can end inside the gap. Its batches are still copied, and a filler
+/// can then cover the rest, which that replica will fetch. Otherwise it would keep batches where
+/// this node has a filler.
+fn fits_before(gap: &LogGap, end: u64, next: &LogEntry) -> bool {
+    let copied_until = gap.entries.last().map(|last| last.end);
+    let leaves_offsets = copied_until.is_some_and(|offset| offset < next.offset);
+    let leaves_room = end.saturating_add(HEADER_U64) <= next.place.offset;
+    let entries = || gap.previous.iter().chain(&gap.entries);
+    let is_contiguous = entries()
+        .zip(entries().skip(1))
+        .all(|(entry, following)| entry.end == following.offset);
+    end == next.place.offset || leaves_offsets && leaves_room && is_contiguous
 }
 
 fn location_end(place: &Location) -> u64 {
