@@ -1,7 +1,7 @@
-import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.client.consumer.store.ReadOffsetType;
+import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
@@ -35,19 +35,29 @@ final class History {
             send(Clients.RECREATED_TOPIC, 60, 200);
             MessageQueue queue = Clients.queue(Clients.RECREATED_TOPIC, 0);
             Harness.require("the dispatch", () -> admin.maxOffset(queue) >= 60);
-            Set<String> nodes = new HashSet<>();
-            for (int node = 0; node < Layout.NODES; node++) {
-                nodes.add(Election.address(node));
-            }
+            
             // No client can ask a slave how far it has dispatched.
             Thread.sleep(Layout.NODES > 1 ? SLAVE_LAG_MILLIS : 0);
-            admin.deleteTopicInBroker(nodes, Clients.RECREATED_TOPIC);
+            for (int node = 0; node < Layout.NODES; node++) {
+                deleteTopic(node, Clients.RECREATED_TOPIC);
+            }
             Traffic.createTopic(admin, Clients.RECREATED_TOPIC);
         }
         if (Layout.has("repair")) {
             sendAndAwaitDelivery("Orders", 150, 300);
             Harness.pause("repair");
             Harness.require("the restart", () -> admin.maxOffset(Clients.queue("Orders", 0)) > 0);
+        }
+    }
+
+    /** Deletes a topic on one node. Some versions refuse that on a slave, which keeps its queues. */
+    private void deleteTopic(int node, String topic) throws Exception {
+        try {
+            admin.deleteTopicInBroker(Set.of(Election.address(node)), topic);
+        } catch (MQClientException refusal) {
+            if (!refusal.getMessage().contains("from slave broker")) {
+                throw refusal;
+            }
         }
     }
 
