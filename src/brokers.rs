@@ -1,7 +1,6 @@
 //! Lists the supported brokers, finds the store in the input files and runs operations on it.
 //!
-//! Call [`open`], and pass its result to [`crate::Analysis`], which runs the operations and keeps
-//! their results.
+//! Programs use it through [`crate::Analysis`], which runs the operations and keeps their results.
 
 mod archives;
 mod compat;
@@ -54,6 +53,7 @@ pub struct BrokerList<'b>(pub &'b [&'b dyn BrokerModel]);
 pub const SUPPORTED: BrokerList<'static> = BrokerList(&[&Kafka, &RocketMq]);
 
 /// A store that was found in the input files, together with the other inputs that concern it.
+#[derive(Clone)]
 pub struct OpenedStore {
     pub store: Store,
     pub findings: Vec<Finding>,
@@ -86,25 +86,45 @@ impl OpenedStore {
             explained_log: None,
         }
     }
+
+    /// Returns false for a capsule that leaves out bytes of the store.
+    pub fn has_all_bytes(&self) -> bool {
+        self.capsule
+            .as_ref()
+            .is_none_or(Manifest::includes_all_store_bytes)
+    }
 }
 
 impl<'b> BrokerList<'b> {
     /// Returns the broker whose version the options name, or else the one that recognises the
     /// files.
     pub fn of(self, store: &Store, options: &RecoveryOptions) -> &'b dyn BrokerModel {
-        let family = options.release.as_deref().and_then(|release| {
-            let (family, _) = release.split_once('-')?;
-            let mut all = self.0.iter();
-            all.find(|broker| broker.info().name.eq_ignore_ascii_case(family))
-        });
-        let of_empty = || {
-            let mut all = self.0.iter();
-            all.find(|broker| broker.is_empty_store(store, options))
+        let of_empty_store = || {
+            let mut brokers = self.0.iter().copied();
+            brokers.find(|broker| broker.is_empty_store(store, options))
         };
-        family.or_else(of_empty).map_or_else(
-            || self.detect_broker(store, &StorePath::new("")),
-            |broker| *broker,
-        )
+        self.named_in(options)
+            .or_else(of_empty_store)
+            .unwrap_or_else(|| self.detect_broker(store, &StorePath::new("")))
+    }
+
+    /// Returns the broker whose version the options name.
+    fn named_in(self, options: &RecoveryOptions) -> Option<&'b dyn BrokerModel> {
+        let (name, _version) = options.release.as_deref()?.split_once('-')?;
+        let mut brokers = self.0.iter().copied();
+        brokers.find(|broker| broker.info().name.eq_ignore_ascii_case(name))
+    }
+
+    /// Replaces the archives in the input by their files.
+    fn expand_archives(
+        self,
+        input: Store,
+        progress: &mut dyn FnMut(Progress),
+    ) -> (Store, Vec<Finding>) {
+        let find_stores = |store: &Store| self.store_folders(store);
+        archives::expand_archives(input, &find_stores, &mut |bytes, of| {
+            progress(Progress { bytes, of })
+        })
     }
 
     /// Detects a mismatch between the requested broker and the store's files. Returns the broker
@@ -158,10 +178,7 @@ impl<'b> BrokerList<'b> {
         options: &RecoveryOptions,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<(OpenedStore, Cache), BadRequest> {
-        let mut report_progress = |bytes, of| progress(Progress { bytes, of });
-        let find_stores = |store: &Store| self.store_folders(store);
-        let (mut input, mut findings) =
-            archives::expand_archives(input, &find_stores, &mut report_progress);
+        let (mut input, mut findings) = self.expand_archives(input, progress);
         input.record_failed_reads();
         let failed_reads = input.failed_reads.clone();
         let folders = self.store_folders(&input);

@@ -5,20 +5,23 @@
 //! |---|---|
 //! | `assessment` | Keeps the plans, and the losses in a bounded size. |
 //! | `check` | Adds the grounds of the advice to the search for damage. |
+//! | `compare` | Compares two startups, and the logs and consumer offsets of several nodes. |
 //! | `evidence` | Collects all answers for a report or a capsule. |
 //! | `open` | Opens a store on disk. |
 //! | `repaired` | Analyses the store that a plan produces. |
 
 mod assessment;
 mod check;
+mod compare;
 mod evidence;
 #[cfg(not(target_arch = "wasm32"))]
 mod open;
 mod repaired;
 
+pub use compare::ReplicaError;
 pub use evidence::{collect_evidence, collect_evidence_in_scope};
 #[cfg(not(target_arch = "wasm32"))]
-pub use open::OpenError;
+pub use open::{OpenError, names_file_path};
 
 use crate::broker::salvage::{ExportSelection, ExportSummary};
 use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult};
@@ -79,6 +82,37 @@ impl Analysis {
             scope,
             with_state: false,
             answers: Answers::default(),
+        }
+    }
+
+    /// Finds and opens the store among `files`, which may be its folder, a folder above it, an
+    /// archive or loose files.
+    pub fn from_files(
+        files: Store,
+        options: &RecoveryOptions,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Self, BadRequest> {
+        let opened = brokers::SUPPORTED.open(files, options, progress)?;
+        Ok(Self::new(opened, options, AssessmentScope::default()))
+    }
+
+    /// Returns an analysis of the same store under other options. It shares the scans of the log.
+    pub fn with_options(&self, options: &RecoveryOptions) -> Self {
+        Self {
+            opened: self.opened.clone(),
+            unedited: self.unedited.clone(),
+            options: options.with_config(self.opened.conf.as_ref()),
+            answers: Answers::default(),
+            ..*self
+        }
+    }
+
+    /// Sets how thoroughly the plans are searched, and forgets all answers.
+    pub fn with_scope(self, scope: AssessmentScope) -> Self {
+        Self {
+            scope,
+            answers: Answers::default(),
+            ..self
         }
     }
 

@@ -2,9 +2,9 @@
 
 use super::Analysis;
 use crate::broker::{BadRequest, RecoveryOptions};
-use crate::brokers;
-use crate::store::disk;
-use crate::what_if::assessment::AssessmentScope;
+use crate::brokers::NEARBY_SETTINGS;
+use crate::capsule::NAMES_FILE_SUFFIX;
+use crate::store::{Store, disk};
 use std::path::{Path, PathBuf};
 use std::{fmt, io};
 
@@ -14,6 +14,8 @@ use std::{fmt, io};
 pub enum OpenError {
     /// The path does not exist, or cannot be read.
     Unreadable { path: PathBuf, cause: io::Error },
+    /// A directory cannot be listed. The error names it.
+    Unlisted(io::Error),
     /// The options do not fit the files, for example because they name a store that is not there.
     Options(BadRequest),
 }
@@ -22,6 +24,7 @@ impl fmt::Display for OpenError {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Unreadable { path, cause } => write!(formatter, "{}: {cause}", path.display()),
+            Self::Unlisted(cause) => cause.fmt(formatter),
             Self::Options(cause) => cause.fmt(formatter),
         }
     }
@@ -36,16 +39,44 @@ impl Analysis {
     /// Files that are not a store are no error here. Their advice is "unknown", and a finding of
     /// [`Self::outcome`] says why.
     pub fn open(path: impl AsRef<Path>, options: &RecoveryOptions) -> Result<Self, OpenError> {
-        let path = path.as_ref().to_owned();
-        let files = if path.is_dir() {
-            let directories = std::slice::from_ref(&path);
-            disk::open_directories(directories, brokers::NEARBY_SETTINGS, &mut |_| {})
-        } else {
-            disk::open(&path, &mut |_| {})
-        };
-        let files = files.map_err(|cause| OpenError::Unreadable { path, cause })?;
-        let opened = brokers::SUPPORTED.open(files, options, &mut |_| {});
-        let opened = opened.map_err(OpenError::Options)?;
-        Ok(Self::new(opened, options, AssessmentScope::default()))
+        let files = Self::list_files(&[path.as_ref().to_owned()], &mut drop)?;
+        Self::from_files(files, options, &mut drop).map_err(OpenError::Options)
     }
+
+    /// Lists the files at one path, or in several directories of one broker, for
+    /// [`Self::from_files`]. `progress` receives the number of files found so far.
+    pub fn list_files(
+        paths: &[PathBuf],
+        progress: &mut dyn FnMut(usize),
+    ) -> Result<Store, OpenError> {
+        match paths {
+            [path] if !path.is_dir() => list_file(path, progress),
+            directories => disk::open_directories(directories, NEARBY_SETTINGS, progress)
+                .map_err(OpenError::Unlisted),
+        }
+    }
+}
+
+/// Lists a file, together with the real names of a redacted capsule if they are beside it.
+fn list_file(path: &Path, progress: &mut dyn FnMut(usize)) -> Result<Store, OpenError> {
+    let mut list = |path: &Path| {
+        disk::open(path, progress).map_err(|cause| OpenError::Unreadable {
+            path: path.to_owned(),
+            cause,
+        })
+    };
+    let mut files = list(path)?;
+    let names_path = names_file_path(path);
+    if names_path.is_file() {
+        for (name, file) in list(&names_path)?.files() {
+            files.insert(name.clone(), file.clone());
+        }
+    }
+    Ok(files)
+}
+
+/// Returns the path of the file that maps the redacted names in a capsule to real names:
+/// `case.names.json` for `case.zip`.
+pub fn names_file_path(capsule: &Path) -> PathBuf {
+    capsule.with_extension(NAMES_FILE_SUFFIX.trim_start_matches('.'))
 }

@@ -1,14 +1,16 @@
 //! The analysis of a store after a plan has been applied to it in memory.
 
 use super::{Analysis, Answers};
+use crate::broker::repaired_copy::CopyLayout;
 use crate::broker::{BadRequest, RecoveryOptions};
-use crate::brokers::OpenedStore;
+use crate::brokers::{self, OpenedStore};
 use crate::recovery::Progress;
 use crate::recovery::edit::{self, Edit};
 use crate::recovery::result::outcome::{Fate, FileFate};
 use crate::recovery::result::plan::Plan;
-use crate::store::StorePath;
+use crate::salvage;
 use crate::store::find::end_of_data;
+use crate::store::{ReadError, StorePath};
 use crate::what_if::{SimulationError, options_with_setting_edits};
 use std::ops::Range;
 use std::rc::Rc;
@@ -40,6 +42,28 @@ impl Analysis {
             answers: Answers::default(),
             ..*self
         })
+    }
+
+    /// Returns the directories that `plan` changes, and the settings that point the broker at their
+    /// copies. `location` is the path of the store on disk, if it is known.
+    pub fn copy_layout(
+        &self,
+        plan: &Plan,
+        location: Option<&str>,
+    ) -> Result<CopyLayout<'_>, ReadError> {
+        salvage::copy_layout(self.store(), &self.options, plan, location)
+    }
+
+    /// Returns the file that a running broker locks in each of its directories.
+    pub fn lock_file(&self) -> Option<StorePath> {
+        brokers::model_for(self.store(), &self.options)
+            .salvager()?
+            .lock_file()
+    }
+
+    /// Returns an analysis of the same store with the settings that `steps` change.
+    pub fn with_settings_of(&self, steps: &[Edit]) -> Self {
+        self.with_options(&options_with_setting_edits(&self.options, steps))
     }
 
     /// Returns the ranges of log files that the startup truncates or deletes, without their

@@ -1,8 +1,8 @@
 //! Reads the logs among the input files, detects which broker wrote them, and explains them.
 
-use super::{BrokerList, OpenedStore, archives, server_log};
+use super::{BrokerList, OpenedStore, server_log};
 use crate::broker::RecoveryOptions;
-use crate::decode::num::u64_of;
+use crate::decode::num::{u64_of, usize_of};
 use crate::facts;
 use crate::recovery::server_log::explain::{self, LogExplanation, LogText};
 use crate::recovery::{Fact, Finding, Progress, Severity, ids};
@@ -31,10 +31,7 @@ impl BrokerList<'_> {
         options: &RecoveryOptions,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<ExplainedInput, ReadError> {
-        let find_stores = |store: &Store| self.store_folders(store);
-        let (input, findings) = archives::expand_archives(input, &find_stores, &mut |bytes, of| {
-            progress(Progress { bytes, of });
-        });
+        let (input, findings) = self.expand_archives(input, progress);
         self.explain_files(&input, options, findings)
     }
 
@@ -69,15 +66,11 @@ impl BrokerList<'_> {
                 logs.push(read_log(path, &*file).map_err(|error| error.in_file(path.as_str()))?);
             }
         }
-        let family = options
-            .release
-            .as_deref()
-            .and_then(|name| name.split_once('-'));
-        let catalogs = self.0.iter().filter_map(|broker| {
+        let brokers = self
+            .named_in(options)
+            .map_or_else(|| self.0.to_vec(), |named| vec![named]);
+        let catalogs = brokers.into_iter().filter_map(|broker| {
             let name = broker.info().name;
-            if family.is_some_and(|(family, _)| !family.eq_ignore_ascii_case(name)) {
-                return None;
-            }
             let catalog = broker.known_log_lines()?;
             let scores = logs
                 .iter()
@@ -116,23 +109,15 @@ fn may_be_log(path: &StorePath, is_any_name_allowed: bool) -> bool {
 
 /// Reads the end of a log. The lines before it are only counted, so that line numbers are right.
 fn read_log(path: &StorePath, file: &dyn ReadAt) -> Result<LogText, ReadError> {
-    let size = file.size();
-    let start = size
-        .saturating_sub(server_log::MAX_BYTES)
-        .next_multiple_of(2);
-    let (mut first_line, mut at) = (1u64, 0);
-    while at < start {
-        let end = at.saturating_add(CHUNK_BYTES).min(start);
-        let chunk = read_range(file, at..end)?;
-        let breaks = chunk.iter().filter(|byte| **byte == b'\n').count();
-        first_line = first_line.saturating_add(u64_of(breaks));
-        at = end;
+    let start = server_log::tail_start(file, server_log::MAX_BYTES);
+    let mut first_line = 1u64;
+    for offset in (0..start).step_by(usize_of(CHUNK_BYTES)) {
+        let chunk = read_range(file, offset..offset.saturating_add(CHUNK_BYTES).min(start))?;
+        first_line = first_line.saturating_add(u64_of(memchr::memchr_iter(b'\n', &chunk).count()));
     }
-    let head = read_range(file, 0..size.min(3))?;
-    let tail = read_range(file, start..size)?;
     Ok(LogText {
         name: path.as_str().to_owned(),
         first_line,
-        text: crate::decode::text::decode_text_file_tail(&head, &tail),
+        text: server_log::read_text_from(file, start)?,
     })
 }

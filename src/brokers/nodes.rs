@@ -1,6 +1,6 @@
 //! Finds the stores of several nodes in one input.
 
-use super::{BrokerList, OpenedStore, archives};
+use super::{BrokerList, OpenedStore};
 use crate::broker::RecoveryOptions;
 use crate::recovery::Progress;
 use crate::store::{Store, StorePath};
@@ -18,10 +18,7 @@ impl BrokerList<'_> {
         options: &RecoveryOptions,
         progress: &mut dyn FnMut(Progress),
     ) -> Vec<(String, OpenedStore)> {
-        let find_stores = |store: &Store| self.store_folders(store);
-        let (input, _) = archives::expand_archives(input, &find_stores, &mut |bytes, of| {
-            progress(Progress { bytes, of })
-        });
+        let (input, _) = self.expand_archives(input, progress);
         let folders = self.store_folders(&input);
         let is_one_store = self.0.iter().any(|broker| {
             broker

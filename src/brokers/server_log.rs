@@ -1,11 +1,10 @@
 //! Finds the broker's own log among the input files, with its rotated and gzipped predecessors.
 
-use crate::decode::num::usize_of;
 use crate::decode::text;
 use crate::facts;
 use crate::recovery::{Finding, Severity, ids};
 use crate::store::archive::{self, ArchiveFormat, Limits};
-use crate::store::{ReadAt, Store, StorePath};
+use crate::store::{ReadAt, ReadError, Store, StorePath, read_range};
 use std::cmp::Reverse;
 use std::rc::Rc;
 
@@ -40,7 +39,7 @@ pub(super) fn read_server_log(
         // Skip a file that cannot be read, because the server log is optional. The store records
         // the failure.
         if let Some(file) = decompress_if_gzip(path, file, findings) {
-            texts.extend(read_tail(&*file, left));
+            texts.extend(read_text_from(&*file, tail_start(&*file, left)).ok());
             left = left.saturating_sub(file.size());
         }
     }
@@ -101,13 +100,16 @@ pub(super) fn decompress_if_gzip(
     files.files().next().map(|(_, file)| file.clone())
 }
 
-fn read_tail(file: &dyn ReadAt, max_bytes: u64) -> Option<String> {
-    let from = file.size().saturating_sub(max_bytes).next_multiple_of(2);
-    let mut head = vec![0; usize_of(file.size().min(3))];
-    let mut tail = vec![0; usize_of(file.size().saturating_sub(from))];
-    file.read_exact_at(0, &mut head).ok()?;
-    file.read_exact_at(from, &mut tail).ok()?;
-    Some(text::decode_text_file_tail(&head, &tail))
+/// Returns the offset of the last `max_bytes` of a file. It is even, so that UTF-16 stays aligned.
+pub(super) fn tail_start(file: &dyn ReadAt, max_bytes: u64) -> u64 {
+    file.size().saturating_sub(max_bytes).next_multiple_of(2)
+}
+
+/// Decodes a text file from `start` to its end, in the encoding that its byte order mark names.
+pub(super) fn read_text_from(file: &dyn ReadAt, start: u64) -> Result<String, ReadError> {
+    let head = read_range(file, 0..file.size().min(3))?;
+    let tail = read_range(file, start.min(file.size())..file.size())?;
+    Ok(text::decode_text_file_tail(&head, &tail))
 }
 
 #[cfg(test)]

@@ -277,6 +277,29 @@ fn a_broker_knows_nothing_of_the_page_and_the_languages() {
 }
 
 #[test]
+fn the_command_line_opens_and_analyses_a_store_only_through_analysis() {
+    let engines = [
+        "what_if",
+        "storescope::salvage",
+        "storescope::kafka",
+        "storescope::rocketmq",
+        "Analysis::new",
+        "disk::open(",
+        "disk::open_directories",
+    ];
+    assert_absent(&["src/bin/storescope"], &[], &engines);
+    // These read a settings file, a log, recorded errors or the names in a folder.
+    let without_a_store = [
+        "src/bin/storescope/args.rs",
+        "src/bin/storescope/commands/explain.rs",
+        "src/bin/storescope/failed_reads.rs",
+        "src/bin/storescope/output_file.rs",
+        "src/bin/storescope/paths.rs",
+    ];
+    assert_absent(&["src/bin/storescope"], &without_a_store, &["brokers::"]);
+}
+
+#[test]
 fn only_one_module_of_the_library_opens_a_path() {
     assert_absent(
         &["src"],

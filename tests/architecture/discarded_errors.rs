@@ -50,7 +50,7 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
             ("bin/storescope/commands/dump", "end_of_data"),
             ("broker/config", "read_exact_at"),
             ("brokers/operations", "losses"),
-            ("brokers/server_log", "by_content read_exact_at"),
+            ("brokers/server_log", "by_content read_text_from"),
             ("kafka/analysis/mod", "end_of_data read read_past_damage"),
             ("kafka/analysis/partial", "read_small_file"),
             ("kafka/analysis/partitions", "read_small_file"),

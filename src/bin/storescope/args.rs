@@ -18,8 +18,8 @@ use storescope::language::escape::escape_control;
 use storescope::recovery::edit::{Edit, HexBytes};
 use storescope::report::consequences::AuthorNotes;
 use storescope::store::{StorePath, disk};
+use storescope::types::AssessmentScope;
 use storescope::view_model::results::startup_time;
-use storescope::what_if::assessment::AssessmentScope;
 
 pub use super::grammar::Command;
 

@@ -4,7 +4,7 @@ use super::terminal::{self, EXIT_FAILED, print_error};
 use std::process::ExitCode;
 use storescope::recovery::result::advice::AdvisedAction;
 use storescope::recovery::result::outcome::{EndKind, Outcome};
-use storescope::what_if::SimulationError;
+use storescope::types::SimulationError;
 
 /// Returns the exit status for an outcome: 0 if the broker starts cleanly, 1 if it needs attention,
 /// 2 if it does not start.

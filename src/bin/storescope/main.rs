@@ -75,7 +75,7 @@ fn run_command(mut args: Args) -> ExitCode {
         }
         Command::Report => commands::report::run,
         Command::Capsule => commands::capsule::run,
-        Command::Compare => commands::compare::run,
+        Command::Compare => return commands::compare::run(&args),
         // `open` does not need an opened store here, because its child processes read the store
         // when the browser asks.
         Command::Open => return run_open_command(&args),
@@ -83,7 +83,7 @@ fn run_command(mut args: Args) -> ExitCode {
         Command::Repair => return commands::repair::run(args),
         Command::Replicas => return commands::replicas::run(&args),
     };
-    match input::open_analysis(&mut args) {
+    match input::open_for_command(&mut args) {
         Ok(analysis) => command(&args, analysis),
         Err(error) => usage_error(&error),
     }

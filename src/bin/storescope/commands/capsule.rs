@@ -6,12 +6,13 @@ use super::report::evidence_and_outcome;
 use crate::args::Args;
 use crate::clock::now_ms;
 use crate::exit::{exit_status, fail, usage_error};
-use crate::input::{alias_table_path, report_unreadable};
+use crate::input::report_unreadable;
 use crate::output_file::OutputFile;
 use std::ffi::OsStr;
 use std::path::PathBuf;
 use std::process::ExitCode;
 use storescope::Analysis;
+use storescope::analysis::names_file_path;
 use storescope::capsule::pack::pack;
 use storescope::recovery::result::outcome::EndKind;
 
@@ -54,7 +55,7 @@ pub fn run(args: &Args, mut analysis: Analysis) -> ExitCode {
         }
     };
     report_unreadable(analysis.opened());
-    let names = alias_table_path(output);
+    let names = names_file_path(output);
     let place = |path: &PathBuf| OutputFile::new_outside_stores(&args.paths, path);
     let (place, names) = match (place(output), place(&names)) {
         (Ok(place), Ok(names)) => (place, names),

@@ -3,122 +3,115 @@
 
 use crate::args::Args;
 use crate::exit::{fail, usage_error};
-use crate::input::{open_store, report_unreadable};
+use crate::input::{self, report_unreadable};
 use crate::terminal::{self, EXIT_FAILED};
 use serde_json::{Value as Json, json};
 use std::process::ExitCode;
 use storescope::Analysis;
-use storescope::broker::RecoveryOptions;
-use storescope::brokers::OpenedStore;
+
 use storescope::contents::log_pair::LogComparison;
 use storescope::language::Language;
 use storescope::recovery::edit::Edit;
 use storescope::recovery::ids;
 use storescope::recovery::result::difference::{OutcomeDifference, difference};
 use storescope::recovery::result::outcome::{EndKind, Outcome, SCHEMA};
-use storescope::store::StorePath;
+
 use storescope::view_model::common::steps;
 use storescope::view_model::compare::side_by_side;
-use storescope::view_model::text;
-use storescope::what_if::WhatIf;
-use storescope::what_if::assessment::record_losses;
-use storescope::what_if::logs;
 
 /// Recovers both sides and prints their differences.
-pub fn run(args: &Args, analysis: Analysis) -> ExitCode {
-    let opened = analysis.opened();
-    report_unreadable(opened);
+pub fn run(args: &Args) -> ExitCode {
+    let analysis = match input::open(&args.paths, &args.options) {
+        Ok(analysis) => analysis,
+        Err(error) => return usage_error(&error),
+    };
+    report_unreadable(analysis.opened());
     if args.right.path.is_none() && args.right.options.is_none() {
         return usage_error("compare needs another PATH, or --with and other options");
     }
-    match recover_both_sides(args, opened) {
-        Ok((left, right, logs)) => {
-            let difference = difference(&left, &right);
-            let lines = if args.json {
-                vec![comparison_json(&difference, &left, &right, logs.as_deref()).to_string()]
-            } else {
-                let mut lines =
-                    side_by_side::terminal_lines(&difference, &left, &right, args.language);
-                for log in logs.iter().flatten() {
-                    lines.extend(side_by_side::log_comparison_lines(log, args.language));
-                }
-                lines
-            };
-            let same_logs = logs
-                .iter()
-                .flatten()
-                .all(|log| log.first_difference.is_none());
-            let unread = |side: &Outcome| {
-                let is_part = side
-                    .limits()
-                    .any(|finding| finding.id == ids::LOSSES_UNREAD);
-                is_part || side.end.kind == EndKind::Unreadable
-            };
-            let status = if unread(&left) || unread(&right) {
-                EXIT_FAILED
-            } else {
-                u8::from(!difference.verdict.is_empty() || !same_logs)
-            };
-            args.print_result_lines(lines, status)
-        }
+    match recover_both_sides(args, &analysis) {
+        Ok(sides) => print_comparison(args, &sides),
         Err(error) => fail(&error),
     }
 }
 
-/// The left outcome, the right outcome, and the comparison of the logs if there are two stores.
-type ComparedSides = (Outcome, Outcome, Option<Vec<LogComparison>>);
-
-fn recover_both_sides(args: &Args, left: &OpenedStore) -> Result<ComparedSides, String> {
-    let mut options = args.right.options.clone().unwrap_or(args.options.clone());
-    let Some(path) = &args.right.path else {
-        let ours = recover_side(left, &args.options)?;
-        return Ok((ours, recover_side(left, &options)?, None));
-    };
-    let right = open_store(path, &mut options)?;
-    report_unreadable(&right);
-    // A saved analysis (a capsule) usually omits the log files, so the logs are compared only if
-    // both inputs include them.
-    let has_log = |opened: &OpenedStore| {
-        opened
-            .capsule
-            .as_ref()
-            .is_none_or(|about| about.includes_all_store_bytes())
-    };
-    let logs = match has_log(left) && has_log(&right) {
-        true => {
-            let logs = logs::compare((&left.store, &args.options), (&right.store, &options));
-            Some(logs.map_err(|error| error.to_string())?)
+fn print_comparison(args: &Args, sides: &ComparedSides) -> ExitCode {
+    let ComparedSides { left, right, logs } = sides;
+    let difference = difference(left, right);
+    let lines = if args.json {
+        vec![comparison_json(&difference, left, right, logs.as_deref()).to_string()]
+    } else {
+        let mut lines = side_by_side::terminal_lines(&difference, left, right, args.language);
+        for log in logs.iter().flatten() {
+            lines.extend(side_by_side::log_comparison_lines(log, args.language));
         }
-        false => None,
+        lines
     };
-    let ours = recover_side(left, &args.options)?;
-    Ok((ours, recover_side(&right, &options)?, logs))
+    let logs_differ = logs
+        .iter()
+        .flatten()
+        .any(|log| log.first_difference.is_some());
+    let status = if is_unread(left) || is_unread(right) {
+        EXIT_FAILED
+    } else {
+        u8::from(!difference.verdict.is_empty() || logs_differ)
+    };
+    args.print_result_lines(lines, status)
 }
 
-fn recover_side(opened: &OpenedStore, options: &RecoveryOptions) -> Result<Outcome, String> {
-    let store = &opened.store;
-    let is_missing = |path: &StorePath| store.get(path).is_none() && !store.is_dir(path);
-    for edit in &options.edits {
+fn is_unread(outcome: &Outcome) -> bool {
+    outcome.end.kind == EndKind::Unreadable
+        || outcome
+            .limits()
+            .any(|finding| finding.id == ids::LOSSES_UNREAD)
+}
+
+struct ComparedSides {
+    left: Outcome,
+    right: Outcome,
+    /// The comparison of the logs, if there are two stores.
+    logs: Option<Vec<LogComparison>>,
+}
+
+fn recover_both_sides(args: &Args, left: &Analysis) -> Result<ComparedSides, String> {
+    let right_options = args.right.options.as_ref().unwrap_or(&args.options);
+    let mut logs = None;
+    let right = match &args.right.path {
+        None => left.with_options(right_options),
+        Some(path) => {
+            let mut right = input::open(std::slice::from_ref(path), right_options)?;
+            report_unreadable(right.opened());
+            // A copy of a store often lacks the settings file.
+            if right.opened().conf.is_none() {
+                right = right.with_options(&right_options.with_config(left.opened().conf.as_ref()));
+            }
+            logs = left
+                .compare_logs(&right)
+                .map_err(|error| error.to_string())?;
+            right
+        }
+    };
+    Ok(ComparedSides {
+        left: recover_side(left)?,
+        right: recover_side(&right)?,
+        logs,
+    })
+}
+
+fn recover_side(analysis: &Analysis) -> Result<Outcome, String> {
+    let store = analysis.store();
+    for edit in &analysis.options().edits {
         if let Edit::Delete { path } = edit
-            && is_missing(path)
+            && store.get(path).is_none()
+            && !store.is_dir(path)
         {
             return Err(format!("there is no {} to delete", path.as_str()));
         }
     }
-    let what_if = WhatIf {
-        asked: options.clone(),
-        edits: options.edits.clone(),
-    };
-    let recovered = what_if.recover(&opened.store, &mut |_| {});
-    let mut recovered = recovered.map_err(|bad| bad.to_string())?;
-    // If counting the lost messages fails, print the error and continue, because the rest of the
-    // comparison is still useful.
-    if let Err(error) = record_losses(&opened.store, &mut recovered, options) {
-        terminal::print_error(&error.to_string());
-    }
-    let mut outcome = recovered.outcome;
-    text::fill_sentences(&mut outcome);
-    Ok(outcome)
+    // The rest of the comparison is still useful if the lost messages cannot be counted.
+    analysis
+        .outcome_after_edits(&mut |error| terminal::print_error(&error.to_string()))
+        .map_err(|error| error.to_string())
 }
 
 fn comparison_json(

@@ -63,7 +63,7 @@ fn read_and_explain(args: &Args) -> Result<ExplainedInput, String> {
 
 fn read_path(path: &Path) -> Result<Store, String> {
     if !stream::is_stream(path) {
-        return input::read(path);
+        return input::list_files(&[path.to_owned()]);
     }
     let mut bytes = Vec::new();
     let read = if path != Path::new("-") {

@@ -5,18 +5,18 @@ use super::replicas;
 use crate::args::Args;
 use crate::clock::now_ms;
 use crate::exit::fail;
-use crate::progress::{with_listing_progress, with_read_progress};
+use crate::input;
+use crate::progress::with_read_progress;
 use std::path::Path;
 use std::process::ExitCode;
 use storescope::Analysis;
 use storescope::contents::rows::Explanation;
 use storescope::recovery::Outcome;
 use storescope::recovery::Severity;
-use storescope::store::disk;
+
 use storescope::view_model::compare::nodes;
 use storescope::view_model::results::consumer_offsets;
 use storescope::view_model::text;
-use storescope::what_if;
 
 /// Prints the consumer offsets of one store.
 pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
@@ -47,14 +47,13 @@ pub fn compare_nodes(args: &Args, other: &Path) -> ExitCode {
     options.at = options.at.or_else(now_ms);
     let describe = |why: Explanation| nodes::explain_why_not_comparable(&why, args.language);
     let positions = |path: &Path| {
-        let input = with_listing_progress(|listed| disk::open(path, listed));
-        let input = input.map_err(|error| format!("{}: {error}", path.display()))?;
-        with_read_progress(|progress| what_if::nodes::read_node_offsets(input, &options, progress))
+        let files = input::list_files(&[path.to_owned()])?;
+        with_read_progress(|progress| Analysis::consumer_offsets_in(files, &options, progress))
             .map_err(describe)
     };
     let pair = positions(&args.path).and_then(|left| {
         let right = positions(other)?;
-        what_if::nodes::compare_nodes(&left, &right).map_err(describe)
+        Analysis::compare_consumer_offsets(&left, &right).map_err(describe)
     });
     let pair = match pair {
         Ok(pair) => pair,

@@ -10,7 +10,6 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use storescope::Analysis;
 use storescope::broker::repaired_copy::CopyLayout;
-use storescope::brokers::OpenedStore;
 use storescope::facts;
 use storescope::language::{Language, Sentence};
 use storescope::recovery::result::advice::{Advice, AdvisedAction};
@@ -19,7 +18,8 @@ use storescope::recovery::result::losses::LossCount;
 use storescope::recovery::result::outcome::Outcome;
 use storescope::recovery::result::plan::{ExpectedPlanResult, Plan};
 use storescope::report::script;
-use storescope::salvage;
+use storescope::types::OpenedStore;
+
 use storescope::store::find::end_of_data;
 use storescope::store::{ReadError, Store};
 use storescope::view_model::advice;
@@ -62,13 +62,10 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
         return args.print_result_lines([answer.to_string()], status);
     }
     if args.sh {
-        return print_repair_script(args, opened, outcome, plans, &as_it_is, &advice);
+        return print_repair_script(args, analysis, outcome, plans, &as_it_is, &advice);
     }
     // A repair needs the store's bytes, which most capsules leave out.
-    let has_bytes = opened
-        .capsule
-        .as_ref()
-        .is_none_or(|about| about.includes_all_store_bytes());
+    let has_bytes = opened.has_all_bytes();
     let repair = words::best_repair(plans).filter(|_| has_bytes);
     let is_complete = !opened.stores.is_empty();
     let copied = repair
@@ -212,7 +209,7 @@ fn plan_lines(
 /// backup.
 fn print_repair_script(
     args: &Args,
-    opened: &OpenedStore,
+    analysis: &Analysis,
     outcome: &Outcome,
     plans: &[Plan],
     as_it_is: &ExpectedPlanResult,
@@ -239,12 +236,12 @@ fn print_repair_script(
         queue_note("this plan changes no file, so there is no script");
         return ExitCode::from(u8::from(as_it_is.lost() != Some(0)));
     }
-    let layout = match script_layout(args, opened, plan) {
+    let layout = match script_layout(args, analysis, plan) {
         Ok(layout) => layout,
         Err(NoScript::Unread(error)) => return fail(&error.to_string()),
         Err(NoScript::Unavailable(why)) => return fail(&why),
     };
-    let location = store_location(args, opened);
+    let location = store_location(args, analysis.opened());
     let location = location.as_deref().and_then(Path::to_str);
     match script::script_for_layout(
         plan,
@@ -272,13 +269,12 @@ enum NoScript {
 /// files on disk.
 fn script_layout<'s>(
     args: &Args,
-    opened: &'s OpenedStore,
+    analysis: &'s Analysis,
     plan: &Plan,
 ) -> Result<CopyLayout<'s>, NoScript> {
-    let location = store_location(args, opened);
+    let location = store_location(args, analysis.opened());
     let path = location.as_deref().and_then(Path::to_str);
-    let layout =
-        salvage::copy_layout(&opened.store, &args.options, plan, path).map_err(NoScript::Unread)?;
+    let layout = analysis.copy_layout(plan, path).map_err(NoScript::Unread)?;
     let missing = location.and_then(|location| {
         layout.copied().find_map(|(_, directory)| {
             let folder = location.join(directory.folder.as_str());

@@ -3,12 +3,12 @@
 use crate::args::Args;
 use crate::exit::{fail, usage_error};
 use crate::progress::with_read_progress;
-use crate::{input, wrap};
-use std::path::Path;
+use crate::{failed_reads, input, wrap};
 use std::process::ExitCode;
+use std::slice;
+use storescope::Analysis;
 use storescope::contents::replicas::ReplicaComparison;
 use storescope::recovery::result::advice::AdvisedAction;
-use storescope::salvage::{self, Node};
 use storescope::view_model::compare::{nodes, replicas};
 use textwrap::core::display_width;
 
@@ -40,48 +40,38 @@ pub fn run(args: &Args) -> ExitCode {
 
 /// Opens each path as the store of one node. If only one path is given, it is searched for the
 /// stores of several nodes.
-pub fn open_nodes(args: &Args) -> Result<Vec<Node>, String> {
+pub fn open_nodes(args: &Args) -> Result<Vec<(String, Analysis)>, String> {
     if args.open.others.is_empty() {
-        let files = input::read(&args.path)?;
-        let nodes = with_read_progress(|progress| {
-            storescope::brokers::SUPPORTED.open_nodes(files, &args.options, progress)
-        })
-        .into_iter()
-        .inspect(|(_, opened)| crate::failed_reads::watch(&opened.store));
-        let name = |folder: String| {
-            if args.path.is_dir() {
-                args.path.join(folder).display().to_string()
-            } else {
-                folder
-            }
-        };
-        return Ok(nodes
-            .map(|(folder, opened)| Node {
-                name: name(folder),
-                request: args.options.with_config(opened.conf.as_ref()),
-                store: opened.store,
-            })
-            .collect());
+        return find_nodes(args);
     }
-    let open = |path: &Path| {
-        let mut options = args.options.clone();
-        let store = input::open_store(path, &mut options)?.store;
-        Ok(Node {
-            name: path.display().to_string(),
-            store,
-            request: options,
+    let paths = std::iter::once(&args.path).chain(&args.open.others);
+    paths
+        .map(|path| {
+            let analysis = input::open(slice::from_ref(path), &args.options)?;
+            Ok((path.display().to_string(), analysis))
         })
-    };
-    [&args.path]
-        .into_iter()
-        .chain(&args.open.others)
-        .map(|path| open(path))
         .collect()
 }
 
+fn find_nodes(args: &Args) -> Result<Vec<(String, Analysis)>, String> {
+    let files = input::list_files(slice::from_ref(&args.path))?;
+    let mut nodes =
+        with_read_progress(|progress| Analysis::nodes_from_files(files, &args.options, progress));
+    for (name, analysis) in &mut nodes {
+        failed_reads::watch(analysis.store());
+        if args.path.is_dir() {
+            *name = args.path.join(&name).display().to_string();
+        }
+    }
+    Ok(nodes)
+}
+
 /// Compares the nodes, or says why they cannot be compared.
-pub fn compare_replica_logs(args: &Args, nodes: &[Node]) -> Result<ReplicaComparison, String> {
-    with_read_progress(|progress| salvage::compare(nodes, progress))
+pub fn compare_replica_logs(
+    args: &Args,
+    nodes: &[(String, Analysis)],
+) -> Result<ReplicaComparison, String> {
+    with_read_progress(|progress| Analysis::compare_replicas(nodes, progress))
         .map_err(|why| nodes::explain_why_not_comparable(&why, args.language))
 }
 

@@ -13,7 +13,7 @@ use storescope::Analysis;
 use storescope::evidence::Evidence;
 use storescope::recovery::Outcome;
 use storescope::report::{self, Format, ReportOptions};
-use storescope::what_if::SimulationError;
+use storescope::types::SimulationError;
 
 /// Writes the report to the `-o` file, in the format that its extension names.
 pub fn run(args: &Args, mut analysis: Analysis) -> ExitCode {

@@ -40,7 +40,7 @@ pub fn run(args: &Args) -> ExitCode {
     let nodes: Vec<Vec<PathBuf>> = stores.filter(|paths| !paths.is_empty()).cloned().collect();
     // Open each store once now, so that an error appears in the terminal before a browser connects.
     for node in &nodes {
-        if let Err(error) = input::open_paths(node, &mut args.options.clone()) {
+        if let Err(error) = input::open(node, &args.options) {
             return usage_error(&error);
         }
     }

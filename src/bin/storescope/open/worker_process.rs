@@ -5,12 +5,12 @@
 use super::frame::{decode_frame, encode_frame};
 use crate::clock::now_ms;
 use crate::exit::fail;
-use crate::input::list_input_files;
 use std::collections::BTreeMap;
 use std::io::{self, Read, Write};
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::rc::Rc;
+use storescope::Analysis;
 use storescope::protocol::{Request, Response};
 use storescope::store::Store;
 use storescope::worker::{Host, RequestHandler};
@@ -75,11 +75,12 @@ impl Host for WorkerProcessEnvironment {
     type File = DownloadBuffer;
 
     fn dropped(&self) -> Result<Store, String> {
-        list_input_files(&self.paths, &mut |files| {
+        let listed = Analysis::list_files(&self.paths, &mut |files| {
             if files % FILES_PER_PROGRESS_REPORT == 0 && files > 0 {
                 self.post(&Response::Listing { files }, None);
             }
-        })
+        });
+        listed.map_err(|error| error.to_string())
     }
 
     /// Does nothing, because the operating system already reads ahead.

@@ -15,7 +15,7 @@ pub use mode::Mode;
 use super::recovery::run_after_startup;
 use crate::args::Args;
 use crate::exit::{fail, usage_error};
-use crate::input::open_analysis;
+use crate::input::open_for_command;
 use crate::output_file::ensure_outside_stores;
 use crate::progress::{with_copy_progress, with_read_progress};
 use crate::store_writer::in_place::{self, Repair};
@@ -164,7 +164,7 @@ fn complete(args: &Args, disk: &mut HostDisk, root: &Path, undo: &UndoFile) -> R
 
 /// Analyses the store, and runs `action` on the chosen plan if that changes any file.
 fn with_plan(mut args: Args, action: impl FnOnce(&Chosen<'_>) -> Result<ExitCode>) -> ExitCode {
-    let analysis = match open_analysis(&mut args) {
+    let analysis = match open_for_command(&mut args) {
         Ok(analysis) => analysis,
         Err(error) => return usage_error(&error),
     };

@@ -19,7 +19,7 @@ use storescope::recovery::result::advice::AdvisedAction;
 use storescope::recovery::result::plan::Plan;
 use storescope::view_model::advice;
 use storescope::view_model::results::plans as words;
-use storescope::{Analysis, facts, what_if};
+use storescope::{Analysis, facts};
 
 /// The notes of a plan that say in which order to start the nodes.
 const ORDER_NOTES: [&str; 6] = [
@@ -111,9 +111,7 @@ impl Promise {
     ) -> std::result::Result<Option<String>, String> {
         let mut options = args.startup_options();
         options.release.clone_from(&self.release);
-        let opened = open_with_replicas(args, paths, &mut options)?;
-        let options = what_if::options_with_setting_edits(&options, &self.steps);
-        let analysis = Analysis::new(opened, &options, args.assessment_scope());
+        let analysis = open_with_replicas(args, paths, &options)?.with_settings_of(&self.steps);
         let outcome = with_read_progress(|progress| analysis.outcome(progress));
         let outcome = outcome.map_err(|error| error.to_string())?;
         let plans = analysis

@@ -4,10 +4,10 @@ use super::Result;
 use super::target::Target;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
+use storescope::Analysis;
 use storescope::broker::repaired_copy::{PathEntry, PathSetting};
 use storescope::recovery::result::plan::Plan;
 use storescope::store::StorePath;
-use storescope::{Analysis, salvage};
 
 /// The path settings for a copy.
 #[derive(Default)]
@@ -70,12 +70,7 @@ pub fn for_copy(
     };
     let host_folder = target.host_folder();
     let location = host_folder.as_deref().and_then(Path::to_str);
-    let layout = salvage::copy_layout(
-        analysis.store(),
-        analysis.options(),
-        &all_directories,
-        location,
-    );
+    let layout = analysis.copy_layout(&all_directories, location);
     let mut settings = PathSettings::default();
     for setting in layout.map_err(|error| error.to_string())?.settings {
         match setting {

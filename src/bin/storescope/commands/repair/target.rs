@@ -10,11 +10,11 @@ use crate::store_writer::{Listing, RelativePath, Step, StoreLocation};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
+use storescope::Analysis;
 use storescope::broker::repaired_copy::{CopyLayout, PlannedDirectory};
 use storescope::recovery::edit::Edit;
 use storescope::recovery::result::plan::Plan;
 use storescope::store::{ReadAt, Store, StorePath, disk};
-use storescope::{Analysis, brokers, salvage};
 
 /// The files that a plan changes. All paths are relative to the input's root.
 pub struct Target<'a> {
@@ -36,7 +36,7 @@ pub struct Directory<'a> {
 
 impl<'a> Target<'a> {
     pub fn locate(args: &Args, analysis: &'a Analysis, plan: &Plan) -> Result<Self> {
-        let layout = salvage::copy_layout(analysis.store(), analysis.options(), plan, None);
+        let layout = analysis.copy_layout(plan, None);
         let layout: CopyLayout<'a> = layout.map_err(|error| error.to_string())?;
         let mut files = layout.directories.iter().flat_map(|one| one.files.files());
         let is_on_disk = args.paths.iter().all(|path| path.is_dir())
@@ -97,14 +97,12 @@ impl<'a> Target<'a> {
 
     fn ensure_complete(&self) -> Result<()> {
         let opened = self.analysis.opened();
-        let why = match &opened.capsule {
-            Some(about) if !about.includes_all_store_bytes() => {
-                "a capsule does not hold all files of the store; repair the store itself"
-            }
-            _ if opened.stores.is_empty() => {
-                "these files are only a part of a store; give the broker's complete directory"
-            }
-            _ => return Ok(()),
+        let why = if !opened.has_all_bytes() {
+            "a capsule does not hold all files of the store; repair the store itself"
+        } else if opened.stores.is_empty() {
+            "these files are only a part of a store; give the broker's complete directory"
+        } else {
+            return Ok(());
         };
         Err(why.to_owned().into())
     }
@@ -147,9 +145,8 @@ fn folder_of_store(analysis: &Analysis) -> StorePath {
 }
 
 fn location(analysis: &Analysis, root: PathBuf, own: &[Directory<'_>]) -> Result<StoreLocation> {
-    let salvager = brokers::model_for(analysis.store(), analysis.options()).salvager();
     let mut lock_files = Vec::new();
-    if let Some(name) = salvager.and_then(|salvager| salvager.lock_file()) {
+    if let Some(name) = analysis.lock_file() {
         for directory in own {
             lock_files.push(directory.path.join(name.as_str())?);
         }

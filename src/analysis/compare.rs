@@ -1,0 +1,146 @@
+//! Compares two startups, and the logs and consumer offsets of several nodes.
+
+use super::{Analysis, Answers};
+use crate::broker::RecoveryOptions;
+use crate::brokers;
+use crate::contents::consumer_offsets::ConsumerOffsets;
+use crate::contents::log_pair::LogComparison;
+use crate::contents::node_pair::NodePairComparison;
+use crate::contents::replicas::ReplicaComparison;
+use crate::contents::rows::Explanation;
+use crate::recovery::{Outcome, Progress};
+use crate::salvage::{self, Node};
+use crate::store::{ReadError, Store};
+use crate::view_model::text;
+use crate::what_if::assessment::{AssessmentScope, record_losses};
+use crate::what_if::{self, SimulationError, WhatIf};
+use std::rc::Rc;
+
+/// Why a node cannot serve as a replica of another.
+#[derive(Debug)]
+
+pub enum ReplicaError {
+    /// The node's files are not a complete store of `broker`.
+    NotAStore { broker: &'static str },
+    /// The nodes belong to different clusters or broker groups. The text key is `nodes.<id>`.
+    OtherGroup(Explanation),
+}
+
+impl Analysis {
+    /// Opens the store of each node among `files`, and returns it with the name of its folder. The
+    /// result is empty if there is only one node.
+    pub fn nodes_from_files(
+        files: Store,
+        options: &RecoveryOptions,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Vec<(String, Self)> {
+        let nodes = brokers::SUPPORTED.open_nodes(files, options, progress);
+        nodes
+            .into_iter()
+            .map(|(folder, opened)| {
+                (
+                    folder,
+                    Self::new(opened, options, AssessmentScope::default()),
+                )
+            })
+            .collect()
+    }
+
+    /// Checks that plans for this store may copy from `replica`, which the user calls `name`.
+    #[doc(hidden)]
+    pub fn check_replica(&self, name: &str, replica: &Self) -> Result<(), ReplicaError> {
+        let broker_of = |store| {
+            brokers::model_for(store, &RecoveryOptions::default())
+                .info()
+                .name
+        };
+        let broker = broker_of(self.store());
+        if broker_of(replica.store()) != broker {
+            return Err(ReplicaError::NotAStore { broker });
+        }
+        let stores = [(self.store().name(), self.store()), (name, replica.store())];
+        salvage::ensure_same_group(stores).map_err(ReplicaError::OtherGroup)?;
+        if replica.opened.stores.is_empty() || replica.opened.capsule.is_some() {
+            return Err(ReplicaError::NotAStore { broker });
+        }
+        Ok(())
+    }
+
+    /// Lets the plans copy damaged ranges from `replicas`. A node of another cluster or broker group
+    /// is never used.
+    pub fn with_replicas(mut self, replicas: &[Self]) -> Self {
+        if !replicas.is_empty() {
+            let stores = replicas.iter().map(|replica| replica.store().clone());
+            Rc::make_mut(&mut self.opened)
+                .store
+                .set_replicas(stores.collect());
+            self.answers = Answers::default();
+        }
+        self
+    }
+
+    /// Simulates the startup after the edits in the options, and counts its losses against the
+    /// unedited store. If they cannot be counted, a finding says why, and `report_error` receives
+    /// the error.
+    pub fn outcome_after_edits(
+        &self,
+        report_error: &mut dyn FnMut(ReadError),
+    ) -> Result<Outcome, SimulationError> {
+        let scenario = WhatIf {
+            asked: self.options.clone(),
+            edits: self.options.edits.clone(),
+        };
+        let mut recovery = scenario.recover(self.store(), &mut drop)?;
+        if let Err(error) = record_losses(self.store(), &mut recovery, &self.options) {
+            report_error(error);
+        }
+        text::fill_sentences(&mut recovery.outcome);
+        Ok(recovery.outcome)
+    }
+
+    /// Compares the logs of two stores entry by entry. Returns `None` if one of them is a capsule
+    /// without the log files.
+    pub fn compare_logs(&self, other: &Self) -> Result<Option<Vec<LogComparison>>, ReadError> {
+        if !self.opened.has_all_bytes() || !other.opened.has_all_bytes() {
+            return Ok(None);
+        }
+        what_if::logs::compare(
+            (self.store(), &self.options),
+            (other.store(), &other.options),
+        )
+        .map(Some)
+    }
+
+    /// Compares the logs of the named nodes, and works out which one should lead. The text key of an
+    /// error is `nodes.<id>`.
+    pub fn compare_replicas(
+        nodes: &[(String, Self)],
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<ReplicaComparison, Explanation> {
+        let nodes = nodes.iter().map(|(name, analysis)| Node {
+            name: name.clone(),
+            store: analysis.store().clone(),
+            request: analysis.options.clone(),
+        });
+        salvage::compare(&nodes.collect::<Vec<_>>(), progress)
+    }
+
+    /// Returns the consumer offsets in `files`: a store, the saved output of `offsets --json`, or
+    /// the broker's own offsets file. The text key of an error is `nodes.<id>`.
+    pub fn consumer_offsets_in(
+        files: Store,
+        options: &RecoveryOptions,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<ConsumerOffsets, Explanation> {
+        what_if::nodes::read_node_offsets(files, options, progress)
+    }
+
+    /// Works out what is lost if only one of two nodes is kept. The text key of an error is
+    /// `nodes.<id>`.
+    pub fn compare_consumer_offsets(
+        left: &ConsumerOffsets,
+        right: &ConsumerOffsets,
+    ) -> Result<NodePairComparison, Explanation> {
+        what_if::nodes::compare_nodes(left, right)
+    }
+}
