@@ -7,7 +7,7 @@
 use super::basis::Assessed;
 use super::plans::PlanSearch;
 use super::trial::{PlanSimulator, without_files};
-use super::{OtherVersions, SimulationError};
+use super::{OtherVersions, SimulationError, StartupsByVersion};
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::brokers;
 use crate::evidence::Evidence;
@@ -151,7 +151,7 @@ pub fn evaluate_repair_plans(
 /// could have written the files.
 pub(crate) fn assess(
     store: &Store,
-    started: &RecoveryResult,
+    recovery: &RecoveryResult,
     options: &RecoveryOptions,
     scope: AssessmentScope,
     other_versions: OtherVersions,
@@ -164,50 +164,23 @@ pub(crate) fn assess(
         evidence.losses.iter().flatten().cloned().for_each(visit);
         return Ok(evidence.plans.clone().unwrap_or_default());
     }
-    let (outcome, broker) = (&started.outcome, brokers::model_for(store, options));
-    let skipped = match scope.whole_log {
-        true => BTreeSet::new(),
-        false => files_skipped_in_loss_search(store, started, options)?,
-    };
-    let is_thorough = scope.whole_log || skipped.is_empty() && !outcome.has_many_files();
-    let used = &outcome.broker;
-    let others = is_thorough.then(|| super::other_release_groups(store, options, used));
-    let others = others.into_iter().flatten();
+
     let search = PlanSearch {
-        simulator: PlanSimulator {
-            original: store,
-            // Pin the broker version, because a repair could change the version that is inferred
-            // from the files.
-            options: RecoveryOptions {
-                release: Some(used.release_option(&used.release)),
-                ..options.clone()
-            },
-            broker,
-            time_ms: options.at.or(scope.now_ms),
-            skipped,
-            progress,
-            startups: 0,
-        },
-        other_versions: others
-            .filter_map(|group| Some(used.release_option(group.first()?)))
-            .collect(),
         other_startups: other_versions.startups,
-        is_thorough,
-        faster_plans: scope.faster_plans,
-        all_losses: scope.all_losses,
-        last_startup: None,
+        ..prepare_search(store, recovery, options, scope, progress)?
     };
     let mut newest_loss_ms = None;
-    let mut plans = search.find_best_plans(started, &mut |loss| {
+    let mut plans = search.find_best_plans(recovery, &mut |loss| {
         if loss.readable {
             newest_loss_ms = newest_loss_ms.max(loss.store_timestamp);
         }
         visit(loss);
     })?;
+
     let assessed = Assessed {
         store,
         options,
-        started,
+        recovery,
         other_versions: &other_versions.candidates,
         plans: &plans,
         newest_loss_ms,
@@ -217,6 +190,58 @@ pub(crate) fn assess(
         unrepaired.basis = Some(basis);
     }
     Ok(plans)
+}
+
+/// Sets up the search for plans. Unless `scope` asks for the entire log, the search on a large
+/// store skips the files that `recovery` does not affect, and tests no other broker version.
+fn prepare_search<'s>(
+    store: &'s Store,
+    recovery: &RecoveryResult,
+    options: &RecoveryOptions,
+    scope: AssessmentScope,
+    progress: &'s mut dyn FnMut(Progress),
+) -> Result<PlanSearch<'s>, ReadError> {
+    let broker = brokers::model_for(store, options);
+    let broker_used = &recovery.outcome.broker;
+    let skipped = if scope.whole_log {
+        BTreeSet::new()
+    } else {
+        files_skipped_in_loss_search(store, recovery, options)?
+    };
+    let is_small = skipped.is_empty() && !recovery.outcome.has_many_files();
+    let is_thorough = scope.whole_log || is_small;
+    let other_versions = if is_thorough {
+        super::other_release_groups(store, options, broker_used)
+            .iter()
+            .filter_map(|group| group.first())
+            .map(|release| broker_used.release_option(release))
+            .collect()
+    } else {
+        Vec::new()
+    };
+    // Pin the broker version, because a repair could change the version that is inferred from the
+    // files.
+    let pinned_options = RecoveryOptions {
+        release: Some(broker_used.release_option(&broker_used.release)),
+        ..options.clone()
+    };
+    Ok(PlanSearch {
+        simulator: PlanSimulator {
+            original: store,
+            options: pinned_options,
+            broker,
+            time_ms: options.at.or(scope.now_ms),
+            skipped,
+            progress,
+            startups: 0,
+        },
+        other_versions,
+        other_startups: StartupsByVersion::new(),
+        is_thorough,
+        faster_plans: scope.faster_plans,
+        all_losses: scope.all_losses,
+        last_startup: None,
+    })
 }
 
 /// Returns the plans worth offering, best first, after reading the entire log. They always include

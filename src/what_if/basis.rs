@@ -20,7 +20,7 @@ pub(super) struct Assessed<'a> {
     pub store: &'a Store,
     pub options: &'a RecoveryOptions,
     /// The startup on the unrepaired store.
-    pub started: &'a RecoveryResult,
+    pub recovery: &'a RecoveryResult,
     /// The results under the other versions that could have written the files.
     pub other_versions: &'a [AlternativeReleases],
     /// The plans, best first.
@@ -31,9 +31,9 @@ pub(super) struct Assessed<'a> {
 
 impl Assessed<'_> {
     pub fn basis(&self) -> Basis {
-        let outcome = &self.started.outcome;
+        let outcome = &self.recovery.outcome;
         let own = match brokers::model_for(self.store, self.options).impact_analyzer() {
-            Some(advisor) => advisor.premises(self.store, self.started, self.options),
+            Some(advisor) => advisor.premises(self.store, self.recovery, self.options),
             None => BrokerPremises::unknown(),
         };
         let failed_reads = brokers::failed_read_findings(self.store);
@@ -51,33 +51,36 @@ impl Assessed<'_> {
         }
     }
 
-    /// Returns the version. If the result differs under another version, the fact `other` names
-    /// one, preferably one that needs another action.
+    /// Returns the premise about the broker version. If the result differs under another version,
+    /// the fact `other` names one, preferably one that needs another action.
     fn version(&self) -> Premise {
-        let outcome = &self.started.outcome;
-        let first_where = |differs: &dyn Fn(&AlternativeReleases) -> bool| {
-            let mut others = self.other_versions.iter();
-            Some(
-                others
-                    .find(|other| differs(other))?
-                    .releases
-                    .first()?
-                    .as_str(),
-            )
-        };
-        let elsewhere = self.plans.iter().take(1).flat_map(|best| &best.elsewhere);
-        let losing_more = elsewhere
-            .filter(|(_, lost)| lost.is_some())
-            .find_map(|(name, _)| name.rsplit(' ').next());
-        let decisive = first_where(&|other| needs_another_action(outcome, other)).or(losing_more);
+        let outcome = &self.recovery.outcome;
+        let decisive = self
+            .first_version_where(|other| needs_another_action(outcome, other))
+            .or_else(|| self.version_that_loses_more());
         let mut premise = premises::version(&outcome.broker);
         premise.is_decisive = decisive.is_some();
-        if let Some(other) = decisive.or_else(|| first_where(&has_another_result)) {
+        if let Some(version) = decisive.or_else(|| self.first_version_where(has_another_result)) {
             premise
                 .facts
-                .insert("other".into(), Fact::word(other.to_owned()));
+                .insert("other".into(), Fact::word(version.to_owned()));
         }
         premise
+    }
+
+    fn first_version_where(
+        &self,
+        predicate: impl Fn(&AlternativeReleases) -> bool,
+    ) -> Option<&str> {
+        let group = self.other_versions.iter().find(|group| predicate(group))?;
+        group.releases.first().map(String::as_str)
+    }
+
+    /// Returns a version that starts under the best plan, but loses more messages.
+    fn version_that_loses_more(&self) -> Option<&str> {
+        let best = self.plans.first()?;
+        let (family_and_version, _) = best.elsewhere.iter().find(|(_, lost)| lost.is_some())?;
+        family_and_version.rsplit(' ').next()
     }
 
     fn role(&self, from_files: Premise) -> Premise {
@@ -108,7 +111,7 @@ impl Assessed<'_> {
                  cut, damaged, gone, ..
              }| cut > 0 || damaged > 0 || gone > 0,
         );
-        let action = AdvisedAction::of(&self.started.outcome, Some(self.plans));
+        let action = AdvisedAction::of(&self.recovery.outcome, Some(self.plans));
         let avoids_startup = matches!(action, AdvisedAction::Repair | AdvisedAction::Restore);
         // Replicas are known to exist, so the role decides whether anything is lost at all.
         let may_refetch = role.id == ROLE_OUTDATED;

@@ -22,38 +22,54 @@ const MAX_TRAILING_ZEROS: u64 = 8;
 /// messages.
 const MAX_REJECTED: usize = 8;
 
-/// Names the damage for each step and each of `losses` at which the bytes show what happened.
+/// Names the damage at the records that recovery rejects and at the unreadable messages among
+/// `losses`. A record is left out if its bytes do not show what happened.
 pub(super) fn name_damage(
     salvager: &dyn Salvager,
     store: &Store,
     outcome: &Outcome,
     losses: &[Loss],
 ) -> Result<Vec<NamedDamage>, ReadError> {
-    let loses_messages = |file: &StorePath| {
-        let folder = |loss: &Loss| format!("{}-{}", loss.topic, loss.slot.queue_number());
-        (losses.iter()).any(|loss| folder(loss) == file.parent().as_str())
-    };
-    let rejected = (outcome.trace.steps.iter())
+    let steps = outcome.trace.steps.iter();
+    let rejected = steps
         .filter_map(|step| rejected_record(outcome, step))
         .enumerate()
-        .filter(|(nth, (_, file, _))| *nth < MAX_REJECTED || loses_messages(file))
+        .filter(|(index, record)| *index < MAX_REJECTED || partition_has_loss(record.path, losses))
         .map(|(_, record)| record);
-    let destroyed = losses.iter().filter(|loss| !loss.readable);
-    let destroyed = destroyed.filter_map(|loss| lost_record(outcome, loss));
-    let mut named = Vec::new();
-    for (place, path, at) in rejected.chain(destroyed) {
-        let kind = diagnose(salvager, store, outcome, path, at);
-        let kind = kind.map_err(|error| error.in_file(path.as_str()))?;
-        named.extend(kind.map(|kind| NamedDamage {
-            place: place.clone(),
-            kind,
-        }));
+    let destroyed = losses
+        .iter()
+        .filter(|loss| !loss.readable)
+        .filter_map(|loss| lost_record(outcome, loss));
+
+    let mut damage = Vec::new();
+    for record in rejected.chain(destroyed) {
+        let kind = diagnose(salvager, store, outcome, record.path, record.offset)
+            .map_err(|error| error.in_file(record.path.as_str()))?;
+        if let Some(kind) = kind {
+            damage.push(NamedDamage {
+                place: record.location.clone(),
+                kind,
+            });
+        }
     }
-    Ok(named)
+    Ok(damage)
 }
 
-/// The location of a step or a loss, and the file and byte at which its record begins.
-type RecordStart<'o> = (&'o Location, &'o StorePath, u64);
+/// Returns true if `file` is in the directory of a partition that has one of `losses`.
+fn partition_has_loss(file: &StorePath, losses: &[Loss]) -> bool {
+    let directory = |loss: &Loss| format!("{}-{}", loss.topic, loss.slot.queue_number());
+    losses
+        .iter()
+        .any(|loss| directory(loss) == file.parent().as_str())
+}
+
+/// The file and offset at which the record of a step or a loss begins.
+struct RecordStart<'o> {
+    /// The location that the step or the loss reports.
+    location: &'o Location,
+    path: &'o StorePath,
+    offset: u64,
+}
 
 fn rejected_record<'o>(outcome: &'o Outcome, step: &'o Step) -> Option<RecordStart<'o>> {
     // Every healthy commit log ends in zeros, so they are damage only if recovery truncates data
@@ -62,79 +78,94 @@ fn rejected_record<'o>(outcome: &'o Outcome, step: &'o Step) -> Option<RecordSta
     if step.kind != StepKind::Reject && !is_gap {
         return None;
     }
-    let place = step.place.as_ref()?;
+    let location = step.place.as_ref()?;
     let number = |name| step.facts.get(name).and_then(Fact::as_number);
     if outcome.broker.has_records() {
-        Some((place, &place.file, pos_of(number("at")?)))
+        Some(RecordStart {
+            location,
+            path: &location.file,
+            offset: pos_of(number("at")?),
+        })
     } else {
-        in_commit_log(outcome, place, number("offset")?)
+        in_commit_log(outcome, location, number("offset")?)
     }
 }
 
 fn lost_record<'o>(outcome: &'o Outcome, loss: &'o Loss) -> Option<RecordStart<'o>> {
-    let place = loss.place.as_ref()?;
+    let location = loss.place.as_ref()?;
     match (loss.slot, loss.evidence) {
-        (Slot::Queue { .. }, _) => in_commit_log(outcome, place, loss.physical_offset?),
-        (Slot::Partition { .. }, LossEvidence::Record | LossEvidence::Gap) => {
-            Some((place, &place.file, place.offset))
-        }
+        (Slot::Queue { .. }, _) => in_commit_log(outcome, location, loss.physical_offset?),
+        (Slot::Partition { .. }, LossEvidence::Record | LossEvidence::Gap) => Some(RecordStart {
+            location,
+            path: &location.file,
+            offset: location.offset,
+        }),
         (Slot::Partition { .. }, _) => None,
     }
 }
 
 fn in_commit_log<'o>(
     outcome: &'o Outcome,
-    place: &'o Location,
-    offset: i64,
+    location: &'o Location,
+    log_offset: i64,
 ) -> Option<RecordStart<'o>> {
     let map = &outcome.map;
     map.files.iter().find_map(|file| {
         let is_log = map.lanes.get(file.lane)?.kind == LaneKind::Log;
-        let at = u64::try_from(offset.checked_sub(file.start)?).ok()?;
-        (is_log && at < file.size).then_some((place, &file.path, at))
+        let offset = u64::try_from(log_offset.checked_sub(file.start)?).ok()?;
+        (is_log && offset < file.size).then_some(RecordStart {
+            location,
+            path: &file.path,
+            offset,
+        })
     })
 }
 
-/// Returns the kind of damage in the record at byte `at`, or `None` if the bytes fit no common
-/// kind.
+/// Returns the kind of damage in the record that begins at byte `start` of the file, or `None` if
+/// the bytes fit no common kind.
 fn diagnose(
     salvager: &dyn Salvager,
     store: &Store,
     outcome: &Outcome,
     path: &StorePath,
-    at: u64,
+    start: u64,
 ) -> Result<Option<DamageKind>, ReadError> {
-    let Some(file) = store.get(path).filter(|file| at < file.size()) else {
+    let Some(file) = store.get(path).filter(|file| start < file.size()) else {
         return Ok(None);
     };
-    let bytes = read(&**file, at, MAX_BYTES_FOR_BIT)?;
+    let file = file.as_ref();
+    let bytes = read_at_most(file, start, MAX_BYTES_FOR_BIT)?;
     let record = salvager.inspect_record(&bytes);
     if record.kind.is_some() {
         return Ok(record.kind);
     }
+
     // Without a valid header, only the first bytes are known to belong to this record.
     let size = record.size.unwrap_or(ADJACENT_ZEROS);
-    let end = at.saturating_add(size);
-    let data = bytes.iter().rposition(|byte| *byte != 0);
-    let data_end = at.saturating_add(data.map_or(0, |last| u64_of(last).saturating_add(1)));
+    let end = start.saturating_add(size);
+    let last_nonzero = bytes.iter().rposition(|byte| *byte != 0);
+    let data_len = last_nonzero.map_or(0, |index| u64_of(index).saturating_add(1));
+    let data_end = start.saturating_add(data_len);
+
     // The rest of the file can be a gigabyte of zeros. It is searched only if recovery has found
     // intact messages after some damage.
-    let is_log_end = data_end <= end
+    let truncates_messages = outcome.ledger.cut_readable.bytes > 0;
+    let is_last_record = data_end <= end
         && !has_later_data(store, path)?
-        && (outcome.ledger.cut_readable.bytes == 0 || end_of_data(&**file, data_end)? == data_end);
-    if is_log_end {
-        let is_read = size <= MAX_BYTES_FOR_BIT;
-        let ends_in_zeros = is_read && end.saturating_sub(data_end) > MAX_TRAILING_ZEROS;
-        let is_torn = data_end > at && (end > file.size() || ends_in_zeros);
+        && (!truncates_messages || end_of_data(file, data_end)? == data_end);
+    if is_last_record {
+        let is_fully_read = size <= MAX_BYTES_FOR_BIT;
+        let ends_in_zeros = is_fully_read && end.saturating_sub(data_end) > MAX_TRAILING_ZEROS;
+        let is_torn = data_end > start && (end > file.size() || ends_in_zeros);
         return Ok(is_torn.then_some(DamageKind::TornWrite));
     }
-    let zeros = first_zero_run(&**file, &bytes, at..end)?;
+    let zeros = first_zero_run(file, &bytes, start..end)?;
     Ok(zeros.map(|zeros| DamageKind::Zeros(zeroed_length(&zeros))))
 }
 
-/// Reads up to `len` bytes.
-fn read(file: &dyn ReadAt, at: u64, len: u64) -> Result<Vec<u8>, ReadError> {
-    read_range(file, at..file.size().min(at.saturating_add(len)))
+/// Reads `len` bytes, or fewer if the file ends before.
+fn read_at_most(file: &dyn ReadAt, offset: u64, len: u64) -> Result<Vec<u8>, ReadError> {
+    read_range(file, offset..file.size().min(offset.saturating_add(len)))
 }
 
 /// Returns true if a later file of the same log begins with data.
@@ -145,7 +176,8 @@ fn has_later_data(store: &Store, path: &StorePath) -> Result<bool, ReadError> {
             && other.parent() == path.parent()
             && extension(other) == extension(path)
         {
-            let head = read(&**file, 0, SECTOR).map_err(|error| error.in_file(other.as_str()))?;
+            let head =
+                read_at_most(&**file, 0, SECTOR).map_err(|error| error.in_file(other.as_str()))?;
             if !is_zeros(&head) {
                 return Ok(true);
             }
@@ -183,14 +215,14 @@ fn first_zero_run(
 /// Extends a run of zeros back into the previous record, whose end no checksum may cover.
 fn start_of_zeros(file: &dyn ReadAt, at: u64) -> Result<u64, ReadError> {
     let from = at.saturating_sub(MAX_BYTES_FOR_BIT);
-    let before = read(file, from, at.saturating_sub(from))?;
+    let before = read_at_most(file, from, at.saturating_sub(from))?;
     let zeros = before.iter().rev().take_while(|byte| **byte == 0).count();
     Ok(at.saturating_sub(u64_of(zeros)))
 }
 
 fn end_of_zeros(file: &dyn ReadAt, mut at: u64) -> Result<u64, ReadError> {
     while at < file.size() {
-        let bytes = read(file, at, MAX_BYTES_FOR_BIT)?;
+        let bytes = read_at_most(file, at, MAX_BYTES_FOR_BIT)?;
         if !is_zeros(&bytes) {
             let zeros = bytes.iter().take_while(|byte| **byte == 0).count();
             return Ok(at.saturating_add(u64_of(zeros)));

@@ -35,22 +35,27 @@ pub fn apply_actions(
 ) -> Result<FaultInjectionResult, SimulationError> {
     // Detect the broker first, because an action may delete the files that identify it.
     let broker = brokers::model_for(store, options);
-    let (mut now, mut baseline) = (store.clone(), store.clone());
+    let mut current = store.clone();
+    // Losses are counted against this state, so it follows the writes but not the faults.
+    let mut baseline = store.clone();
     for action in actions {
         match action {
             SimulatedWriteOrFault::Empty => {
-                now = apply(&now, &broker.edits_to_empty_store(&now))?;
-                baseline = now.clone();
+                current = apply(&current, &broker.edits_to_empty_store(&current))?;
+                baseline = current.clone();
             }
             SimulatedWriteOrFault::Live { message, until } => {
-                now = simulate_writes(broker, &now, options, message, *until)?;
-                baseline = now.clone();
+                current = simulate_writes(broker, &current, options, message, *until)?;
+                baseline = current.clone();
             }
-            damage => now = apply(&now, &action_to_edits(broker, &now, options, damage)?)?,
+            fault => {
+                let edits = fault_to_edits(broker, &current, options, fault)?;
+                current = apply(&current, &edits)?;
+            }
         }
     }
     Ok(FaultInjectionResult {
-        store: now,
+        store: current,
         held: baseline,
     })
 }
@@ -74,117 +79,133 @@ fn simulate_writes(
 
 /// Translates a simulated fault into byte-level edits. The list is empty if the fault's file or
 /// offset does not exist.
-fn action_to_edits(
+fn fault_to_edits(
     broker: &dyn BrokerModel,
     store: &Store,
     options: &RecoveryOptions,
-    action: &SimulatedWriteOrFault,
+    fault: &SimulatedWriteOrFault,
 ) -> Result<Vec<Edit>, ReadError> {
-    let Some(path) = action.file() else {
+    use SimulatedWriteOrFault as Fault;
+
+    let Some(path) = fault.file() else {
         return Ok(Vec::new());
     };
     let Some(file) = store.get(path) else {
-        return Ok(match action {
-            SimulatedWriteOrFault::Create { .. } => vec![empty_file_edit(path)],
-            SimulatedWriteOrFault::Delete { .. } => vec![Edit::delete(path.clone())],
+        return Ok(match fault {
+            Fault::Create { .. } => vec![empty_file_edit(path)],
+            Fault::Delete { .. } => vec![Edit::delete(path.clone())],
             _ => Vec::new(),
         });
     };
-    let size = file.size();
-    let write = |offset: u64, bytes: Vec<u8>| {
-        // Overwriting never extends a file.
-        let remaining = usize_of(size.saturating_sub(offset));
-        let bytes = HexBytes(bytes.into_iter().take(remaining).collect());
-        let path = path.clone();
-        vec![Edit::Write {
-            path,
-            offset,
-            bytes,
-        }]
+    let target = TargetFile {
+        path,
+        file: file.as_ref(),
     };
-    Ok(match action {
-        SimulatedWriteOrFault::Cut { at, .. } if *at < size => vec![truncate_edit(path, *at)],
-        SimulatedWriteOrFault::Flip { at, bit, .. } if *at < size => {
-            let mut byte = [0];
-            file.read_exact_at(*at, &mut byte)?;
-            let [byte] = byte;
-            let bit = 1u8.checked_shl(u32::from(*bit)).unwrap_or(0);
-            write(*at, vec![byte ^ bit])
-        }
-        SimulatedWriteOrFault::Zero {
-            at,
-            length: Some(length),
-            ..
-        } if at.saturating_add(*length) < size => write(*at, vec![0; usize_of(*length)]),
-        SimulatedWriteOrFault::Zero { at, .. } if *at < size => {
-            zero_file_tail_edits(path, *at, size)
-        }
-        SimulatedWriteOrFault::Garbage {
+    let size = file.size();
+    let fields_at =
+        |offset| broker.decode_fields_at(store, options, &Location::before(path, offset, 0));
+    Ok(match fault {
+        Fault::Cut { at, .. } if *at < size => vec![truncate_edit(path, *at)],
+        Fault::Flip { at, bit, .. } if *at < size => vec![target.flip_bit(*at, *bit)?],
+        Fault::Zero { at, length, .. } if *at < size => target.write_zeros(*at, *length),
+        Fault::Garbage {
             at, length, seed, ..
-        } if *at < size => write(*at, garbage(*seed, usize_of((*length).min(size)))),
-        SimulatedWriteOrFault::Delete { .. } => vec![Edit::delete(path.clone())],
-        SimulatedWriteOrFault::Create { .. } => vec![empty_file_edit(path)],
-        SimulatedWriteOrFault::Swap { with, .. } if store.get(with).is_some() && with != path => {
-            let temporary = path.parent().join(SWAP_TEMP_NAME);
-            let rename = |path: &StorePath, to: &StorePath| Edit::Rename {
-                path: path.clone(),
-                to: to.clone(),
-            };
-            vec![
-                rename(path, &temporary),
-                rename(with, path),
-                rename(&temporary, with),
-            ]
+        } if *at < size => {
+            let bytes = garbage(*seed, usize_of(size.min(*length)));
+            vec![target.overwrite(*at, bytes)]
         }
-        SimulatedWriteOrFault::Set {
+        Fault::Delete { .. } => vec![Edit::delete(path.clone())],
+        Fault::Create { .. } => vec![empty_file_edit(path)],
+        Fault::Swap { with, .. } if store.get(with).is_some() && with != path => {
+            swap_edits(path, with)
+        }
+        Fault::Set {
             at, field, value, ..
-        } => {
-            let fields =
-                broker.decode_fields_at(store, options, &Location::before(path, *at, 0))?;
-            let row = fields.rows.iter().find(|row| row.name == *field);
-            match row.and_then(|row| Some((row, encode_field(row, value)?))) {
-                Some((row, EncodedField::Number(bytes))) => write(row.start, bytes),
-                Some((row, EncodedField::Line(line))) => replace_line(path, &**file, row, &line)?,
-                None => Vec::new(),
-            }
+        } => target.set_field(&fields_at(*at)?.rows, field, value)?,
+        Fault::Checksum { at, .. } => target.fix_checksums(&fields_at(*at)?.rows),
+        Fault::PowerLoss { at, kept, .. } => {
+            let location = Location::before(path, *at, 0);
+            let unflushed = broker.unflushed_ranges(store, options, &location)?;
+            power_loss_edits(store, &unflushed, kept)
         }
-        SimulatedWriteOrFault::Checksum { at, .. } => {
-            let fields =
-                broker.decode_fields_at(store, options, &Location::before(path, *at, 0))?;
-            let right = |row: &FieldRow| match row.value {
-                Value::Differs { computed, .. } => {
-                    Some(write(row.start, computed.to_be_bytes().to_vec()))
-                }
-                _ => None,
-            };
-            fields.rows.iter().filter_map(right).flatten().collect()
-        }
-        SimulatedWriteOrFault::PowerLoss { at, kept, .. } => {
-            let place = Location::before(path, *at, 0);
-            let written = broker.unflushed_ranges(store, options, &place)?;
-            let mut edits = Vec::new();
-            let mut random = match kept {
-                SurvivingPages::Some { seed } => Xorshift::of(*seed),
-                _ => Xorshift::of(0),
-            };
-            for file in &written {
-                edits.extend(discard_unflushed_pages(file, store, |is_log| match kept {
-                    SurvivingPages::Nothing => false,
-                    SurvivingPages::Log => is_log,
-                    SurvivingPages::Queues => !is_log,
-                    SurvivingPages::Some { .. } => random.draw() >= 128,
-                }));
-            }
-            edits
-        }
-        SimulatedWriteOrFault::Cut { .. }
-        | SimulatedWriteOrFault::Flip { .. }
-        | SimulatedWriteOrFault::Zero { .. }
-        | SimulatedWriteOrFault::Garbage { .. }
-        | SimulatedWriteOrFault::Swap { .. }
-        | SimulatedWriteOrFault::Empty
-        | SimulatedWriteOrFault::Live { .. } => Vec::new(),
+        Fault::Cut { .. }
+        | Fault::Flip { .. }
+        | Fault::Zero { .. }
+        | Fault::Garbage { .. }
+        | Fault::Swap { .. }
+        | Fault::Empty
+        | Fault::Live { .. } => Vec::new(),
     })
+}
+
+/// An existing file that a fault changes. Its methods return edits, and do not apply them.
+struct TargetFile<'s> {
+    path: &'s StorePath,
+    file: &'s dyn ReadAt,
+}
+
+impl TargetFile<'_> {
+    /// Writes as many of `bytes` as fit, because overwriting never extends a file.
+    fn overwrite(&self, offset: u64, mut bytes: Vec<u8>) -> Edit {
+        bytes.truncate(usize_of(self.file.size().saturating_sub(offset)));
+        Edit::Write {
+            path: self.path.clone(),
+            offset,
+            bytes: HexBytes(bytes),
+        }
+    }
+
+    fn flip_bit(&self, offset: u64, bit: u8) -> Result<Edit, ReadError> {
+        let mut buffer = [0];
+        self.file.read_exact_at(offset, &mut buffer)?;
+        let [byte] = buffer;
+        let mask = 1u8.checked_shl(u32::from(bit)).unwrap_or(0);
+        Ok(self.overwrite(offset, vec![byte ^ mask]))
+    }
+
+    /// Zeroes `length` bytes, or the rest of the file if `length` is `None`.
+    fn write_zeros(&self, offset: u64, length: Option<u64>) -> Vec<Edit> {
+        let size = self.file.size();
+        match length {
+            Some(length) if offset.saturating_add(length) < size => {
+                vec![self.overwrite(offset, vec![0; usize_of(length)])]
+            }
+            // Truncating and extending the file avoids holding the zeros in memory.
+            _ => vec![
+                truncate_edit(self.path, offset),
+                truncate_edit(self.path, size),
+            ],
+        }
+    }
+
+    /// Sets the field `name`. The list is empty if there is no such field, or if it cannot hold
+    /// `value`.
+    fn set_field(
+        &self,
+        fields: &[FieldRow],
+        name: &str,
+        value: &str,
+    ) -> Result<Vec<Edit>, ReadError> {
+        let Some(field) = fields.iter().find(|field| field.name == name) else {
+            return Ok(Vec::new());
+        };
+        match encode_field(field, value) {
+            Some(EncodedField::Number(bytes)) => Ok(vec![self.overwrite(field.start, bytes)]),
+            Some(EncodedField::Line(line)) => replace_line(self.path, self.file, field, &line),
+            None => Ok(Vec::new()),
+        }
+    }
+
+    /// Replaces each wrong checksum among `fields` with the computed one.
+    fn fix_checksums(&self, fields: &[FieldRow]) -> Vec<Edit> {
+        let mut edits = Vec::new();
+        for field in fields {
+            if let Value::Differs { computed, .. } = field.value {
+                edits.push(self.overwrite(field.start, computed.to_be_bytes().to_vec()));
+            }
+        }
+        edits
+    }
 }
 
 /// The temporary name for swapping two files. No broker uses it.
@@ -204,9 +225,17 @@ fn empty_file_edit(path: &StorePath) -> Edit {
     }
 }
 
-/// Returns edits that zero a file from `at` to its end, without holding the zeros in memory.
-fn zero_file_tail_edits(path: &StorePath, at: u64, size: u64) -> Vec<Edit> {
-    vec![truncate_edit(path, at), truncate_edit(path, size)]
+fn swap_edits(first: &StorePath, second: &StorePath) -> Vec<Edit> {
+    let temporary = first.parent().join(SWAP_TEMP_NAME);
+    let rename = |from: &StorePath, to: &StorePath| Edit::Rename {
+        path: from.clone(),
+        to: to.clone(),
+    };
+    vec![
+        rename(first, &temporary),
+        rename(second, first),
+        rename(&temporary, second),
+    ]
 }
 
 /// The encoded new value of a field.
@@ -261,33 +290,62 @@ fn replace_line(
 /// pages are always lost.
 const MAX_PAGES: usize = 4096;
 
-/// Returns the edits that discard the unflushed pages of a file, except those for which `is_kept`
-/// returns true.
-fn discard_unflushed_pages(
-    file: &UnflushedRange,
+/// Returns the edits that discard the `unflushed` pages that do not survive a power failure.
+fn power_loss_edits(
     store: &Store,
-    mut is_kept: impl FnMut(bool) -> bool,
+    unflushed: &[UnflushedRange],
+    surviving: &SurvivingPages,
 ) -> Vec<Edit> {
-    let path = &file.file;
-    let size = store.get(path).map_or(0, |file| file.size());
+    let mut random = match surviving {
+        SurvivingPages::Some { seed } => Xorshift::of(*seed),
+        _ => Xorshift::of(0),
+    };
     let mut edits = Vec::new();
-    // The end of the last page that reached the disk.
-    let mut end = file.from;
-    for page in file.pages().take(MAX_PAGES) {
-        if is_kept(file.is_log) {
-            end = page.end;
+    for range in unflushed {
+        let next_page_survives = || match surviving {
+            SurvivingPages::Nothing => false,
+            SurvivingPages::Log => range.is_log,
+            SurvivingPages::Queues => !range.is_log,
+            SurvivingPages::Some { .. } => random.draw() > u8::MAX / 2,
+        };
+        edits.extend(discard_unflushed_pages(range, store, next_page_survives));
+    }
+    edits
+}
+
+/// Returns the edits that discard the unflushed pages of one file. `next_page_survives` is called
+/// once for each page, and returns true to keep it.
+fn discard_unflushed_pages(
+    unflushed: &UnflushedRange,
+    store: &Store,
+    mut next_page_survives: impl FnMut() -> bool,
+) -> Vec<Edit> {
+    let path = &unflushed.file;
+    let mut lost_pages = Vec::new();
+    let mut surviving_end = unflushed.from;
+    for page in unflushed.pages().take(MAX_PAGES) {
+        if next_page_survives() {
+            surviving_end = page.end;
         } else {
-            edits.push(Edit::Write {
-                path: path.clone(),
-                offset: page.start,
-                bytes: HexBytes(vec![0; usize_of(page.end.saturating_sub(page.start))]),
-            });
+            lost_pages.push(page);
         }
     }
-    edits.retain(|edit| matches!(edit, Edit::Write { offset, .. } if *offset < end));
-    if end < file.to {
-        edits.push(truncate_edit(path, end));
-        if !file.grows {
+
+    // Lost pages before the last surviving one become zeros, and the rest is truncated.
+    let mut edits: Vec<Edit> = lost_pages
+        .into_iter()
+        .filter(|page| page.start < surviving_end)
+        .map(|page| Edit::Write {
+            path: path.clone(),
+            offset: page.start,
+            bytes: HexBytes(vec![0; usize_of(page.end.saturating_sub(page.start))]),
+        })
+        .collect();
+    if surviving_end < unflushed.to {
+        edits.push(truncate_edit(path, surviving_end));
+        if !unflushed.grows {
+            // A preallocated file keeps its size, so extend it again with zeros.
+            let size = store.get(path).map_or(0, |file| file.size());
             edits.push(truncate_edit(path, size));
         }
     }

@@ -62,8 +62,10 @@ fn digest_logs(
     Ok(logs)
 }
 
+/// Compares two copies of the log `name`, offset by offset. An entry whose bytes differ is counted
+/// with its length on the left side.
 fn compare_log(name: &str, left: &LogDigest, right: &LogDigest) -> LogComparison {
-    let mut pair = LogComparison {
+    let mut comparison = LogComparison {
         log: name.to_owned(),
         left: EntryTotals::default(),
         right: EntryTotals::default(),
@@ -74,24 +76,24 @@ fn compare_log(name: &str, left: &LogDigest, right: &LogDigest) -> LogComparison
     };
     let offsets: BTreeSet<i64> = left.keys().chain(right.keys()).copied().collect();
     for offset in offsets {
-        let ours = left.get(&offset).copied();
-        let theirs = right.get(&offset).copied();
-        if let Some(entry) = ours {
-            pair.left.add(offset, entry.len);
+        let left_entry = left.get(&offset).copied();
+        let right_entry = right.get(&offset).copied();
+        if let Some(entry) = left_entry {
+            comparison.left.add(offset, entry.len);
         }
-        if let Some(entry) = theirs {
-            pair.right.add(offset, entry.len);
+        if let Some(entry) = right_entry {
+            comparison.right.add(offset, entry.len);
         }
-        match (ours, theirs) {
-            (Some(ours), Some(theirs)) if ours == theirs => continue,
-            (Some(ours), Some(_)) => pair.other_bytes.add(offset, ours.len),
-            (Some(ours), None) => pair.only_left.add(offset, ours.len),
-            (None, Some(theirs)) => pair.only_right.add(offset, theirs.len),
+        match (left_entry, right_entry) {
+            (Some(_), Some(_)) if left_entry == right_entry => continue,
+            (Some(entry), Some(_)) => comparison.other_bytes.add(offset, entry.len),
+            (Some(entry), None) => comparison.only_left.add(offset, entry.len),
+            (None, Some(entry)) => comparison.only_right.add(offset, entry.len),
             (None, None) => {}
         }
-        pair.first_difference.get_or_insert(offset);
+        comparison.first_difference.get_or_insert(offset);
     }
-    pair
+    comparison
 }
 
 #[doc(hidden)]

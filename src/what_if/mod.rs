@@ -228,40 +228,46 @@ pub(crate) fn simulate_other_versions(
     outcome: &Outcome,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<OtherVersions, SimulationError> {
-    let stored = Evidence::from_capsule_if_options_match(store, options)
-        .filter(|stored| stored.asked.release == options.release);
-    if let Some(evidence) = stored {
-        return Ok(OtherVersions::without_startups(
-            &evidence.outcome.candidates,
-        ));
+    if let Some(saved) = Evidence::from_capsule_if_options_match(store, options)
+        && saved.asked.release == options.release
+    {
+        return Ok(OtherVersions::without_startups(&saved.outcome.candidates));
     }
     let mut others = OtherVersions::default();
     let is_large = outcome.ledger.total.bytes > LARGE_LOG_BYTES || outcome.has_many_files();
     if is_large || outcome.end.kind == EndKind::Unreadable {
         return Ok(others);
     }
+
     for group in other_release_groups(store, options, &outcome.broker) {
-        // Versions with identical recovery can differ in their earlier checks, such as those of
-        // settings. If such a check stops one version from starting, the rest of its group is
-        // simulated separately.
-        let mut rest = group.as_slice();
-        while let Some((release, later)) = rest.split_first() {
+        for (index, release) in group.iter().enumerate() {
             let version = outcome.broker.release_option(release);
-            let under = WhatIf::with_release(&options.for_trial(), version.clone());
-            let mut started = under.recover(store, progress)?;
-            let other = &mut started.outcome;
-            let (alike, untried) = match other.end.beside && !outcome.end.beside {
-                true => (std::slice::from_ref(release), later),
-                false => (rest, [].as_slice()),
+            let scenario = WhatIf::with_release(&options.for_trial(), version.clone());
+            let mut recovery = scenario.recover(store, progress)?;
+            text::fill_sentences(&mut recovery.outcome);
+
+            // Versions with identical recovery can differ in their earlier checks, such as those
+            // of settings. If such a check stops this version from starting, the rest of its group
+            // is simulated separately.
+            let fails_early_check = recovery.outcome.end.beside && !outcome.end.beside;
+            let releases = if fails_early_check {
+                vec![(*release).to_owned()]
+            } else {
+                group
+                    .iter()
+                    .skip(index)
+                    .map(|&name| name.to_owned())
+                    .collect()
             };
-            rest = untried;
-            text::fill_sentences(other);
             others.candidates.push(AlternativeReleases {
-                releases: alike.iter().map(|release| (*release).to_owned()).collect(),
-                differs: verdict_differences(outcome, other),
-                end: other.end.clone(),
+                releases,
+                differs: verdict_differences(outcome, &recovery.outcome),
+                end: recovery.outcome.end.clone(),
             });
-            others.startups.insert(version, Rc::new(started));
+            others.startups.insert(version, Rc::new(recovery));
+            if !fails_early_check {
+                break;
+            }
         }
     }
     Ok(others)

@@ -7,35 +7,37 @@ use crate::brokers;
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::contents::node_pair::NodePairComparison;
 use crate::contents::rows::Explanation;
-use crate::decode::num::usize_of;
+
 use crate::decode::text;
 use crate::facts;
 use crate::recovery::result::outcome::{EndKind, SCHEMA};
 use crate::recovery::{Fact, Progress};
-use crate::store::{ReadError, Store};
+use crate::store::{ReadError, Store, StorePath, read_range};
 
-/// Returns a node's consumer offsets. The text key of an error is `nodes.<id>`.
+/// Returns a node's consumer offsets, from a JSON file or by simulating the startup on its store.
+/// The text key of an error is `nodes.<id>`.
 pub fn read_node_offsets(
     input: Store,
     options: &RecoveryOptions,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<ConsumerOffsets, Explanation> {
-    if let Some(parsed) = parse_offsets_json(&input).map_err(read_error_reason)? {
-        return parsed;
+    if let Some((path, json)) = read_single_json_file(&input).map_err(read_error_reason)? {
+        return parse_offsets_json(path, &json);
     }
-    let name = Fact::path(input.name());
-    let failed =
-        |why: String| Explanation::new("unread", facts! { path = name.clone(), why = why });
-    let opened = brokers::SUPPORTED.open(input, options, progress);
-    let opened = opened.map_err(|bad| failed(bad.to_string()))?;
+    let input_name = Fact::path(input.name());
+    let unreadable = |reason: String| {
+        Explanation::new("unread", facts! { path = input_name.clone(), why = reason })
+    };
+    let opened = brokers::SUPPORTED
+        .open(input, options, progress)
+        .map_err(|error| unreadable(error.to_string()))?;
     let options = options.with_config(opened.conf.as_ref());
-    let started = brokers::recover(&opened.store, &options, false, progress);
-    let started = started.map_err(|bad| failed(bad.to_string()))?;
-    let offsets = match started.outcome.end.kind {
-        EndKind::Unreadable => Err(Explanation::new("no-store", facts! { path = name })),
-        _ => {
-            brokers::consumer_offsets(&opened.store, &started, &options).map_err(read_error_reason)
-        }
+    let recovery = brokers::recover(&opened.store, &options, false, progress)
+        .map_err(|error| unreadable(error.to_string()))?;
+    let offsets = if recovery.outcome.end.kind == EndKind::Unreadable {
+        Err(Explanation::new("no-store", facts! { path = input_name }))
+    } else {
+        brokers::consumer_offsets(&opened.store, &recovery, &options).map_err(read_error_reason)
     };
     // A comparison of nodes has no place for findings, so any failed read prevents it.
     match opened.store.failed_reads.by_file().into_iter().next() {
@@ -54,62 +56,65 @@ fn read_error_reason(error: ReadError) -> Explanation {
 /// The size limit for a JSON file of queues and groups.
 const MAX_JSON_BYTES: u64 = 1 << 30;
 
-/// Parses the input as a single JSON file of consumer offsets. Returns `None` if it is not JSON,
-/// and so may be a store or an archive.
-fn parse_offsets_json(
-    input: &Store,
-) -> Result<Option<Result<ConsumerOffsets, Explanation>>, ReadError> {
+/// The number of bytes that are read to decide whether a file is JSON.
+const JSON_PROBE_BYTES: u64 = 4096;
+
+/// Returns the path and text of the input's only file, if it looks like a JSON object. Any other
+/// input may be a store or an archive.
+fn read_single_json_file(input: &Store) -> Result<Option<(&StorePath, String)>, ReadError> {
     let mut files = input.files();
     let (Some((path, file)), None) = (files.next(), files.next()) else {
         return Ok(None);
     };
-    let in_file = |error: ReadError| error.in_file(path.as_str());
-    let mut head = vec![0; usize_of(file.size().min(4096))];
-    if file.size() == 0 || file.size() > MAX_JSON_BYTES {
+    let size = file.size();
+    if size == 0 || size > MAX_JSON_BYTES {
         return Ok(None);
     }
-    file.read_exact_at(0, &mut head).map_err(in_file)?;
+    let read_prefix =
+        |len| read_range(file.as_ref(), 0..len).map_err(|error| error.in_file(path.as_str()));
+    let head = read_prefix(size.min(JSON_PROBE_BYTES))?;
     if !text::decode_text_file(&head).trim_start().starts_with('{') {
         return Ok(None);
     }
-    let mut text = vec![0; usize_of(file.size())];
-    file.read_exact_at(0, &mut text).map_err(in_file)?;
-    let text = text::decode_text_file(&text);
-    let read = serde_json::from_str::<ConsumerOffsets>(&text).ok();
-    let is_ours = |read: &ConsumerOffsets| read.schema == SCHEMA;
-    let brokers_own = || brokers::parse_consumer_offsets(path, text.trim_start());
-    let other = || Explanation::new("other-json", facts! { path = path });
-    let read = read.filter(is_ours).or_else(brokers_own);
-    Ok(Some(read.ok_or_else(other)))
+    let bytes = read_prefix(size)?;
+    Ok(Some((path, text::decode_text_file(&bytes))))
 }
 
-/// Compares the queues and consumer offsets of two nodes.
+/// Parses the output of `storescope offsets --json`, or else a broker's own consumer offset file.
+fn parse_offsets_json(path: &StorePath, json: &str) -> Result<ConsumerOffsets, Explanation> {
+    if let Ok(offsets) = serde_json::from_str::<ConsumerOffsets>(json)
+        && offsets.schema == SCHEMA
+    {
+        return Ok(offsets);
+    }
+    brokers::parse_consumer_offsets(path, json.trim_start())
+        .ok_or_else(|| Explanation::new("other-json", facts! { path = path }))
+}
+
+/// Compares the queues and consumer offsets of two nodes. It is an error if they are different
+/// kinds of broker, or if nothing is known about one of them.
 pub fn compare_nodes(
     left: &ConsumerOffsets,
     right: &ConsumerOffsets,
 ) -> Result<NodePairComparison, Explanation> {
-    let family = |of: &ConsumerOffsets| of.broker.as_ref().map(|broker| broker.family.clone());
-    if let (Some(ours), Some(theirs)) = (family(left), family(right))
-        && ours != theirs
+    if let (Some(left_broker), Some(right_broker)) = (&left.broker, &right.broker)
+        && left_broker.family != right_broker.family
     {
-        return Err(Explanation::new(
-            "other-broker",
-            facts! { left = Fact::word(ours), right = Fact::word(theirs) },
-        ));
+        let families = facts! {
+            left = Fact::word(left_broker.family.clone()),
+            right = Fact::word(right_broker.family.clone()),
+        };
+        return Err(Explanation::new("other-broker", families));
     }
     // If a store does not start, the end offsets of its queues are unknown.
-    let is_known = |of: &ConsumerOffsets| of.knows_queues() || !of.groups.is_empty();
-    match (is_known(left), is_known(right)) {
-        (true, true) => Ok(NodePairComparison::of(left, right)),
-        (ours, _) => Err(Explanation::new(
-            if ours {
-                "right-unknown"
-            } else {
-                "left-unknown"
-            },
-            facts! {},
-        )),
+    let is_known = |node: &ConsumerOffsets| node.knows_queues() || !node.groups.is_empty();
+    if !is_known(left) {
+        return Err(Explanation::new("left-unknown", facts! {}));
     }
+    if !is_known(right) {
+        return Err(Explanation::new("right-unknown", facts! {}));
+    }
+    Ok(NodePairComparison::of(left, right))
 }
 
 #[doc(hidden)]

@@ -87,42 +87,51 @@ pub fn repair_script_directory<'s>(
     options: &RecoveryOptions,
     plan: &Plan,
 ) -> Result<RepairScriptDirectory<'s>, String> {
-    let mut target = RepairScriptDirectory {
-        folder: None,
-        files: store,
-        plan: plan.clone(),
-    };
-    let top_folders = || {
-        plan.steps()
-            .filter_map(|step| step.path()?.as_str().split('/').next().map(StorePath::new))
-    };
-    let changed: Vec<_> = store
-        .directories
-        .iter()
-        .filter(|(_, files)| top_folders().any(|top| files.is_dir(&top)))
-        .collect();
-    let changed = if changed.is_empty() {
-        store.directories.iter().collect()
-    } else {
-        changed
-    };
-    match changed.as_slice() {
-        [] => {}
+    let mut plan = plan.clone();
+    match changed_directories(store, &plan).as_slice() {
+        [] => Ok(RepairScriptDirectory {
+            folder: None,
+            files: store,
+            plan,
+        }),
         [(folder, files)] => {
-            (target.folder, target.files) = (Some(folder), files);
             let advisor = brokers::model_for(store, options).impact_analyzer();
-            target.plan.paths =
+            plan.paths =
                 advisor.map_or_else(Vec::new, |advisor| advisor.path_settings(files, options));
+            Ok(RepairScriptDirectory {
+                folder: Some(folder),
+                files,
+                plan,
+            })
         }
         several => {
             let folders: Vec<&str> = several.iter().map(|(folder, _)| folder.as_str()).collect();
-            return Err(format!(
+            Err(format!(
                 "this plan changes several log directories: {}",
                 folders.join(", ")
-            ));
+            ))
         }
     }
-    Ok(target)
+}
+
+/// Returns the directories of a joined store in which `plan` edits a folder, or all of them if
+/// there is no such directory. The list is empty if the store was not joined.
+fn changed_directories<'s>(store: &'s Store, plan: &Plan) -> Vec<&'s (StorePath, Store)> {
+    let edited_folders: Vec<StorePath> = plan
+        .steps()
+        .filter_map(|step| step.path()?.as_str().split('/').next())
+        .map(StorePath::new)
+        .collect();
+    let changed: Vec<_> = store
+        .directories
+        .iter()
+        .filter(|(_, files)| edited_folders.iter().any(|folder| files.is_dir(folder)))
+        .collect();
+    if changed.is_empty() {
+        store.directories.iter().collect()
+    } else {
+        changed
+    }
 }
 
 pub(super) fn collect_if_damaged(damaged: &mut Vec<Loss>, loss: &Loss) {
@@ -167,148 +176,188 @@ pub(super) struct PlanSearch<'s> {
     pub last_startup: Option<(Vec<Repair>, RecoveryResult)>,
 }
 
+/// What a search for repairs has learned, besides its plans.
+pub(super) struct SearchSummary {
+    /// The number of lost messages that no repair can save.
+    unavoidable: u64,
+    /// True if a replica probably has those messages.
+    prefers_restore: bool,
+}
+
 impl PlanSearch<'_> {
-    /// Returns the plans, best first. `visit` receives the losses of `started`, the startup on the
+    /// Returns the plans, best first. `visit` receives the losses of `recovery`, the startup on the
     /// unrepaired store.
     pub fn find_best_plans(
         mut self,
-        started: &RecoveryResult,
+        recovery: &RecoveryResult,
         visit: &mut dyn FnMut(Loss),
     ) -> Result<Vec<Plan>, SimulationError> {
-        let (original, request) = (self.simulator.original, self.simulator.options.clone());
+        let store = self.simulator.original;
+        let options = self.simulator.options.clone();
+        let broker = self.simulator.broker;
+
         let mut damaged = Vec::new();
-        let postponed = self.all_losses.then(|| take(&mut self.simulator.skipped));
-        let mut postponed = postponed.unwrap_or_default();
-        let mut base =
-            self.simulator
-                .evaluate_startup(original, started, &request, &[], &mut |loss| {
-                    collect_if_damaged(&mut damaged, &loss);
-                    // If a loss is in a file that the repair simulations would skip, make them
-                    // search all files. Otherwise they would miss that loss, and every repair would
-                    // seem to save the message.
-                    if loss.fate.is_loss() && is_loss_in_files(&loss, original, &postponed) {
-                        postponed.clear();
-                    }
-                    visit(loss);
-                })?;
-        self.simulator.skipped.append(&mut postponed);
-        if self.is_thorough || base.plan.expect.lost() != Some(0) {
-            base.plan.expect.lost_by_crash = self
-                .simulator
-                .simulate_second_crash(&base.plan, started)?
-                .lost;
-        }
-        self.try_other_versions(&mut base.plan, started, 0)?;
+        let base = self.evaluate_unrepaired(recovery, &mut |loss| {
+            collect_if_damaged(&mut damaged, &loss);
+            visit(loss);
+        })?;
         let mut unrepaired = base.plan.clone();
-        if let Some(salvager) = self.simulator.broker.salvager() {
-            unrepaired.history = salvager.earlier_truncations(original, &request)?;
+        if let Some(salvager) = broker.salvager() {
+            unrepaired.history = salvager.earlier_truncations(store, &options)?;
             let losses = &unrepaired.first_losses;
-            unrepaired.damage = name_damage(salvager, original, &started.outcome, losses)?;
+            unrepaired.damage = name_damage(salvager, store, &recovery.outcome, losses)?;
         }
-        let mut repairs = Vec::new();
-        let (mut unavoidable, prefers_restore) =
-            self.search_repairs(base, &mut damaged, &mut repairs)?;
-        if let Some(copy) = salvage::plan_repair_from_replicas(original, &request)? {
-            let mut remaining = Vec::new();
-            let copied = self.simulate_plan(&[copy], 0, &mut |loss| {
-                collect_if_damaged(&mut remaining, &loss)
-            })?;
-            unavoidable =
-                unavoidable.min(self.search_repairs(copied, &mut remaining, &mut repairs)?.0);
+
+        let mut candidates = Vec::new();
+        let local = self.search_repairs(base, &mut damaged, &mut candidates)?;
+        let mut unavoidable = local.unavoidable;
+        if let Some(with_replicas) = self.search_replica_repairs(&mut candidates)? {
+            unavoidable = unavoidable.min(with_replicas.unavoidable);
         }
-        for plan in repairs.iter_mut().chain([&mut unrepaired]) {
+        for plan in candidates.iter_mut().chain([&mut unrepaired]) {
             plan.expect.destroyed = unavoidable.min(plan.expect.permanently_lost().unwrap_or(0));
         }
-        let mut plans = rank_plans(unrepaired, repairs);
+
+        let mut plans = rank_plans(unrepaired, candidates);
         self.verify_best_plan(&mut plans, unavoidable)?;
-        if let Some(best) = plans.first().filter(|_| self.faster_plans)
+        if self.faster_plans
+            && let Some(best) = plans.first()
             && let Some(faster) = self.find_faster_plan(best)?
         {
             plans.insert(1, faster);
         }
+
         damaged.retain(|loss| !loss.refetched);
-        let files = self
-            .simulator
-            .broker
-            .files_to_restore(original, &request, &damaged);
-        let mut notes = plans.iter().flat_map(|plan| &plan.notes);
+        let files = broker.files_to_restore(store, &options, &damaged);
         let replicas_help =
-            !notes.any(|note| note.id == MUST_LEAD) && replicas_may_have_files(original, &files)?;
-        add_restore_from_backup_plan(&mut plans, files, replicas_help, prefers_restore);
+            !is_only_in_sync_replica(&plans) && replicas_may_have_files(store, &files)?;
+        add_restore_plan(&mut plans, files, replicas_help, local.prefers_restore);
         Ok(plans)
     }
 
+    /// Builds the plan without repairs from its startup, `recovery`, and tests it against a second
+    /// crash and the other broker versions. `visit` receives its losses.
+    fn evaluate_unrepaired(
+        &mut self,
+        recovery: &RecoveryResult,
+        visit: &mut dyn FnMut(Loss),
+    ) -> Result<SimulatedPlan, SimulationError> {
+        let simulator = &mut self.simulator;
+        let store = simulator.original;
+        let options = simulator.options.clone();
+        // To count all losses, this startup searches even the files that later simulations skip.
+        let mut skipped_later = if self.all_losses {
+            take(&mut simulator.skipped)
+        } else {
+            BTreeSet::new()
+        };
+        let mut unrepaired =
+            simulator.evaluate_startup(store, recovery, &options, &[], &mut |loss| {
+                // If a loss is in a file that the repair simulations would skip, make them search
+                // all files. Otherwise they would miss that loss, and every repair would seem to
+                // save the message.
+                if loss.fate.is_loss() && is_loss_in_files(&loss, store, &skipped_later) {
+                    skipped_later.clear();
+                }
+                visit(loss);
+            })?;
+        simulator.skipped.append(&mut skipped_later);
+
+        let plan = &mut unrepaired.plan;
+        if self.is_thorough || plan.expect.lost() != Some(0) {
+            plan.expect.lost_by_crash = simulator.simulate_second_crash(plan, recovery)?.lost;
+        }
+        self.try_other_versions(plan, recovery, 0)?;
+        Ok(unrepaired)
+    }
+
+    /// Like [`Self::search_repairs`], but first copies the damaged ranges from other nodes. Returns
+    /// `None` if there is nothing to copy.
+    fn search_replica_repairs(
+        &mut self,
+        candidates: &mut Vec<Plan>,
+    ) -> Result<Option<SearchSummary>, SimulationError> {
+        let simulator = &self.simulator;
+        let Some(repair) =
+            salvage::plan_repair_from_replicas(simulator.original, &simulator.options)?
+        else {
+            return Ok(None);
+        };
+        let mut damaged = Vec::new();
+        let base = self.simulate_plan(&[repair], 0, &mut |loss| {
+            collect_if_damaged(&mut damaged, &loss)
+        })?;
+        self.search_repairs(base, &mut damaged, candidates)
+            .map(Some)
+    }
+
     /// Extends `base` with the repairs that the broker needs in order to serve clients, and then
-    /// tries optional repairs. Each plan with repairs is added to `tried`. `damaged` is updated to
-    /// the losses that remain after the last required repair.
-    ///
-    /// Returns the number of lost messages that no repair can save, and whether a replica probably
-    /// has them.
+    /// tries optional repairs. Each plan with repairs is added to `candidates`. `damaged` is
+    /// updated to the losses that remain after the last required repair.
     pub(super) fn search_repairs(
         &mut self,
         mut base: SimulatedPlan,
         damaged: &mut Vec<Loss>,
-        tried: &mut Vec<Plan>,
-    ) -> Result<(u64, bool), SimulationError> {
-        let mut needed = base.plan.remedies.clone();
-        // Stop if the broker asks for the same repair a second time, because that repair has not
-        // helped.
-        while let Some(remedy) = base
-            .needs
-            .take()
-            .filter(|remedy| needed.len() < MAX_REQUIRED_REPAIRS && !needed.contains(remedy))
-        {
-            needed.push(remedy);
+        candidates: &mut Vec<Plan>,
+    ) -> Result<SearchSummary, SimulationError> {
+        let mut required = base.plan.remedies.clone();
+        while let Some(repair) = base.needs.take() {
+            // If the broker asks for the same repair a second time, that repair has not helped.
+            if required.len() >= MAX_REQUIRED_REPAIRS || required.contains(&repair) {
+                break;
+            }
+            required.push(repair);
             damaged.clear();
             base =
-                self.simulate_plan(&needed, 0, &mut |loss| collect_if_damaged(damaged, &loss))?;
+                self.simulate_plan(&required, 0, &mut |loss| collect_if_damaged(damaged, &loss))?;
         }
-        let mut unavoidable = 0;
-        if !base.is_optimal(0) {
-            unavoidable = self.try_combinations(&base, damaged, tried)?;
+        let unavoidable = if base.is_optimal(0) {
+            0
+        } else {
+            self.try_combinations(&base, damaged, candidates)?
+        };
+        if !required.is_empty() {
+            candidates.push(base.plan);
         }
-        if !needed.is_empty() {
-            tried.push(base.plan);
-        }
-        Ok((unavoidable, base.prefers_restore))
+        Ok(SearchSummary {
+            unavoidable,
+            prefers_restore: base.prefers_restore,
+        })
     }
 
-    /// Tries combinations of optional repairs on top of `base`. Returns the number of lost messages
-    /// that no repair can save.
+    /// Tries combinations of optional repairs on top of `base` until one is optimal, and adds each
+    /// plan to `candidates`. Returns the number of lost messages that no repair can save.
     fn try_combinations(
         &mut self,
-        simulated: &SimulatedPlan,
+        base: &SimulatedPlan,
         damaged: &[Loss],
-        tried: &mut Vec<Plan>,
+        candidates: &mut Vec<Plan>,
     ) -> Result<u64, SimulationError> {
-        let base = &simulated.plan;
-        let (edited, request) = self.simulator.apply_repairs(&base.remedies)?;
+        let required = &base.plan.remedies;
+        let (edited, options) = self.simulator.apply_repairs(required)?;
         let examined = without_files(&edited, &self.simulator.skipped);
-        let all_damage = [damaged, &simulated.unlisted_damage].concat();
-        let remedies = propose_repairs(
-            self.simulator.broker,
-            &edited,
-            &examined,
-            &request,
-            &all_damage,
-        )?;
-        let losses = base.expect.losses.unwrap_or_default();
-        let destroyed = damaged
+        let all_damage = [damaged, &base.unlisted_damage].concat();
+        let broker = self.simulator.broker;
+        let optional = propose_repairs(broker, &edited, &examined, &options, &all_damage)?;
+
+        let lost = base.plan.expect.lost().unwrap_or(0);
+        let destroyed: u64 = damaged
             .iter()
             .filter(|loss| !loss.refetched)
             .map(Loss::messages)
-            .sum::<u64>();
-        let restored = remedies.iter().map(|remedy| remedy.restores).sum();
-        let unavoidable = destroyed.min(losses.lost()).saturating_sub(restored);
-        if simulated.is_optimal(unavoidable) {
+            .sum();
+        let restorable = optional.iter().map(|repair| repair.restores).sum();
+        let unavoidable = destroyed.min(lost).saturating_sub(restorable);
+        if base.is_optimal(unavoidable) {
             return Ok(unavoidable);
         }
-        for some in subsets(&remedies).take(MAX_COMBINATIONS) {
-            let all: Vec<Repair> = base.remedies.iter().chain(some).cloned().collect();
-            let attempt = self.simulate_plan(&all, unavoidable, &mut drop)?;
-            let is_done = attempt.is_optimal(unavoidable);
-            tried.push(attempt.plan);
-            if is_done {
+
+        for combination in subsets(&optional).take(MAX_COMBINATIONS) {
+            let repairs: Vec<Repair> = required.iter().chain(combination).cloned().collect();
+            let attempt = self.simulate_plan(&repairs, unavoidable, &mut drop)?;
+            let is_optimal = attempt.is_optimal(unavoidable);
+            candidates.push(attempt.plan);
+            if is_optimal {
                 break;
             }
         }
@@ -335,37 +384,35 @@ impl PlanSearch<'_> {
     }
 
     /// Simulates the plan under the other possible broker versions, and records those under which
-    /// it loses more messages. This is done only for a plan that cannot otherwise be improved.
-    /// `started` is the plan's startup under the chosen version.
+    /// it loses more messages or does not start. This is done only for a plan that cannot otherwise
+    /// be improved. `recovery` is the plan's startup under the chosen version.
     fn try_other_versions(
         &mut self,
         plan: &mut Plan,
-        started: &RecoveryResult,
+        recovery: &RecoveryResult,
         unavoidable: u64,
     ) -> Result<(), SimulationError> {
         if self.other_versions.is_empty() || !has_no_avoidable_harm(plan, unavoidable) {
             return Ok(());
         }
-        let (edited, mut request) = self.simulator.apply_repairs(&plan.remedies)?;
+        let simulator = &mut self.simulator;
+        let (edited, mut options) = simulator.apply_repairs(&plan.remedies)?;
         for version in &self.other_versions {
-            request.release = Some(version.clone());
-            let known = self
-                .other_startups
-                .get(version)
-                .filter(|_| plan.is_unrepaired());
-            let other = match known {
-                Some(other) => other.clone(),
-                None => Rc::new(self.simulator.recover(&edited, &request)?),
+            options.release = Some(version.clone());
+            let other_recovery = match self.other_startups.get(version) {
+                Some(cached) if plan.is_unrepaired() => Rc::clone(cached),
+                _ => Rc::new(simulator.recover(&edited, &options)?),
             };
-            let lost = self.simulator.count_permanently_lost_messages(
-                &other,
-                &request,
-                (plan, started),
+            let lost = simulator.count_permanently_lost_messages(
+                &other_recovery,
+                &options,
+                plan,
+                recovery,
             )?;
             if lost.is_none_or(|lost| lost > unavoidable) {
-                let broker = &other.outcome.broker;
-                plan.elsewhere
-                    .push((format!("{} {}", broker.family, broker.release), lost));
+                let broker = &other_recovery.outcome.broker;
+                let name = format!("{} {}", broker.family, broker.release);
+                plan.elsewhere.push((name, lost));
             }
         }
         Ok(())
@@ -374,41 +421,48 @@ impl PlanSearch<'_> {
     /// Looks for a variant of `best` whose startup reads less of the log and is no worse in any
     /// other respect. Returns the variant that reads the least.
     fn find_faster_plan(&mut self, best: &Plan) -> Result<Option<Plan>, SimulationError> {
-        let (edited, request) = self.simulator.apply_repairs(&best.remedies)?;
+        let broker = self.simulator.broker;
+        let (edited, options) = self.simulator.apply_repairs(&best.remedies)?;
         let unavoidable = best.expect.permanently_lost().unwrap_or(0);
         let mut fastest: Option<Plan> = None;
-        for shortcut in self
-            .simulator
-            .broker
-            .repairs_that_shorten_startup(&edited, &request)?
-        {
+        for shortcut in broker.repairs_that_shorten_startup(&edited, &options)? {
             if best.steps().any(|step| edits_same_file(step, &shortcut)) {
                 continue;
             }
-            let remedies = [best.remedies.as_slice(), &[shortcut]].concat();
-            let (SimulatedPlan { mut plan, .. }, started) =
-                self.simulator.simulate_repairs(&remedies, &mut drop)?;
-            if plan.expect.bytes_read >= fastest.as_ref().unwrap_or(best).expect.bytes_read {
+            let repairs = [best.remedies.as_slice(), &[shortcut]].concat();
+            let (SimulatedPlan { mut plan, .. }, recovery) =
+                self.simulator.simulate_repairs(&repairs, &mut drop)?;
+            let fewest_bytes_read = fastest.as_ref().unwrap_or(best).expect.bytes_read;
+            if plan.expect.bytes_read >= fewest_bytes_read {
                 continue;
             }
-            let crash = self.simulator.simulate_second_crash(&plan, &started)?;
+
+            let crash = self.simulator.simulate_second_crash(&plan, &recovery)?;
             plan.expect.lost_by_crash = crash.lost;
             plan.expect.destroyed = best.expect.destroyed;
-            self.try_other_versions(&mut plan, &started, unavoidable)?;
-            if has_no_avoidable_harm(&plan, unavoidable) && dominates(&plan, best) {
-                let started = self.simulator.recover(&edited, &request)?;
-                if crash.truncated
-                    <= self
-                        .simulator
-                        .simulate_second_crash(best, &started)?
-                        .truncated
-                {
-                    fastest = Some(plan);
-                }
+            self.try_other_versions(&mut plan, &recovery, unavoidable)?;
+            if !has_no_avoidable_harm(&plan, unavoidable) || !dominates(&plan, best) {
+                continue;
+            }
+
+            // A plan does not record how much a second crash truncates, so simulate `best` again.
+            let best_recovery = self.simulator.recover(&edited, &options)?;
+            let best_crash = self.simulator.simulate_second_crash(best, &best_recovery)?;
+            if crash.truncated <= best_crash.truncated {
+                fastest = Some(plan);
             }
         }
         Ok(fastest)
     }
+}
+
+/// Returns true if a plan notes that this node is the only in-sync replica of a log that loses
+/// records.
+fn is_only_in_sync_replica(plans: &[Plan]) -> bool {
+    plans
+        .iter()
+        .flat_map(|plan| &plan.notes)
+        .any(|note| note.id == MUST_LEAD)
 }
 
 /// Returns false if other nodes were provided, and none of them has as much data in one of `files`
@@ -436,44 +490,46 @@ fn replicas_may_have_files(store: &Store, files: &BTreeSet<StorePath>) -> Result
 ///
 /// The restore plan comes first if it is the recommended one. Otherwise it comes second, as an
 /// alternative for operators who have such a copy. Unless `replicas_help`, it names only a backup.
-fn add_restore_from_backup_plan(
+fn add_restore_plan(
     plans: &mut Vec<Plan>,
-    mut files: BTreeSet<StorePath>,
+    files: BTreeSet<StorePath>,
     replicas_help: bool,
     prefers_restore: bool,
 ) {
     let Some(best) = plans.first() else {
         return;
     };
-    if best.is_served() && best.expect.permanently_lost() == Some(0) {
-        files.clear();
-    }
-    let missing = best
-        .prerequisite
-        .as_ref()
-        .filter(|first| first.action == AdvisedAction::Restore);
-    if files.is_empty() {
+    let loses_nothing = best.is_served() && best.expect.permanently_lost() == Some(0);
+    if loses_nothing || files.is_empty() {
         return;
     }
+
     // A plan that has copied a replica's data was simulated, and gets everything that restoring the
     // replica's files would.
-    let prefers_restore = prefers_restore && replicas_help && !best.copies_from_replica();
-    let is_advised = prefers_restore && missing.is_none() || !best.is_served();
-    let edits = files.into_iter().map(|path| Edit::Restore { path });
-    let (id, note) = match replicas_help {
-        true => ("restore", ids::PLAN_REPLICA_MAY_LAG),
-        false => (FROM_BACKUP, ids::PLAN_BACKUP_MAY_LAG),
+    let replica_has_more = prefers_restore && replicas_help && !best.copies_from_replica();
+    let already_advises_restore = best
+        .prerequisite
+        .as_ref()
+        .is_some_and(|prerequisite| prerequisite.action == AdvisedAction::Restore);
+    let is_recommended = !best.is_served() || (replica_has_more && !already_advises_restore);
+
+    let (repair_id, note_id) = if replicas_help {
+        ("restore", ids::PLAN_REPLICA_MAY_LAG)
+    } else {
+        (FROM_BACKUP, ids::PLAN_BACKUP_MAY_LAG)
     };
+    let edits = files.into_iter().map(|path| Edit::Restore { path });
     let restore = Plan {
-        remedies: vec![Repair::new(id, edits.collect())],
+        remedies: vec![Repair::new(repair_id, edits.collect())],
         expect: ExpectedPlanResult {
             starts: true,
             ..ExpectedPlanResult::default()
         },
-        notes: vec![Finding::new(note, Severity::Warning, None, facts! {})],
+        notes: vec![Finding::new(note_id, Severity::Warning, None, facts! {})],
         ..Plan::default()
     };
-    plans.insert(usize::from(!is_advised), restore);
+    let rank = if is_recommended { 0 } else { 1 };
+    plans.insert(rank, restore);
 }
 
 /// Returns true if `shortcut`, a repair that only speeds up the startup, edits the same file as

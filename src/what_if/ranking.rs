@@ -79,14 +79,18 @@ pub(super) fn dominates(plan: &Plan, other: &Plan) -> bool {
         .all(|(own, others)| own <= others)
 }
 
+/// Returns true if the broker starts under `plan`, and the plan is a safe improvement on starting
+/// without repairs.
+fn is_worth_offering(plan: &Plan, unrepaired: &Plan) -> bool {
+    let does_less_harm = ranking_key(plan) < ranking_key(unrepaired);
+    let restores_data = plan.copies_from_replica() || refetches_damage(plan, unrepaired);
+    let helps = does_less_harm || (restores_data && dominates(plan, unrepaired));
+    plan.expect.starts && helps && !causes_unacceptable_harm(plan, unrepaired)
+}
+
 /// Returns the plans worth offering, best first. `unrepaired` is always included, as the last one.
 pub(super) fn rank_plans(unrepaired: Plan, mut repairs: Vec<Plan>) -> Vec<Plan> {
-    repairs.retain(|plan| {
-        let helps = ranking_key(plan) < ranking_key(&unrepaired)
-            || (plan.copies_from_replica() || refetches_damage(plan, &unrepaired))
-                && dominates(plan, &unrepaired);
-        plan.expect.starts && helps && !causes_unacceptable_harm(plan, &unrepaired)
-    });
+    repairs.retain(|plan| is_worth_offering(plan, &unrepaired));
     // If two plans do equal harm, prefer the one that copies data from a replica's files. The
     // repaired node then has the data even if no other node is running. After that, prefer the
     // smallest repair.

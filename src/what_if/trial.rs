@@ -62,6 +62,15 @@ pub(super) struct CrashAfterStartupCost {
     pub lost: u64,
 }
 
+/// The losses and side effects of one startup. All are empty if the broker does not start.
+#[derive(Default)]
+struct StartupCost {
+    losses: Option<LossCount>,
+    /// See [`Plan::first_losses`].
+    first_losses: Vec<Loss>,
+    impact: StartupImpact,
+}
+
 impl PlanSimulator<'_> {
     /// Returns the store with the repairs applied, and the options with their settings.
     pub fn apply_repairs(
@@ -113,98 +122,122 @@ impl PlanSimulator<'_> {
     }
 
     /// Builds the plan, with its losses and side effects, from a startup that was simulated on the
-    /// repaired store `edited`.
+    /// repaired store `edited`. `visit` receives each loss.
     pub fn evaluate_startup(
         &mut self,
         edited: &Store,
-        started: &RecoveryResult,
+        recovery: &RecoveryResult,
         options: &RecoveryOptions,
-        remedies: &[Repair],
+        repairs: &[Repair],
         visit: &mut dyn FnMut(Loss),
     ) -> Result<SimulatedPlan, SimulationError> {
-        let outcome = &started.outcome;
-        let advisor = self.broker.impact_analyzer();
-        let examined = self.files_to_examine(started)?;
-        let (mut impact, mut losses) = (StartupImpact::default(), None);
-        let mut first_losses = Vec::new();
-        if outcome.end.is_loaded() {
-            let mut count = LossCount::from_torn_bytes(outcome);
-            let visit = &mut |loss: Loss| {
-                // If any file was skipped, do not count deletions by retention. Skipped files would
-                // wrongly look as if retention had deleted them.
-                if loss.fate.is_loss() || self.skipped.is_empty() {
-                    count.add(&loss);
-                    if remedies.is_empty() {
-                        loss.keep_if_best_example(&mut first_losses);
-                    }
-                    visit(loss);
-                }
-            };
-            let trial = SimulatedStartup {
-                found: self.original,
-                examined: &examined,
-                edited,
-                remedies,
-                started,
-                asked: options,
-                time_ms: self.time_ms,
-            };
-            match advisor {
-                Some(advisor) => impact = advisor.impact(&trial, visit, self.progress)?,
-                None => {
-                    impact.blocking = self.broker.for_each_lost_message(
-                        &examined,
-                        started,
-                        options,
-                        visit,
-                        self.progress,
-                    )?
-                }
-            }
-            losses = Some(LossCount {
-                blocking: impact.blocking,
-                ..count
-            });
-        }
-        let needs = self.broker.required_repair(edited, options, outcome);
-        let never_ready = (outcome.end.kind == EndKind::Hangs).then(|| NEVER_READY.to_owned());
-        let beside = outcome.end.beside.then(|| "beside".to_owned());
+        let outcome = &recovery.outcome;
+        let examined = self.files_to_examine(recovery)?;
+        let startup = SimulatedStartup {
+            found: self.original,
+            examined: &examined,
+            edited,
+            remedies: repairs,
+            started: recovery,
+            asked: options,
+            time_ms: self.time_ms,
+        };
+        let cost = self.measure_cost(&startup, visit)?;
+        let next_repair = self.broker.required_repair(edited, options, outcome);
+        let expect = self.expected_result(&startup, &cost);
+        let paths = match self.broker.impact_analyzer() {
+            Some(advisor) => advisor.path_settings(edited, options),
+            None => Vec::new(),
+        };
         let plan = Plan {
-            remedies: remedies.to_vec(),
-            expect: ExpectedPlanResult {
-                starts: outcome.end.is_loaded(),
-                losses,
-                rebuilt: outcome.counts.rebuilt(),
-                index_lost: outcome.counts.index_entries_lost,
-                bytes_read: advisor.map_or(outcome.ledger.read_bytes(), |advisor| {
-                    advisor.bytes_read(started)
-                }),
-                delivered_twice: losses.and(advisor).map(|_| impact.effects.redelivered),
-                effects: advisor.map(|_| impact.effects),
-                unexamined_bytes: total_log_bytes(outcome, self.original)
-                    .saturating_sub(total_log_bytes(outcome, &examined)),
-                ..ExpectedPlanResult::default()
-            },
-            lacks: never_ready
-                .or(beside)
-                .or(needs.as_ref().map(|remedy| remedy.id.clone())),
-            elsewhere: Vec::new(),
+            remedies: repairs.to_vec(),
+            expect,
+            lacks: remaining_problem(outcome, next_repair.as_ref()),
             log: first_distinct_log_warnings(outcome),
-            notes: impact.notes,
-            prerequisite: impact.prerequisite,
-            first_losses,
-            history: Vec::new(),
-            damage: Vec::new(),
-            basis: None,
-            retention: impact.retention,
-            paths: advisor.map_or_else(Vec::new, |advisor| advisor.path_settings(edited, options)),
+            notes: cost.impact.notes,
+            prerequisite: cost.impact.prerequisite,
+            first_losses: cost.first_losses,
+            retention: cost.impact.retention,
+            paths,
+            ..Plan::default()
         };
         Ok(SimulatedPlan {
             plan,
-            needs,
-            prefers_restore: impact.prefers_restore,
-            unlisted_damage: impact.unlisted_damage,
+            needs: next_repair,
+            prefers_restore: cost.impact.prefers_restore,
+            unlisted_damage: cost.impact.unlisted_damage,
         })
+    }
+
+    /// Finds the losses and side effects of a startup, and passes each loss to `visit`.
+    fn measure_cost(
+        &mut self,
+        startup: &SimulatedStartup<'_>,
+        visit: &mut dyn FnMut(Loss),
+    ) -> Result<StartupCost, SimulationError> {
+        let outcome = &startup.started.outcome;
+        if !outcome.end.is_loaded() {
+            return Ok(StartupCost::default());
+        }
+        let mut count = LossCount::from_torn_bytes(outcome);
+        let mut first_losses = Vec::new();
+        let mut record_loss = |loss: Loss| {
+            // If any file was skipped, do not count deletions by retention. Skipped files would
+            // wrongly look as if retention had deleted them.
+            if !loss.fate.is_loss() && !self.skipped.is_empty() {
+                return;
+            }
+            count.add(&loss);
+            if startup.remedies.is_empty() {
+                loss.keep_if_best_example(&mut first_losses);
+            }
+            visit(loss);
+        };
+        let impact = match self.broker.impact_analyzer() {
+            Some(advisor) => advisor.impact(startup, &mut record_loss, self.progress)?,
+            None => StartupImpact {
+                blocking: self.broker.for_each_lost_message(
+                    startup.examined,
+                    startup.started,
+                    startup.asked,
+                    &mut record_loss,
+                    self.progress,
+                )?,
+                ..StartupImpact::default()
+            },
+        };
+        count.blocking = impact.blocking;
+        Ok(StartupCost {
+            losses: Some(count),
+            first_losses,
+            impact,
+        })
+    }
+
+    /// Collects the figures of a startup. Side effects are known only for a broker with an advisor.
+    fn expected_result(
+        &self,
+        startup: &SimulatedStartup<'_>,
+        cost: &StartupCost,
+    ) -> ExpectedPlanResult {
+        let outcome = &startup.started.outcome;
+        let mut expected = ExpectedPlanResult {
+            starts: outcome.end.is_loaded(),
+            losses: cost.losses,
+            rebuilt: outcome.counts.rebuilt(),
+            index_lost: outcome.counts.index_entries_lost,
+            bytes_read: outcome.ledger.read_bytes(),
+            unexamined_bytes: total_log_bytes(outcome, self.original)
+                .saturating_sub(total_log_bytes(outcome, startup.examined)),
+            ..ExpectedPlanResult::default()
+        };
+        if let Some(advisor) = self.broker.impact_analyzer() {
+            let effects = cost.impact.effects;
+            expected.bytes_read = advisor.bytes_read(startup.started);
+            expected.delivered_twice = expected.starts.then_some(effects.redelivered);
+            expected.effects = Some(effects);
+        }
+        expected
     }
 
     /// Returns the input files to search for losses. A file is left out only if it is in `skipped`
@@ -226,69 +259,83 @@ impl PlanSimulator<'_> {
         }
     }
 
-    /// Counts the messages that a startup loses and that no replica sends again. Returns `None` if
-    /// the broker does not start. `known` is a plan with its own startup, whose count applies if
-    /// both serve the same messages.
+    /// Counts the messages that `recovery` loses and that no replica sends again. Returns `None` if
+    /// the broker does not start.
+    ///
+    /// If `recovery` serves the same messages as `known_recovery`, the startup under `known_plan`,
+    /// that plan's count is returned without searching the log again.
     pub fn count_permanently_lost_messages(
         &self,
-        started: &RecoveryResult,
+        recovery: &RecoveryResult,
         options: &RecoveryOptions,
-        (known, known_startup): (&Plan, &RecoveryResult),
+        known_plan: &Plan,
+        known_recovery: &RecoveryResult,
     ) -> Result<Option<u64>, ReadError> {
         // Whether a replica sends a message again can depend on the version.
-        let is_comparable = known
+        let refetches_nothing = known_plan
             .expect
             .losses
-            .is_some_and(|count| count.refetched == 0)
-            || known_startup.outcome.broker.release == started.outcome.broker.release;
-        if let Some(advisor) = self.broker.impact_analyzer().filter(|_| is_comparable)
-            && advisor.serve_the_same(known_startup, started)?
+            .is_some_and(|count| count.refetched == 0);
+        let is_same_version =
+            known_recovery.outcome.broker.release == recovery.outcome.broker.release;
+        if (refetches_nothing || is_same_version)
+            && let Some(advisor) = self.broker.impact_analyzer()
+            && advisor.serve_the_same(known_recovery, recovery)?
         {
-            return Ok(known.expect.permanently_lost());
+            return Ok(known_plan.expect.permanently_lost());
         }
-        let losses = brokers::losses(
-            &self.files_to_examine(started)?,
-            started,
-            options,
-            &mut drop,
-            &mut |_| {},
-        )?;
-        Ok(ExpectedPlanResult {
+        let examined = self.files_to_examine(recovery)?;
+        let losses = brokers::losses(&examined, recovery, options, &mut drop, &mut |_| {})?;
+        let result = ExpectedPlanResult {
             losses,
             ..ExpectedPlanResult::default()
-        }
-        .permanently_lost())
+        };
+        Ok(result.permanently_lost())
     }
 
-    /// Simulates a crash directly after `started`, the startup under `plan`, and returns what the
+    /// Simulates a crash directly after `recovery`, the startup under `plan`, and returns what the
     /// second recovery truncates and loses.
     pub fn simulate_second_crash(
         &mut self,
         plan: &Plan,
-        started: &RecoveryResult,
+        recovery: &RecoveryResult,
     ) -> Result<CrashAfterStartupCost, SimulationError> {
-        let running = started
-            .stages
-            .iter()
-            .rfind(|stage| stage.name != StageName::Shutdown);
         // The simulated files lack the metadata that the node fetches before it serves, so a second
         // startup on them would show nothing.
         let refetches_metadata = plan.notes.iter().any(|note| note.id == NEEDS_CONTROLLERS);
-        let Some(running) = running.filter(|_| plan.is_served() && !refetches_metadata) else {
+        if !plan.is_served() || refetches_metadata {
+            return Ok(CrashAfterStartupCost::default());
+        }
+        let mut stages = recovery.stages.iter();
+        let Some(last_running_stage) = stages.rfind(|stage| stage.name != StageName::Shutdown)
+        else {
             return Ok(CrashAfterStartupCost::default());
         };
-        let steps: Vec<Edit> = plan.steps().cloned().collect();
-        let options = options_with_setting_edits(&self.options, &steps);
-        let again = self.recover(&running.after.to_store(), &options)?;
-        let lost = self
-            .count_permanently_lost_messages(&again, &options, (plan, started))?
+
+        let edits: Vec<Edit> = plan.steps().cloned().collect();
+        let options = options_with_setting_edits(&self.options, &edits);
+        let second_recovery = self.recover(&last_running_stage.after.to_store(), &options)?;
+        let lost_in_total = self
+            .count_permanently_lost_messages(&second_recovery, &options, plan, recovery)?
             .unwrap_or(0);
-        let ledger = again.outcome.ledger;
+        let lost_before = plan.expect.permanently_lost().unwrap_or(0);
+        let ledger = second_recovery.outcome.ledger;
         let truncated = [ledger.cut_readable, ledger.cut_unreadable, ledger.unwritten];
         Ok(CrashAfterStartupCost {
             truncated: truncated.iter().map(|part| part.bytes).sum(),
-            lost: lost.saturating_sub(plan.expect.permanently_lost().unwrap_or(0)),
+            lost: lost_in_total.saturating_sub(lost_before),
         })
+    }
+}
+
+/// Returns the value of [`Plan::lacks`] for a startup after which the broker needs `next_repair`.
+fn remaining_problem(outcome: &Outcome, next_repair: Option<&Repair>) -> Option<String> {
+    if outcome.end.kind == EndKind::Hangs {
+        Some(NEVER_READY.to_owned())
+    } else if outcome.end.beside {
+        Some("beside".to_owned())
+    } else {
+        next_repair.map(|repair| repair.id.clone())
     }
 }
 

@@ -15,6 +15,12 @@ use crate::recovery::{Finding, Severity, ids};
 /// How often a plan is extended by the repairs that its result still needs.
 const MAX_EXTENSIONS: usize = 3;
 
+/// Returns true if the broker serves clients under `plan`, and loses no more user messages than
+/// under `other`.
+fn serves_no_fewer_messages(plan: &Plan, other: &Plan) -> bool {
+    plan.is_served() && plan.expect.user_lost() <= other.expect.user_lost()
+}
+
 impl PlanSearch<'_> {
     /// Extends the first of `plans` until its result needs no further repair. If that fails, or if
     /// the result loses more messages than the plan promises, the plan gets a note that says so. No
@@ -24,23 +30,23 @@ impl PlanSearch<'_> {
         plans: &mut [Plan],
         unavoidable: u64,
     ) -> Result<(), SimulationError> {
-        let Some(best) = plans
-            .first_mut()
-            .filter(|best| !best.is_unrepaired() && best.is_served())
-        else {
+        let Some(best) = plans.first_mut() else {
             return Ok(());
         };
+        if best.is_unrepaired() || !best.is_served() {
+            return Ok(());
+        }
         for _ in 0..=MAX_EXTENSIONS {
-            let next = self.best_plan_after(best)?;
-            if next.is_unrepaired() {
-                if next.is_served() && next.expect.user_lost() <= best.expect.user_lost() {
+            let follow_up = self.best_plan_after(best)?;
+            if follow_up.is_unrepaired() {
+                if serves_no_fewer_messages(&follow_up, best) {
                     return Ok(());
                 }
                 break;
             }
-            let repairs = [best.remedies.as_slice(), &next.remedies].concat();
+            let repairs = [best.remedies.as_slice(), &follow_up.remedies].concat();
             let mut extended = self.simulate_plan(&repairs, unavoidable, &mut drop)?.plan;
-            if !extended.is_served() || extended.expect.user_lost() > best.expect.user_lost() {
+            if !serves_no_fewer_messages(&extended, best) {
                 break;
             }
             extended.expect.destroyed = best.expect.destroyed;
@@ -54,10 +60,11 @@ impl PlanSearch<'_> {
     /// Returns the best plan for the store that `plan` produces.
     fn best_plan_after(&mut self, plan: &Plan) -> Result<Plan, SimulationError> {
         let (repaired, options) = self.simulator.apply_repairs(&plan.remedies)?;
-        let started = match self.last_startup.take() {
-            Some((repairs, started)) if repairs == plan.remedies => started,
+        let recovery = match self.last_startup.take() {
+            Some((repairs, recovery)) if repairs == plan.remedies => recovery,
             _ => self.simulator.recover(&repaired, &options)?,
         };
+        // This search treats the repaired store as its input, and only looks for further repairs.
         let mut search = PlanSearch {
             simulator: PlanSimulator {
                 original: &repaired,
@@ -76,14 +83,14 @@ impl PlanSearch<'_> {
             last_startup: None,
         };
         let mut damaged = Vec::new();
-        let mut repairs = Vec::new();
+        let mut candidates = Vec::new();
         let visit = &mut |loss| collect_if_damaged(&mut damaged, &loss);
         let base = search
             .simulator
-            .evaluate_startup(&repaired, &started, &options, &[], visit)?;
+            .evaluate_startup(&repaired, &recovery, &options, &[], visit)?;
         let unrepaired = base.plan.clone();
-        search.search_repairs(base, &mut damaged, &mut repairs)?;
-        let ranked = rank_plans(unrepaired, repairs);
+        search.search_repairs(base, &mut damaged, &mut candidates)?;
+        let ranked = rank_plans(unrepaired, candidates);
         Ok(ranked.into_iter().next().unwrap_or_default())
     }
 }
