@@ -27,6 +27,9 @@ use std::rc::Rc;
 /// The default of `max.partition.fetch.bytes`.
 const MAX_FETCH_BYTES: u64 = 1 << 20;
 
+/// The size limit of a fetch that returns only its first batch.
+const ONE_BATCH_FETCH_BYTES: u64 = 1;
+
 /// The offsets that a consumer receives from a partition, and those at which it gets stuck.
 #[derive(Default)]
 pub(crate) struct DeliveredOffsets {
@@ -102,13 +105,14 @@ pub(crate) struct LoadedBroker {
 }
 
 impl LoadedBroker {
-    /// Captures the state of `broker` after loading.
+    /// Captures the state of `broker` after loading. The caller sets `replaced_metadata`, which
+    /// only the cluster metadata knows.
     pub fn new(
         broker: &StartupContext<'_>,
         is_stray: impl Fn(&StorePath) -> bool,
         replicas: &NodeReplicationState,
     ) -> Self {
-        let served = broker.logs.iter().map(|log| ServedPartition {
+        let partitions = broker.logs.iter().map(|log| ServedPartition {
             dir: log.dir.clone(),
             name: log.name.clone(),
             segments: log.segments.clone(),
@@ -120,7 +124,7 @@ impl LoadedBroker {
             is_stray: is_stray(&log.dir),
         });
         Self {
-            partitions: served.collect(),
+            partitions: partitions.collect(),
             settings: broker.settings.clone(),
             policy: broker.policy,
             rules: broker.rules.with_all_rules_enabled(),
@@ -166,12 +170,25 @@ impl FetchedRange {
     }
 }
 
+/// A batch from which no record could be decoded.
+struct CorruptBatch {
+    path: StorePath,
+    position: u64,
+    /// The offset of the fetch that failed.
+    fetch_offset: i64,
+}
+
+impl CorruptBatch {
+    fn is_at(&self, path: &StorePath, position: u64) -> bool {
+        self.path == *path && self.position == position
+    }
+}
+
 struct SimulatedConsumer {
     position: i64,
     delivered: DeliveredOffsets,
-    /// The last batch from which no record could be decoded: its file, its position, and the fetch
-    /// offset that failed. This avoids decoding the batch again for each of its offsets.
-    empty: Option<(StorePath, u64, i64)>,
+    /// The last corrupt batch. Remembering it avoids decoding it again for each of its offsets.
+    last_corrupt: Option<CorruptBatch>,
     /// The verified batches of the current segment. They are reused from one fetch to the next.
     ahead: Option<(StorePath, Option<VerifiedBatches>)>,
     /// True once the consumer has met a compressed batch. From then on, the scan decompresses for
@@ -205,33 +222,27 @@ pub(crate) fn consume_partition(
     intact: &OffsetSet,
 ) -> Result<DeliveredOffsets, ReadError> {
     const MAX_EMPTY_FETCHES: u32 = 4096;
-    let mut consumer = SimulatedConsumer {
-        position: log.start,
-        delivered: DeliveredOffsets::default(),
-        empty: None,
-        ahead: None,
-        needs_decompression: false,
-    };
-    let mut empty_fetches = 0;
+    let mut consumer = SimulatedConsumer::starting_at(log.start);
+    let mut empty_fetches = 0u32;
     // Decreasing offsets can send the consumer back, so visited offsets are tracked to avoid a
     // loop.
     let mut visited = OffsetSet::default();
     while consumer.position < log.end && !visited.contains(consumer.position) {
-        let from = consumer.position;
-        visited.add(from, from);
+        let fetch_offset = consumer.position;
+        visited.add(fetch_offset, fetch_offset);
         if let Err(ConsumerError::Read(error)) = consumer.poll(broker, log, MAX_FETCH_BYTES) {
             return Err(error);
         }
         // After any progress the consumer fetches again, even if this fetch ended in an error.
-        if consumer.position != from {
+        if consumer.position != fetch_offset {
             empty_fetches = 0;
             continue;
         }
-        let last = consumer.last_blocked_offset(broker, log)?;
-        consumer.delivered.stops.add(from, last);
-        visited.add(from, last);
-        consumer.position = last.saturating_add(1);
-        empty_fetches = MAX_EMPTY_FETCHES.min(empty_fetches).saturating_add(1);
+        let last_blocked = consumer.last_blocked_offset(broker, log)?;
+        consumer.delivered.stops.add(fetch_offset, last_blocked);
+        visited.add(fetch_offset, last_blocked);
+        consumer.position = last_blocked.saturating_add(1);
+        empty_fetches = empty_fetches.saturating_add(1);
         if empty_fetches > MAX_EMPTY_FETCHES {
             match intact.first_at_or_after(consumer.position) {
                 Some(next) => consumer.position = next,
@@ -249,24 +260,19 @@ pub(crate) fn first_delivered_offset(
     log: &mut ServedPartition,
     offset: i64,
 ) -> Result<Option<i64>, ReadError> {
-    let mut consumer = SimulatedConsumer {
-        position: offset,
-        delivered: DeliveredOffsets::default(),
-        empty: None,
-        ahead: None,
-        needs_decompression: false,
-    };
+    let mut consumer = SimulatedConsumer::starting_at(offset);
     while consumer.position < log.end {
-        let from = consumer.position;
-        let polled = consumer.poll(broker, log, 1);
-        if let Err(ConsumerError::Read(error)) = polled {
+        let fetch_offset = consumer.position;
+        let poll_result = consumer.poll(broker, log, ONE_BATCH_FETCH_BYTES);
+        if let Err(ConsumerError::Read(error)) = poll_result {
             return Err(error);
         }
-        let first = consumer.delivered.offsets.first_at_or_after(from);
-        if let Some(first) = first.filter(|first| !consumer.delivered.markers.contains(*first)) {
+        if let Some(first) = consumer.delivered.offsets.first_at_or_after(fetch_offset)
+            && !consumer.delivered.markers.contains(first)
+        {
             return Ok(Some(first));
         }
-        if polled.is_err() || consumer.position <= from {
+        if poll_result.is_err() || consumer.position <= fetch_offset {
             return Ok(None);
         }
     }
@@ -282,7 +288,7 @@ fn with_batch_at_offset<T>(
     read: impl Fn(&mut BatchReader<'_>, &LocatedBatchHeader) -> StartupResult<T>,
 ) -> Result<Option<T>, ReadError> {
     let mut read_first_batch = || {
-        let Some(fetched) = fetch(broker, log, offset, 1)? else {
+        let Some(fetched) = fetch(broker, log, offset, ONE_BATCH_FETCH_BYTES)? else {
             return Ok(None);
         };
         let mut batches = fetched.first_batch_reader(&broker.policy);
@@ -329,13 +335,7 @@ pub(crate) fn last_stable_offset(
 /// Returns true if a consumer can get past the next batch. A batch that extends beyond its file is
 /// never sent, so it does not block.
 pub(crate) fn can_consume_next_batch(batches: &mut BatchReader<'_>) -> Result<bool, ReadError> {
-    let mut consumer = SimulatedConsumer {
-        position: i64::MIN,
-        delivered: DeliveredOffsets::default(),
-        empty: None,
-        ahead: None,
-        needs_decompression: false,
-    };
+    let mut consumer = SimulatedConsumer::starting_at(i64::MIN);
     let decoded = match batches.next() {
         Ok(Some(batch)) => consumer.consume_unless_known_corrupt(batches, &batch),
         Ok(None) => Ok(()),
@@ -377,6 +377,16 @@ pub(crate) fn fetch(
 }
 
 impl SimulatedConsumer {
+    fn starting_at(position: i64) -> Self {
+        Self {
+            position,
+            delivered: DeliveredOffsets::default(),
+            last_corrupt: None,
+            ahead: None,
+            needs_decompression: false,
+        }
+    }
+
     /// Returns the highest fetch offset for which the broker still sends the batch that blocks the
     /// consumer. A damaged header can claim billions of offsets, so this uses a binary search. That
     /// works because a higher offset never yields an earlier batch.
@@ -385,30 +395,34 @@ impl SimulatedConsumer {
         broker: &mut StartupContext<'_>,
         log: &mut ServedPartition,
     ) -> Result<i64, ReadError> {
-        let mut same = self.position;
-        let Some((path, position, _)) = &self.empty else {
-            return Ok(same);
+        let Some(corrupt) = &self.last_corrupt else {
+            return Ok(self.position);
         };
-        let mut last_if_sent = |offset| {
-            with_batch_at_offset(broker, log, offset, |batches, batch| {
-                let is_blocking_batch = (batches.path(), batch.position) == (path, *position);
-                Ok(is_blocking_batch.then_some(batch.last_offset(path)?))
+        let mut last_offset_if_blocked = |fetch_offset| {
+            with_batch_at_offset(broker, log, fetch_offset, |batches, batch| {
+                let last_offset = batch.last_offset(&corrupt.path)?;
+                Ok(corrupt
+                    .is_at(batches.path(), batch.position)
+                    .then_some(last_offset))
             })
+            .map(Option::flatten)
         };
-        let Some(last) = last_if_sent(same)?.flatten() else {
-            return Ok(same);
+        let Some(claimed_last_offset) = last_offset_if_blocked(self.position)? else {
+            return Ok(self.position);
         };
-        let mut other = last.saturating_add(1);
-        while same.saturating_add(1) < other {
-            let middle = same.midpoint(other);
-            match last_if_sent(middle)?.flatten() {
-                Some(_) => same = middle,
-                None => other = middle,
+        let mut blocked = self.position;
+        let mut unblocked = claimed_last_offset.saturating_add(1);
+        while blocked.saturating_add(1) < unblocked {
+            let middle = blocked.midpoint(unblocked);
+            match last_offset_if_blocked(middle)? {
+                Some(_) => blocked = middle,
+                None => unblocked = middle,
             }
         }
-        Ok(same)
+        Ok(blocked)
     }
 
+    /// Fetches up to `max_bytes` bytes at the consumer's offset, and consumes the batches in them.
     fn poll(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -419,34 +433,54 @@ impl SimulatedConsumer {
             return Ok(());
         };
         let mut batches = fetched.batches(&broker.policy);
+        let may_verify_ahead = max_bytes == MAX_FETCH_BYTES && !batches.is_legacy();
+        batches.ahead = self.take_verified_batches(&fetched, may_verify_ahead);
+        let start = batches.position();
+        let result = self.consume_batches(&mut batches);
+        // The next fetch reuses the verified batches even if this one has failed.
+        self.ahead = Some((fetched.path.clone(), batches.ahead.take()));
+        let last_batch = result?;
+        broker.report_bytes_read(batches.position().saturating_sub(start));
+        if let Some(last_batch) = last_batch {
+            self.position = last_batch.last_offset(&fetched.path)?.saturating_add(1);
+        }
+        Ok(())
+    }
+
+    /// Returns the verified batches of the previous fetch if they also serve this one. Otherwise
+    /// begins to verify the rest of the segment, if `may_verify_ahead` allows it.
+    fn take_verified_batches(
+        &mut self,
+        fetched: &FetchedRange,
+        may_verify_ahead: bool,
+    ) -> Option<VerifiedBatches> {
         let decompresses = self.needs_decompression;
-        let is_enough = |ahead: &VerifiedBatches| ahead.scanner.decompresses == decompresses;
-        batches.ahead = match self.ahead.take() {
-            Some((path, ahead)) if path == fetched.path && ahead.as_ref().is_none_or(is_enough) => {
+        let has_same_mode = |ahead: &VerifiedBatches| ahead.scanner.decompresses == decompresses;
+        match self.ahead.take() {
+            Some((path, ahead))
+                if path == fetched.path && ahead.as_ref().is_none_or(has_same_mode) =>
+            {
                 ahead
             }
-            _ if max_bytes == MAX_FETCH_BYTES && !batches.is_legacy() => {
+            _ if may_verify_ahead => {
                 let rest = fetched.start..fetched.file.size();
                 VerifiedBatches::for_range(&*fetched.file, rest, BatchScanner { decompresses })
             }
             _ => None,
-        };
-        let (from, mut last) = (batches.position(), None);
-        let mut decode_all = || -> Result<(), ConsumerError> {
-            while let Some(batch) = batches.next()? {
-                self.consume_unless_known_corrupt(&mut batches, &batch)?;
-                last = Some(batch);
-            }
-            Ok(())
-        };
-        let decoded = decode_all();
-        self.ahead = Some((fetched.path.clone(), batches.ahead.take()));
-        decoded?;
-        broker.report_bytes_read(batches.position().saturating_sub(from));
-        if let Some(last) = last {
-            self.position = last.last_offset(&fetched.path)?.saturating_add(1);
         }
-        Ok(())
+    }
+
+    /// Consumes all remaining batches, and returns the last one.
+    fn consume_batches(
+        &mut self,
+        batches: &mut BatchReader<'_>,
+    ) -> Result<Option<LocatedBatchHeader>, ConsumerError> {
+        let mut last_batch = None;
+        while let Some(batch) = batches.next()? {
+            self.consume_unless_known_corrupt(batches, &batch)?;
+            last_batch = Some(batch);
+        }
+        Ok(last_batch)
     }
 
     fn consume_unless_known_corrupt(
@@ -454,21 +488,27 @@ impl SimulatedConsumer {
         batches: &mut BatchReader<'_>,
         batch: &LocatedBatchHeader,
     ) -> Result<(), ConsumerError> {
-        let (path, from) = (batches.path(), self.position);
-        if let Some((known, position, offset)) = &self.empty
-            && (known, *position) == (path, batch.position)
-            && *offset <= from
+        let fetch_offset = self.position;
+        if let Some(corrupt) = &self.last_corrupt
+            && corrupt.is_at(batches.path(), batch.position)
+            && corrupt.fetch_offset <= fetch_offset
         {
             return Err(ConsumerError::Stuck);
         }
-        let path = path.clone();
-        let taken = self.consume_batch(batches, batch);
+        let result = self.consume_batch(batches, batch);
         // Remember only a failed v2 batch. Each legacy message has its own checksum, so messages
         // after a corrupt one can still be read.
-        if batch.is_v2() && matches!(taken, Err(ConsumerError::Stuck)) && self.position == from {
-            self.empty = Some((path, batch.position, from));
+        if batch.is_v2()
+            && matches!(result, Err(ConsumerError::Stuck))
+            && self.position == fetch_offset
+        {
+            self.last_corrupt = Some(CorruptBatch {
+                path: batches.path().clone(),
+                position: batch.position,
+                fetch_offset,
+            });
         }
-        taken
+        result
     }
 
     /// Consumes the records of a batch, up to the first invalid one.
@@ -482,49 +522,60 @@ impl SimulatedConsumer {
         }
         if !batch.is_v2() {
             for (offset, crc_valid) in batches.messages(batch)? {
-                self.consume_record(offset, crc_valid)?;
+                if !crc_valid && offset >= self.position {
+                    return Err(ConsumerError::Stuck);
+                }
+                self.consume_record(offset);
             }
             return Ok(());
         }
         if batches.is_known_to_have_every_offset(batch) {
-            let last = batch.last_offset(batches.path())?;
-            if batch.is_control() {
-                self.delivered.markers.add(batch.offset, last);
-            }
-            if last >= self.position {
-                self.delivered
-                    .offsets
-                    .add(batch.offset.max(self.position), last);
-                self.position = last.saturating_add(1);
-            }
-            return Ok(());
+            return self.consume_without_decoding(batches.path(), batch);
         }
         batches.ensure_valid(batch)?;
         self.needs_decompression |= is_compressed(&batch.header);
-        let read = batches.decode_records_until_error(batch)?;
+        let decoded = batches.decode_records_until_error(batch)?;
         // A real consumer decompresses this batch, but it exceeds storescope's limit, so the result
         // is unknown.
-        if let Some(fault @ RecordError::TooLarge) = read.fault {
+        if let Some(fault @ RecordError::TooLarge) = decoded.fault {
             return Err(exception_for_record_error(fault, batches.path(), batch.position).into());
         }
-        for record in &read.records {
-            self.consume_record(record.offset, true)?;
+        for record in &decoded.records {
+            self.consume_record(record.offset);
             if batch.is_control() {
                 self.delivered.markers.add(record.offset, record.offset);
             }
         }
-        read.fault.map_or(Ok(()), |_| Err(ConsumerError::Stuck))
+        match decoded.fault {
+            Some(_) => Err(ConsumerError::Stuck),
+            None => Ok(()),
+        }
     }
 
-    fn consume_record(&mut self, offset: i64, crc_valid: bool) -> Result<(), ConsumerError> {
-        if offset < self.position {
-            return Ok(());
+    /// Consumes a verified batch that has a record at each of its offsets.
+    fn consume_without_decoding(
+        &mut self,
+        path: &StorePath,
+        batch: &LocatedBatchHeader,
+    ) -> Result<(), ConsumerError> {
+        let last = batch.last_offset(path)?;
+        if batch.is_control() {
+            self.delivered.markers.add(batch.offset, last);
         }
-        if !crc_valid {
-            return Err(ConsumerError::Stuck);
+        if last >= self.position {
+            self.delivered
+                .offsets
+                .add(batch.offset.max(self.position), last);
+            self.position = last.saturating_add(1);
         }
-        self.delivered.offsets.add(offset, offset);
-        self.position = offset.saturating_add(1);
         Ok(())
+    }
+
+    /// Delivers a valid record, unless the consumer is already past it.
+    fn consume_record(&mut self, offset: i64) {
+        if offset >= self.position {
+            self.delivered.offsets.add(offset, offset);
+            self.position = offset.saturating_add(1);
+        }
     }
 }

@@ -7,7 +7,7 @@ use crate::kafka::contents::walk::decode_batch_records;
 use crate::kafka::format::layout::{self, PartitionDirName};
 use crate::kafka::format::transaction_record::{self, TransactionRecord, TransactionStatus};
 use crate::kafka::startup::batches::BatchReader;
-use crate::store::{ReadError, Store};
+use crate::store::{ReadError, Store, StorePath};
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
@@ -36,6 +36,11 @@ impl TransactionDecision {
         self.partitions
             .iter()
             .any(|(topic, partition)| (topic, *partition) == (&name.topic, name.partition))
+    }
+
+    /// Returns true if a record with this timestamp can belong to the transaction.
+    fn was_ongoing_at(&self, time_ms: i64) -> bool {
+        (self.started_ms.saturating_sub(CLOCK_SLACK_MS)..self.decided_ms).contains(&time_ms)
     }
 }
 
@@ -86,67 +91,65 @@ impl<'s> TransactionCoordinatorLog<'s> {
         time_ms: i64,
         previous_marker_ms: Option<i64>,
     ) -> Result<Option<&TransactionDecision>, ReadError> {
-        let all = self.transactions_of(producer)?.unwrap_or_default();
-        let here = || {
-            all.iter()
+        let transactions = self.transactions_of(producer)?.unwrap_or_default();
+        let in_partition = || {
+            transactions
+                .iter()
                 .filter(|decision| decision.includes_partition(partition))
         };
-        let by_time = here().find(|decision| decision.decided_ms >= time_ms);
-        let by_time = by_time.filter(|decision| {
-            decision.decided_ms > time_ms
-                && decision.started_ms.saturating_sub(CLOCK_SLACK_MS) <= time_ms
-        });
-        let marker_ms = previous_marker_ms
-            .filter(|marker_ms| here().any(|decision| decision.decided_ms <= *marker_ms));
-        let by_marker =
-            marker_ms.and_then(|marker_ms| here().find(|decision| decision.decided_ms > marker_ms));
+        let by_time = in_partition()
+            .find(|decision| decision.decided_ms >= time_ms)
+            .filter(|decision| decision.was_ongoing_at(time_ms));
+        let by_marker = match previous_marker_ms {
+            Some(marker_ms) if in_partition().any(|decision| decision.decided_ms <= marker_ms) => {
+                in_partition().find(|decision| decision.decided_ms > marker_ms)
+            }
+            _ => None,
+        };
         Ok(match (by_time, by_marker) {
-            (Some(one), Some(other)) => (one.commit == other.commit).then_some(one),
-            (one, other) => one.or(other),
+            (Some(by_time), Some(by_marker)) if by_time.commit != by_marker.commit => None,
+            _ => by_time.or(by_marker),
         })
     }
 }
 
+/// Returns the transactions of each producer, from the intact batches of `__transaction_state`.
 fn read_transaction_decisions(
     store: &Store,
 ) -> Result<BTreeMap<i64, Vec<TransactionDecision>>, ReadError> {
     let mut producers: BTreeMap<i64, Vec<TransactionDecision>> = BTreeMap::new();
     for (path, file) in store
         .files()
-        .filter(|(path, _)| path.as_str().starts_with(layout::TRANSACTIONS_TOPIC))
+        .filter(|(path, _)| is_coordinator_segment(path))
     {
-        let name = layout::parse_dir_name(path.parent().as_str(), &[]);
-        if name.is_none_or(|name| name.topic != layout::TRANSACTIONS_TOPIC)
-            || !path.name().ends_with(layout::LOG)
-        {
-            continue;
-        }
         let mut batches = BatchReader::new(&**file, path, 0, file.size());
-        let mut search = IntactBatchFinder::new(&**file, path);
-        let mut at = 0;
-        while at < file.size() {
-            let Some(found) = intact_batch_at(&mut batches, path, at)? else {
-                at = search.next_intact_position(at)?;
+        let mut finder = IntactBatchFinder::new(&**file, path);
+        let mut position = 0;
+        while position < file.size() {
+            let Some(intact) = intact_batch_at(&mut batches, path, position)? else {
+                position = finder.next_intact_position(position)?;
                 continue;
             };
-            at = found.batch.end();
-            for record in decode_batch_records(&mut batches, &found.batch)?.records {
-                if let Some(record) = record
-                    .value
-                    .as_deref()
-                    .and_then(transaction_record::decode_transaction_record)
-                {
-                    apply_transaction_state_record(
-                        producers.entry(record.producer).or_default(),
-                        record,
-                    );
-                }
+            position = intact.batch.end();
+            let records = decode_batch_records(&mut batches, &intact.batch)?.records;
+            let values = records.iter().filter_map(|record| record.value.as_deref());
+            for record in values.filter_map(transaction_record::decode_transaction_record) {
+                let decisions = producers.entry(record.producer).or_default();
+                apply_transaction_state_record(decisions, record);
             }
         }
     }
     Ok(producers)
 }
 
+fn is_coordinator_segment(path: &StorePath) -> bool {
+    path.as_str().starts_with(layout::TRANSACTIONS_TOPIC)
+        && path.name().ends_with(layout::LOG)
+        && layout::parse_dir_name(path.parent().as_str(), &[])
+            .is_some_and(|name| name.topic == layout::TRANSACTIONS_TOPIC)
+}
+
+/// Updates a producer's last transaction from `record`, or appends the one that `record` begins.
 fn apply_transaction_state_record(
     decisions: &mut Vec<TransactionDecision>,
     record: TransactionRecord,

@@ -18,49 +18,51 @@ const TEMP_SUFFIX: &str = ".tmp";
 /// The size of an empty producer snapshot: version, checksum and count.
 const MIN_SNAPSHOT_BYTES: u64 = 10;
 
+/// The usage from which a disk counts as full.
+const FULL_DISK_PERCENT: u64 = 99;
+
 /// Reports half-written files and, if there are any, the files that can be deleted. `log_starts`
 /// holds the checkpointed log start offsets.
 pub(crate) fn half_written_file_findings(
     store: &Store,
     log_starts: Option<&CheckpointOffsets>,
 ) -> Vec<Finding> {
-    let mut notes = FindingCollector::default();
-    // A leftover temporary file counts as half-written only if the disk is full, because any crash
-    // or folder rename can leave one.
-    let is_disk_full = store.disk().is_some_and(|disk| disk.percent() >= 99);
-    let is_half_written = |path: &StorePath, size: u64| {
-        path.as_str().ends_with(TEMP_SUFFIX) && is_disk_full
-            || path.as_str().ends_with(layout::SNAPSHOT) && size < MIN_SNAPSHOT_BYTES
-    };
-    let mut is_full = false;
+    let is_disk_full = store
+        .disk()
+        .is_some_and(|disk| disk.percent() >= FULL_DISK_PERCENT);
+    let mut collector = FindingCollector::default();
+    let mut has_half_written_file = false;
     for (path, file) in store.files() {
         let size = file.size();
-        if is_half_written(path, size) {
-            is_full = true;
+        if is_half_written(path, size, is_disk_full) {
+            has_half_written_file = true;
+            let location = Location::whole(path, size);
             let facts = facts! { path = path, bytes = size };
-            notes.add(
-                ids::K_HALF_WRITTEN,
-                Severity::Warning,
-                Location::whole(path, size),
-                facts,
-            );
+            collector.add(ids::K_HALF_WRITTEN, Severity::Warning, location, facts);
         }
     }
-    if is_full {
-        for deletable in deletable_files(store, log_starts) {
-            let place = Location::whole(&deletable.path, deletable.largest);
-            let facts = facts! { path = Fact::path(deletable.pattern), files = deletable.files, bytes = deletable.bytes };
-            notes.add(ids::K_MAY_GO, Severity::Info, place, facts);
+    if has_half_written_file {
+        for group in deletable_files(store, log_starts) {
+            let location = Location::whole(&group.path, group.largest);
+            let facts = facts! { path = Fact::path(group.pattern), files = group.files, bytes = group.bytes };
+            collector.add(ids::K_MAY_GO, Severity::Info, location, facts);
         }
     }
-    let mut findings = notes.finish();
-    for finding in findings
-        .iter_mut()
-        .filter(|finding| finding.id == ids::K_HALF_WRITTEN)
-    {
-        finding.hazard = Some(Hazard::default());
+    let mut findings = collector.finish();
+    for finding in &mut findings {
+        if finding.id == ids::K_HALF_WRITTEN {
+            finding.hazard = Some(Hazard::default());
+        }
     }
     findings
+}
+
+/// Returns true for a snapshot that is too short, or a temporary file on a full disk. On any other
+/// disk a temporary file proves nothing, because any crash or folder rename can leave one.
+fn is_half_written(path: &StorePath, size: u64, is_disk_full: bool) -> bool {
+    let is_temporary = path.as_str().ends_with(TEMP_SUFFIX);
+    let is_short_snapshot = path.as_str().ends_with(layout::SNAPSHOT) && size < MIN_SNAPSHOT_BYTES;
+    is_short_snapshot || (is_temporary && is_disk_full)
 }
 
 /// A folder, or a group of files that differ only in their extension, that can be deleted.
@@ -80,50 +82,13 @@ fn deletable_files(
     store: &Store,
     log_starts: Option<&CheckpointOffsets>,
 ) -> Vec<DeletableFileGroup> {
-    let mut segments: BTreeMap<StorePath, BTreeSet<i64>> = BTreeMap::new();
-    for (path, _) in store.files() {
-        if path.as_str().ends_with(layout::LOG)
-            && let Ok(base) = layout::offset_from_name(path.name())
-        {
-            segments.entry(path.parent()).or_default().insert(base);
-        }
-    }
-    let is_before_start = |path: &StorePath| {
-        let dir = path.parent();
-        let start = log_starts.and_then(|starts| starts.get(dir.as_str()));
-        let known = start.zip(segments.get(&dir));
-        known
-            .zip(layout::offset_from_name(path.name()).ok())
-            .is_some_and(|((start, bases), base)| {
-                let next = bases.range(base.saturating_add(1)..).next();
-                bases.contains(&base) && next.is_some_and(|next| next <= start)
-            })
-    };
-    let mut deletable: BTreeMap<String, DeletableFileGroup> = BTreeMap::new();
+    let expired = segments_before_log_start(store, log_starts);
+    let mut groups: BTreeMap<String, DeletableFileGroup> = BTreeMap::new();
     for (path, file) in store.files() {
-        let dir = path.parent();
-        let name = path.name();
-        let size = file.size();
-        let Some(partition) = layout::parse_dir_name(dir.as_str(), &DirSuffix::ALL) else {
+        let Some((pattern, path)) = deletion_target(path, &expired) else {
             continue;
         };
-        let was_deleted = name.ends_with(layout::DELETED) || name.ends_with(layout::CLEANED);
-        let is_folder = partition.mark == DirSuffix::Delete;
-        if !is_folder && !was_deleted && !is_before_start(path) {
-            continue;
-        }
-        let stem = name.split('.').next().unwrap_or_default();
-        let ending = if was_deleted {
-            name.rsplit_once('.').map_or("", |(_, ending)| ending)
-        } else {
-            ""
-        };
-        let (pattern, path) = match (is_folder, ending) {
-            (true, _) => (dir.to_string(), dir),
-            (false, "") => (format!("{dir}/{stem}.*"), path.clone()),
-            (false, ending) => (format!("{dir}/{stem}.*.{ending}"), path.clone()),
-        };
-        let group = deletable
+        let group = groups
             .entry(pattern.clone())
             .or_insert_with(|| DeletableFileGroup {
                 pattern,
@@ -132,11 +97,59 @@ fn deletable_files(
                 files: 0,
                 bytes: 0,
             });
+        let size = file.size();
         if size > group.largest {
-            (group.path, group.largest) = (path, size);
+            group.path = path;
+            group.largest = size;
         }
         group.files = group.files.saturating_add(1);
         group.bytes = group.bytes.saturating_add(size);
     }
-    deletable.into_values().collect()
+    groups.into_values().collect()
+}
+
+/// The base offsets of segments, by partition folder.
+type SegmentBases = BTreeMap<StorePath, BTreeSet<i64>>;
+
+/// Returns the segments that end before the log start offset of their partition.
+fn segments_before_log_start(
+    store: &Store,
+    log_starts: Option<&CheckpointOffsets>,
+) -> SegmentBases {
+    let mut segments = SegmentBases::new();
+    for (path, _) in store.files() {
+        let dir = path.parent();
+        if path.as_str().ends_with(layout::LOG)
+            && let Ok(base) = layout::offset_from_name(path.name())
+            && let Some(log_start) = log_starts.and_then(|starts| starts.get(dir.as_str()))
+            && base <= *log_start
+        {
+            segments.entry(dir).or_default().insert(base);
+        }
+    }
+    // The last of these segments contains the log start offset.
+    for bases in segments.values_mut() {
+        bases.pop_last();
+    }
+    segments
+}
+
+/// Returns the shell pattern that deletes a file, and the file or folder to report for it. Returns
+/// `None` if the file must be kept.
+fn deletion_target(path: &StorePath, expired: &SegmentBases) -> Option<(String, StorePath)> {
+    let dir = path.parent();
+    if layout::parse_dir_name(dir.as_str(), &DirSuffix::ALL)?.mark == DirSuffix::Delete {
+        return Some((dir.to_string(), dir));
+    }
+    let name = path.name();
+    let stem = name.split('.').next().unwrap_or_default();
+    if let Some(suffix) = [layout::DELETED, layout::CLEANED]
+        .into_iter()
+        .find(|suffix| name.ends_with(suffix))
+    {
+        return Some((format!("{dir}/{stem}.*{suffix}"), path.clone()));
+    }
+    let base = layout::offset_from_name(name).ok()?;
+    let is_expired = expired.get(&dir)?.contains(&base);
+    is_expired.then(|| (format!("{dir}/{stem}.*"), path.clone()))
 }

@@ -17,43 +17,39 @@ use crate::store::{ReadError, Store};
 /// The id of the finding about a hanging transaction.
 pub(crate) const FINDING: &str = ids::K_MARKER_LOST;
 
-/// Returns one finding for each hanging transaction. `ready` is the directory after startup.
+/// Returns one finding for each hanging transaction. `recovered` is the directory after startup.
 pub(crate) fn hanging_transaction_findings(
     original: &Store,
-    ready: &Store,
+    recovered: &Store,
     partitions: &[ServedPartition],
     fates: &[PartitionFate],
 ) -> Result<Vec<Finding>, ReadError> {
-    let (before, after) = (
-        TransactionCoordinatorLog::new(original),
-        TransactionCoordinatorLog::new(ready),
-    );
+    let log_before = TransactionCoordinatorLog::new(original);
+    let log_after = TransactionCoordinatorLog::new(recovered);
     let mut findings = Vec::new();
-    for log in partitions
-        .iter()
-        .filter(|log| !log.all_open.is_empty() && !log.is_stray)
-    {
-        let is_truncated = || {
-            fates
-                .iter()
-                .any(|fate| fate.name == log.dir.as_str() && fate.cut_bytes() > 0)
-        };
-        // A missing marker is conclusive only if this node has the only copy or has just truncated
-        // the log. A follower may simply not have fetched the marker yet.
-        let applies = match log.replication {
-            ReplicationRole::OnlyCopy => true,
-            ReplicationRole::Follower => false,
-            ReplicationRole::Source | ReplicationRole::Elected | ReplicationRole::Unknown => {
-                is_truncated()
-            }
-        };
-        for open in log.all_open.iter().filter(|_| applies) {
-            if is_transaction_hanging(open, log, &before, &after)? {
-                findings.push(hanging_transaction_finding(open, log));
+    for log in partitions {
+        if log.all_open.is_empty() || log.is_stray || !is_missing_marker_conclusive(log, fates) {
+            continue;
+        }
+        for transaction in &log.all_open {
+            if is_transaction_hanging(transaction, log, &log_before, &log_after)? {
+                findings.push(hanging_transaction_finding(transaction, log));
             }
         }
     }
     Ok(findings)
+}
+
+/// Returns true if this node has the only copy of the log or has just truncated it. A follower may
+/// simply not have fetched the marker yet.
+fn is_missing_marker_conclusive(log: &ServedPartition, fates: &[PartitionFate]) -> bool {
+    match log.replication {
+        ReplicationRole::OnlyCopy => true,
+        ReplicationRole::Follower => false,
+        ReplicationRole::Source | ReplicationRole::Elected | ReplicationRole::Unknown => fates
+            .iter()
+            .any(|fate| fate.name == log.dir.as_str() && fate.cut_bytes() > 0),
+    }
 }
 
 fn is_transaction_hanging(

@@ -8,10 +8,12 @@ use crate::kafka::format::layout;
 use crate::kafka::startup::StartupContext;
 use crate::kafka::startup::batches::{BatchReader, record_count};
 use crate::kafka::startup::load_log::PartitionLog;
+use crate::kafka::startup::segment::LogSegment;
 use crate::recovery::result::outcome::{Amount, Ledger};
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, StorePath};
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 /// Byte totals by recovery result, for the directory and for each partition folder.
 #[derive(Default)]
@@ -40,34 +42,35 @@ pub(crate) struct PartitionByteTotals {
     pub segments: u64,
 }
 
-/// Computes the byte totals after loading. `started` is false if startup failed.
+/// Computes the byte totals after loading. `has_started` is false if startup failed.
 pub(crate) fn compute_recovery_byte_totals(
     broker: &StartupContext<'_>,
-    started: bool,
+    has_started: bool,
 ) -> Result<RecoveryByteTotals, ReadError> {
-    let loaded = broker.loaded_logs();
-    let mut sums = RecoveryByteTotals::default();
+    let logs = broker.loaded_logs();
+    let mut totals = RecoveryByteTotals::default();
     for (path, file) in broker.store.files() {
-        let Some(axis) = broker.map.segment_start_position(path) else {
+        let Some(segment_start) = broker.map.segment_start_position(path) else {
             continue;
         };
         let dir = path.parent();
-        let log = loaded.get(&dir).copied();
-        let part = sums
+        let log = logs.get(&dir).copied();
+        let partition = totals
             .of_folder
             .entry(dir)
             .or_insert(PartitionByteTotals::NONE);
-        if let Some((from, to)) = part.add_segment(broker, path, &**file, log, started)? {
-            let offset = |at: u64| axis.saturating_add(long_of(at));
-            sums.dirty.push((offset(from), offset(to)));
+        if let Some(truncated) = partition.add_segment(broker, path, &**file, log, has_started)? {
+            let start = segment_start.saturating_add(long_of(truncated.start));
+            let end = segment_start.saturating_add(long_of(truncated.end));
+            totals.dirty.push((start, end));
         }
     }
-    let mut all = PartitionByteTotals::NONE;
-    for part in sums.of_folder.values() {
-        all.merge(part);
+    let mut directory = PartitionByteTotals::NONE;
+    for partition in totals.of_folder.values() {
+        directory.merge(partition);
     }
-    sums.ledger = all.to_ledger();
-    Ok(sums)
+    totals.ledger = directory.to_ledger();
+    Ok(totals)
 }
 
 /// Adds two pairs of byte and message counts. The total message count is unknown if either input's
@@ -112,48 +115,40 @@ impl PartitionByteTotals {
         path: &StorePath,
         file: &dyn ReadAt,
         log: Option<&PartitionLog>,
-        started: bool,
-    ) -> Result<Option<(u64, u64)>, ReadError> {
+        has_started: bool,
+    ) -> Result<Option<Range<u64>>, ReadError> {
         let size = file.size();
         self.total = self.total.saturating_add(size);
         self.segments = self.segments.saturating_add(1);
-        let base = layout::offset_from_name(path.name()).ok();
-        let segment = log
-            .zip(base)
-            .and_then(|(log, base)| log.segments.get(&base))
-            .filter(|segment| segment.path() == *path);
-        let left = match segment {
-            Some(segment) => segment.size.min(size),
-            None if log.is_some() && broker.disk.find(path).is_none() => 0,
-            None => size,
-        };
-        if !started && log.is_none() {
+        if !has_started && log.is_none() {
             self.unread = self.unread.saturating_add(size);
             return Ok(None);
         }
-        let was_validated = base.is_some_and(|base| {
-            broker
-                .observations
-                .was_segment_validated(&path.parent(), base)
-        });
-        if was_validated && let Some(segment) = segment {
-            let messages = match segment.record_count_before(left) {
-                Some(known) => known,
-                None => count_records(file, path, left)?,
+        let segment = log.and_then(|log| loaded_segment(log, path));
+        let kept_bytes = match segment {
+            Some(segment) => segment.size.min(size),
+            // Loading has deleted the segment.
+            None if log.is_some() && broker.disk.find(path).is_none() => 0,
+            None => size,
+        };
+        if let Some(segment) = segment
+            && was_validated(broker, path)
+        {
+            let messages = match segment.record_count_before(kept_bytes) {
+                Some(count) => count,
+                None => count_records(file, path, kept_bytes)?,
+            };
+            let kept = Amount {
+                bytes: kept_bytes,
+                messages,
             };
             self.walked = self.walked.saturating_add(size);
-            self.kept = add_amounts(
-                self.kept,
-                Amount {
-                    bytes: left,
-                    messages,
-                },
-            );
+            self.kept = add_amounts(self.kept, kept);
         } else {
-            self.unread = self.unread.saturating_add(left);
+            self.unread = self.unread.saturating_add(kept_bytes);
         }
-        let end = self.classify_truncated_bytes(file, path, left)?;
-        Ok((left < end).then_some((left, end)))
+        let data_end = self.classify_truncated_bytes(file, path, kept_bytes)?;
+        Ok((kept_bytes < data_end).then_some(kept_bytes..data_end))
     }
 
     fn merge(&mut self, other: &Self) {
@@ -189,6 +184,22 @@ impl PartitionByteTotals {
         debug_assert!(ledger.is_balanced(), "{ledger:?}");
         ledger
     }
+}
+
+/// Returns the segment of `log` that is stored in the file `path`.
+fn loaded_segment<'l>(log: &'l PartitionLog, path: &StorePath) -> Option<&'l LogSegment> {
+    let base = layout::offset_from_name(path.name()).ok()?;
+    let segment = log.segments.get(&base)?;
+    (segment.path() == *path).then_some(segment)
+}
+
+/// Returns true if recovery has validated the segment file `path`.
+fn was_validated(broker: &StartupContext<'_>, path: &StorePath) -> bool {
+    layout::offset_from_name(path.name()).is_ok_and(|base| {
+        broker
+            .observations
+            .was_segment_validated(&path.parent(), base)
+    })
 }
 
 /// Counts the records in the batches before position `to`. Returns `None` if that would need
@@ -230,23 +241,26 @@ impl PartitionByteTotals {
             end => end,
         };
         self.unwritten = self.unwritten.saturating_add(num::distance(end, size));
-        let mut at = from;
-        let mut search = IntactBatchFinder::new(file, path).with_workers(from..end);
-        while at < end {
-            match search.intact_batch_at(at)? {
+        let mut position = from;
+        let mut finder = IntactBatchFinder::new(file, path).with_workers(from..end);
+        while position < end {
+            match finder.intact_batch_at(position)? {
                 Some(batch) => {
-                    let read = batch.size.min(num::distance(at, end));
+                    let readable_bytes = batch.size.min(num::distance(position, end));
                     let records = record_count(&batch).unwrap_or(1);
-                    self.readable = add_amounts(self.readable, Amount::new(read, records));
-                    let last = batch.last_offset(path).ok();
-                    let next_offset = last.map(|last| last.saturating_add(1));
+                    self.readable =
+                        add_amounts(self.readable, Amount::new(readable_bytes, records));
+                    let last_offset = batch.last_offset(path).ok();
+                    let next_offset = last_offset.map(|last_offset| last_offset.saturating_add(1));
                     self.readable_end = self.readable_end.max(next_offset);
-                    at = batch.end();
+                    position = batch.end();
                 }
                 None => {
-                    let next = search.next_candidate(at.saturating_add(1), end)?;
-                    self.unreadable = self.unreadable.saturating_add(num::distance(at, next));
-                    at = next;
+                    let next = finder.next_candidate(position.saturating_add(1), end)?;
+                    self.unreadable = self
+                        .unreadable
+                        .saturating_add(num::distance(position, next));
+                    position = next;
                 }
             }
         }

@@ -14,7 +14,9 @@ use super::offset_evidence::{
     OffsetEvidence, ScannedOffsets, scan_known_offsets, scan_offsets,
 };
 use super::offset_set::OffsetSet;
-use super::transactions::{TransactionHistory, TransactionOutcome, read_aborted_transactions};
+use super::transactions::{
+    TransactionHistory, TransactionOutcome, TransactionSpan, read_aborted_transactions,
+};
 use crate::broker::RecoveryResult;
 use crate::facts;
 use crate::kafka::format::batch::MARKER_BYTES;
@@ -97,135 +99,138 @@ impl ConsumerVisibleProblems {
     fn count_changed_transaction_outcomes(
         &mut self,
         history: &TransactionHistory,
-        served: &ServedPartition,
-        indexed: &[AbortedTxn],
+        partition: &ServedPartition,
+        index: &[AbortedTxn],
     ) {
-        const MAX_NOTES: usize = 10;
-        let mut aborted: BTreeMap<i64, OffsetSet> = BTreeMap::new();
-        for txn in indexed {
-            aborted
-                .entry(txn.producer_id)
-                .or_default()
-                .add(txn.first_offset, txn.last_offset);
+        const MAX_FINDINGS: usize = 10;
+        let mut aborted_by_producer: BTreeMap<i64, OffsetSet> = BTreeMap::new();
+        for txn in index {
+            let offsets = aborted_by_producer.entry(txn.producer_id).or_default();
+            offsets.add(txn.first_offset, txn.last_offset);
         }
-        let stable = served.start
-            ..served
-                .oldest_open_transaction()
-                .map_or(served.end, |open| open.first_offset);
-        for span in history.spans().filter(|span| stable.contains(&span.last)) {
-            let is_hidden = aborted
+        let last_stable_offset = partition
+            .oldest_open_transaction()
+            .map_or(partition.end, |open| open.first_offset);
+        let stable_offsets = partition.start..last_stable_offset;
+        for span in history
+            .spans()
+            .filter(|span| stable_offsets.contains(&span.last))
+        {
+            let is_hidden = aborted_by_producer
                 .get(&span.producer)
                 .is_some_and(|offsets| offsets.contains(span.last));
-            let count = match (span.outcome, is_hidden) {
-                (TransactionOutcome::Aborted, false) => &mut self.aborted_delivered,
-                (TransactionOutcome::Committed | TransactionOutcome::Unknown, true) => {
+            let counter = match span.outcome {
+                TransactionOutcome::Aborted if !is_hidden => &mut self.aborted_delivered,
+                TransactionOutcome::Committed | TransactionOutcome::Unknown if is_hidden => {
                     &mut self.committed_hidden
                 }
                 _ => continue,
             };
-            *count = count.saturating_add(span.records);
+            *counter = counter.saturating_add(span.records);
             self.transactions_changed = self.transactions_changed.saturating_add(1);
-            if is_hidden && self.notes.len() < MAX_NOTES {
-                let [first, last, producer] = [span.first, span.last, span.producer]
-                    .map(|number| Fact::word(number.to_string()));
-                let facts = facts! { path = &served.dir, records = span.records, first = first, last = last, producer = producer };
-                self.notes.push(Finding::new(
-                    ids::PLAN_HIDES_TRANSACTION,
-                    Severity::Warning,
-                    None,
-                    facts,
-                ));
+            if is_hidden && self.notes.len() < MAX_FINDINGS {
+                self.notes
+                    .push(hidden_transaction_finding(&partition.dir, span));
             }
         }
     }
+}
+
+fn hidden_transaction_finding(dir: &StorePath, span: &TransactionSpan) -> Finding {
+    let facts = facts! {
+        path = dir,
+        records = span.records,
+        first = Fact::word(span.first.to_string()),
+        last = Fact::word(span.last.to_string()),
+        producer = Fact::word(span.producer.to_string()),
+    };
+    Finding::new(ids::PLAN_HIDES_TRANSACTION, Severity::Warning, None, facts)
 }
 
 /// Passes every lost record to `visit`, using the `committed` offsets as further evidence of what
 /// existed. Unlike [`losses`], this also returns the transactions whose outcome changes.
 pub(crate) fn scan_losses_as_consumer(
     original: &Store,
-    started: &RecoveryResult,
+    recovery: &RecoveryResult,
     committed: &CommittedOffsetRanges,
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<ConsumerVisibleProblems, ReadError> {
-    let mut defects = ConsumerVisibleProblems::default();
-    let loaded = started.memory.downcast_ref::<LoadedBroker>();
-    let (Some(stage), Some(loaded), true) = (
-        started.stages.first(),
-        loaded,
-        started.outcome.end.gets_ready(),
-    ) else {
-        return Ok(defects);
+    if !recovery.outcome.end.gets_ready() {
+        return Ok(ConsumerVisibleProblems::default());
+    }
+    let loaded = recovery.memory.downcast_ref::<LoadedBroker>();
+    let (Some(loaded), Some(stage)) = (loaded, recovery.stages.first()) else {
+        return Ok(ConsumerVisibleProblems::default());
     };
-    let ready = stage.after.to_store();
-    let coordinator = TransactionCoordinatorLog::new(original);
-    let mut broker = loaded.context_for_reading(original, &stage.after, progress);
-    let ends = CheckpointedEnds::read(original, &loaded.policy)?;
+    let mut scan = LossScan {
+        recovered: stage.after.to_store(),
+        coordinator: TransactionCoordinatorLog::new(original),
+        broker: loaded.context_for_reading(original, &stage.after, progress),
+        ends: CheckpointedEnds::read(original, &loaded.policy)?,
+        committed,
+        problems: ConsumerVisibleProblems::default(),
+    };
     // The progress total doubles because the log is read twice: once to find the offsets that
     // existed, and once as a consumer.
-    broker.read.of = broker.read.of.saturating_mul(2);
-    // Consumers never read `-future`, `-delete` or `-stray` folders.
-    let read = loaded.partitions.iter();
-    for served in read.filter(|served| served.name.mark == DirSuffix::None) {
-        let mut served = served.clone();
-        let originals = input_segments(original, loaded.policy.read_mode, &served.dir)?;
-        // Begin at the first segment in `original`, because the caller leaves out the earlier,
-        // unaffected segments of a large log.
-        match originals.first() {
-            Some(first) if served.segments.contains_key(&first.base) => {
-                served.start = served.start.max(first.base);
-            }
-            Some(_) => {}
-            None if served.start < served.end => served.start = served.end,
-            // Without any segment, nothing shows which records retention had already deleted.
-            None => continue,
+    scan.broker.read.of = scan.broker.read.of.saturating_mul(2);
+    for partition in &loaded.partitions {
+        // Consumers never read `-future`, `-delete` or `-stray` folders.
+        if partition.name.mark == DirSuffix::None {
+            scan.scan_partition(partition.clone(), visit)?;
         }
+    }
+    Ok(scan.problems)
+}
+
+/// The state of a search for lost records in all partitions.
+struct LossScan<'s> {
+    /// The directory after startup.
+    recovered: Store,
+    coordinator: TransactionCoordinatorLog<'s>,
+    broker: StartupContext<'s>,
+    ends: CheckpointedEnds,
+    committed: &'s CommittedOffsetRanges,
+    problems: ConsumerVisibleProblems,
+}
+
+impl LossScan<'_> {
+    /// Passes the lost records of one partition to `visit`, and records its other problems.
+    fn scan_partition(
+        &mut self,
+        mut served: ServedPartition,
+        visit: &mut dyn FnMut(Loss),
+    ) -> Result<(), ReadError> {
+        let store = self.broker.store;
+        let read_mode = self.broker.policy.read_mode;
+        let originals = input_segments(store, read_mode, &served.dir)?;
+        let Some(start) = first_offset_to_scan(&served, &originals) else {
+            return Ok(());
+        };
+        served.start = start;
+        let report_progress = &mut |bytes| self.broker.report_bytes_read(bytes);
         let ScannedOffsets { runs, uncounted } =
-            scan_offsets(&originals, loaded.policy.read_mode, &mut |bytes| {
-                broker.report_bytes_read(bytes)
-            })?;
-        let mut known = OffsetSet::default();
-        for run in runs
-            .iter()
-            .filter(|run| matches!(run.first.by, OffsetEvidence::Batch(..)))
-        {
-            known.add(run.first.first, run.last);
-        }
+            scan_offsets(&originals, read_mode, report_progress)?;
         let history = TransactionHistory::read(
-            original,
+            store,
             &served.name,
             &originals,
             &runs,
-            loaded.policy.read_mode,
-            &coordinator,
+            read_mode,
+            &self.coordinator,
         )?;
-        let delivered = if served.is_stray {
-            DeliveredOffsets::default()
-        } else {
-            consume_partition(&mut broker, &mut served, &known)?
-        };
-        if !delivered.stops.is_empty() {
-            defects.stopping.insert(served.dir.clone());
-        }
-        if !served.is_stray && history.spans().next().is_some() {
-            defects.count_changed_transaction_outcomes(
-                &history,
-                &served,
-                &read_aborted_transactions(&ready, &served.dir)?,
-            );
-        }
+        let delivered = self.consume(&mut served, &runs, &history)?;
         let mut collector = LossCollector {
             originals: &originals,
-            broker: &broker,
-            committed: committed.get(served.dir.as_str()),
+            broker: &self.broker,
+            committed: self.committed.get(served.dir.as_str()),
             served,
             history,
             done: delivered.offsets,
             markers: delivered.markers,
             stops: delivered.stops,
-            uncounted: &mut defects.uncounted,
-            kept_by_followers: &mut defects.kept_by_followers,
+            uncounted: &mut self.problems.uncounted,
+            kept_by_followers: &mut self.problems.kept_by_followers,
             decoded_bytes: BTreeMap::new(),
             visit,
         };
@@ -233,9 +238,53 @@ pub(crate) fn scan_losses_as_consumer(
             collector.report_uncounted(range);
         }
         collector.report_all_undelivered_records(&runs)?;
-        collector.report_missing_end(highest_offset(&runs), &ends);
+        collector.report_missing_end(highest_offset(&runs), &self.ends);
+        Ok(())
     }
-    Ok(defects)
+
+    /// Reads a partition as a consumer does, and records whether it gets stuck or sees a
+    /// transaction with the wrong outcome. A stray partition delivers nothing.
+    fn consume(
+        &mut self,
+        served: &mut ServedPartition,
+        runs: &[ConsecutiveBatches],
+        history: &TransactionHistory,
+    ) -> Result<DeliveredOffsets, ReadError> {
+        if served.is_stray {
+            return Ok(DeliveredOffsets::default());
+        }
+        let mut intact = OffsetSet::default();
+        for run in runs {
+            if matches!(run.first.by, OffsetEvidence::Batch(..)) {
+                intact.add(run.first.first, run.last);
+            }
+        }
+        let delivered = consume_partition(&mut self.broker, served, &intact)?;
+        if !delivered.stops.is_empty() {
+            self.problems.stopping.insert(served.dir.clone());
+        }
+        if history.spans().next().is_some() {
+            let index = read_aborted_transactions(&self.recovered, &served.dir)?;
+            self.problems
+                .count_changed_transaction_outcomes(history, served, &index);
+        }
+        Ok(delivered)
+    }
+}
+
+/// Returns the offset from which a partition is searched for losses. The search begins at the first
+/// segment of the input, because the caller leaves out the earlier, unaffected segments of a large
+/// log.
+fn first_offset_to_scan(served: &ServedPartition, originals: &[InputSegment]) -> Option<i64> {
+    match originals.first() {
+        Some(first) if served.segments.contains_key(&first.base) => {
+            Some(served.start.max(first.base))
+        }
+        Some(_) => Some(served.start),
+        None if served.start < served.end => Some(served.end),
+        // Without any segment, nothing shows which records retention had already deleted.
+        None => None,
+    }
 }
 
 /// Returns the segments of a partition in the input. A `.swap` segment from an interrupted
@@ -245,25 +294,25 @@ pub(crate) fn input_segments(
     read_mode: SegmentReadMode,
     dir: &StorePath,
 ) -> Result<Vec<InputSegment>, ReadError> {
-    let swap = format!("{}{}", layout::LOG, layout::SWAP);
+    let swap_suffix = format!("{}{}", layout::LOG, layout::SWAP);
     let mut segments = Vec::new();
-    let mut swapped = Vec::new();
+    let mut swap_segments = Vec::new();
     for entry in store.list(dir).unwrap_or_default() {
-        let kind = match &entry.name {
+        let destination = match &entry.name {
             name if name.ends_with(layout::LOG) => &mut segments,
-            name if name.ends_with(&swap) => &mut swapped,
+            name if name.ends_with(&swap_suffix) => &mut swap_segments,
             _ => continue,
         };
         let path = dir.join(&entry.name);
         if let (Ok(base), Some(file)) = (layout::offset_from_name(&entry.name), store.get(&path)) {
             let file = file.clone();
-            kind.push(InputSegment { base, path, file });
+            destination.push(InputSegment { base, path, file });
         }
     }
-    for segment in swapped {
-        let runs = scan_known_offsets(std::slice::from_ref(&segment), read_mode, &mut drop)?;
-        let last = highest_offset(&runs).unwrap_or(segment.base);
-        segments.retain(|old| !(segment.base..=last).contains(&old.base));
+    for segment in swap_segments {
+        let runs = scan_known_offsets(std::slice::from_ref(&segment), read_mode, &mut |_| {})?;
+        let last_offset = highest_offset(&runs).unwrap_or(segment.base);
+        segments.retain(|old| !(segment.base..=last_offset).contains(&old.base));
         segments.push(segment);
     }
     segments.sort_by_key(|segment| segment.base);
@@ -295,27 +344,27 @@ struct LossCollector<'a, 's> {
 }
 
 impl LossCollector<'_, '_> {
+    /// Reports the records in `runs` that a consumer does not receive.
     fn report_all_undelivered_records(
         &mut self,
         runs: &[ConsecutiveBatches],
     ) -> Result<(), ReadError> {
-        let end = highest_offset(runs).map_or(0, |last| last.saturating_add(1));
+        let data_end = highest_offset(runs).map_or(0, |last| last.saturating_add(1));
         // Ignore a log start offset that is past all data. It is an error and not a deliberate
         // deletion, so the records count as lost.
-        let start = Some(self.served.start).filter(|start| *start <= end);
-        let from =
-            |range: &KnownOffsetRange| start.map_or(range.first, |start| range.first.max(start));
+        let log_start = if self.served.start <= data_end {
+            self.served.start
+        } else {
+            i64::MIN
+        };
         for run in runs {
-            if self
-                .done
-                .missing_ranges(from(&run.first), run.last)
-                .is_empty()
-            {
+            let first = run.first.first.max(log_start);
+            if self.done.missing_ranges(first, run.last).is_empty() {
                 continue;
             }
             for range in run.ranges(self.originals, self.broker.policy.read_mode) {
                 let range = range?;
-                self.report_undelivered(&range, from(&range))?;
+                self.report_undelivered(&range, range.first.max(log_start))?;
             }
         }
         Ok(())
@@ -327,7 +376,7 @@ impl LossCollector<'_, '_> {
         let DestroyedRange { place, first, last } = range;
         let delivered = self.done.first_at_or_after(first);
         let is_restored = delivered.is_some_and(|at| at <= last && !self.markers.contains(at));
-        let is_marker = place.length == MARKER_BYTES && self.history.spans().next().is_some();
+        let is_marker = self.may_be_marker(&place);
         let is_in_file = place.file != self.served.dir;
         let loss = self.new_loss(first, LossFate::Gone, is_in_file.then_some(&place));
         if last < self.served.start || loss.refetched || is_restored {
@@ -341,41 +390,24 @@ impl LossCollector<'_, '_> {
         }
     }
 
-    /// Reports the offsets after the end of the files that must have existed: those before the high
-    /// watermark or a committed offset. Committed offsets prove nothing for a follower, which may
-    /// not have fetched that far.
-    fn report_missing_end(&mut self, last: Option<i64>, ends: &CheckpointedEnds) {
-        let served = &self.served;
-        let newest = self.originals.last().map_or(served.end, |last| last.base);
-        let mut first = last.map_or(newest, |last| last.saturating_add(1).max(newest));
-        // Records that a repair has copied from a replica are there again. A marker that it has
-        // appended replaces no record.
-        let appended = self
-            .markers
-            .missing_ranges(first, served.end.saturating_sub(1));
-        if !appended.is_empty() {
-            first = served.end;
-        }
-        let committed = match served.replication {
-            ReplicationRole::Follower => None,
-            _ => self.committed.map(|committed| *committed.end()),
-        };
-        let high_watermark = ends.high_watermarks.get(served.dir.as_str()).copied();
-        let is_plausible = |end: &i64| first < *end && end.abs_diff(first) <= MAX_MISSING_OFFSETS;
-        let proofs = [committed, high_watermark].into_iter().flatten();
-        let Some(end) = proofs.filter(is_plausible).max() else {
+    /// Reports the offsets after the end of the files that must have existed. `last_known` is the
+    /// highest offset in the files.
+    fn report_missing_end(&mut self, last_known: Option<i64>, ends: &CheckpointedEnds) {
+        let mut first = self.first_offset_after_files(last_known);
+        let Some(end) = self.proven_log_end(first, ends) else {
             return;
         };
-        if served.start <= end {
-            first = first.max(served.start);
+        if self.served.start <= end {
+            first = first.max(self.served.start);
         }
-        if let Some(&cleaned) = ends.cleaned.get(served.dir.as_str())
-            && first < cleaned.min(end)
+        // Compaction has removed an unknown number of the records before the cleaner's offset.
+        if let Some(&cleaner_offset) = ends.cleaned.get(self.served.dir.as_str())
+            && first < cleaner_offset.min(end)
         {
-            let place = Location::whole(&served.dir, 0);
-            let last = cleaned.min(end).saturating_sub(1);
+            let place = Location::whole(&self.served.dir, 0);
+            let last = cleaner_offset.min(end).saturating_sub(1);
             self.report_uncounted(DestroyedRange { place, first, last });
-            first = cleaned;
+            first = cleaner_offset;
         }
         if first >= end {
             return;
@@ -383,11 +415,11 @@ impl LossCollector<'_, '_> {
         let more = end.abs_diff(first).saturating_sub(1);
         let mut loss = self.new_loss(first, LossFate::Gone, None);
         // A single offset directly after the records of a transaction is taken for its marker.
-        let ends_transaction = self
+        let follows_transaction = self
             .history
             .spans()
             .any(|span| span.last.checked_add(1) == Some(first));
-        if more == 0 && ends_transaction {
+        if more == 0 && follows_transaction {
             loss = loss.with_kind(LossKind::Internal);
         }
         self.emit_loss(Loss {
@@ -397,21 +429,60 @@ impl LossCollector<'_, '_> {
         });
     }
 
+    /// Returns the first offset that neither the input files nor a repair provide.
+    fn first_offset_after_files(&self, last_known: Option<i64>) -> i64 {
+        let log_end = self.served.end;
+        let last_base = self
+            .originals
+            .last()
+            .map_or(log_end, |segment| segment.base);
+        let files_end = last_known.map_or(last_base, |last| last.saturating_add(1).max(last_base));
+        // Records that a repair has copied from a replica are there again. A marker that it has
+        // appended replaces no record.
+        let restored = self
+            .markers
+            .missing_ranges(files_end, log_end.saturating_sub(1));
+        if restored.is_empty() {
+            files_end
+        } else {
+            log_end
+        }
+    }
+
+    /// Returns the highest plausible log end after `files_end` that the high watermark or a
+    /// committed offset proves. Committed offsets prove nothing for a follower, which may not have
+    /// fetched that far.
+    fn proven_log_end(&self, files_end: i64, ends: &CheckpointedEnds) -> Option<i64> {
+        let committed = match self.served.replication {
+            ReplicationRole::Follower => None,
+            _ => self.committed.map(|committed| *committed.end()),
+        };
+        let high_watermark = ends.high_watermarks.get(self.served.dir.as_str()).copied();
+        [committed, high_watermark]
+            .into_iter()
+            .flatten()
+            .filter(|end| files_end < *end && end.abs_diff(files_end) <= MAX_MISSING_OFFSETS)
+            .max()
+    }
+
     fn report_undelivered(&mut self, range: &KnownOffsetRange, from: i64) -> Result<(), ReadError> {
-        for (from, last) in self.done.missing_ranges(from, range.last) {
+        for (first, last) in self.done.missing_ranges(from, range.last) {
+            let offsets = first..=last;
             match &range.by {
                 OffsetEvidence::Batch(path, batch) => {
-                    self.report_lost_batch_records(from, last, path, batch, None)?
+                    self.report_lost_batch_records(offsets, path, batch, None)?
                 }
                 OffsetEvidence::Neighbours(path, batch) => {
-                    self.report_lost_batch_records(from, last, path, batch, Some(range.first))?;
+                    self.report_lost_batch_records(offsets, path, batch, Some(range.first))?
                 }
-                OffsetEvidence::Header(place) => {
-                    self.report_unreadable(from, last, Some(place), true)
+                OffsetEvidence::Header(location) => {
+                    let fate = self.unreadable_fate(location);
+                    self.report_unreadable(offsets, location, fate, LossEvidence::Record);
                 }
-                OffsetEvidence::Gap(place) => {
-                    self.report_unreadable(from, last, place.as_ref(), false)
+                OffsetEvidence::Gap(Some(location)) => {
+                    self.report_unreadable(offsets, location, LossFate::Gone, LossEvidence::Gap)
                 }
+                OffsetEvidence::Gap(None) => self.report_missing_file(first, last),
             }
         }
         Ok(())
@@ -421,39 +492,44 @@ impl LossCollector<'_, '_> {
     /// the offsets.
     fn report_unreadable(
         &mut self,
-        first: i64,
-        last: i64,
-        place: Option<&Location>,
-        has_header: bool,
+        offsets: RangeInclusive<i64>,
+        location: &Location,
+        fate: LossFate,
+        evidence: LossEvidence,
     ) {
-        let (fate, evidence) = match place {
-            Some(place) if has_header && self.is_truncated(place) => {
-                (LossFate::Cut, LossEvidence::Record)
-            }
-            _ if has_header => (LossFate::Damaged, LossEvidence::Record),
-            _ => (LossFate::Gone, LossEvidence::Gap),
-        };
-        // Nothing is known about the individual records of a missing file, so they are reported as
-        // one loss.
-        if place.is_none() {
-            let loss = self.new_loss(first, fate, None);
-            self.emit_loss(Loss {
-                evidence,
-                more: last.abs_diff(first),
-                ..loss
-            });
-            return;
-        }
-        for offset in first..=last {
-            let mut loss = self.new_loss(offset, fate, place);
-            if first == last
-                && place.is_some_and(|place| place.length == MARKER_BYTES)
-                && self.history.spans().next().is_some()
-            {
+        let is_marker = offsets.start() == offsets.end() && self.may_be_marker(location);
+        for offset in offsets {
+            let mut loss = self.new_loss(offset, fate, Some(location));
+            if is_marker {
                 loss = loss.with_kind(LossKind::Internal);
             }
             self.emit_loss(Loss { evidence, ..loss });
         }
+    }
+
+    /// Reports the offsets of a missing file as one loss, because nothing is known about its
+    /// individual records.
+    fn report_missing_file(&mut self, first: i64, last: i64) {
+        let loss = self.new_loss(first, LossFate::Gone, None);
+        self.emit_loss(Loss {
+            evidence: LossEvidence::Gap,
+            more: last.abs_diff(first),
+            ..loss
+        });
+    }
+
+    /// Returns the fate of records whose bytes at `location` cannot be decoded.
+    fn unreadable_fate(&self, location: &Location) -> LossFate {
+        if self.is_truncated(location) {
+            LossFate::Cut
+        } else {
+            LossFate::Damaged
+        }
+    }
+
+    /// Returns true if destroyed bytes have the size of a marker, in a log with transactions.
+    fn may_be_marker(&self, location: &Location) -> bool {
+        location.length == MARKER_BYTES && self.history.spans().next().is_some()
     }
 
     /// Reports the records of a batch with a valid checksum. The batch can still be undecodable, if
@@ -461,8 +537,7 @@ impl LossCollector<'_, '_> {
     /// offset, if the stored one is wrong.
     fn report_lost_batch_records(
         &mut self,
-        first: i64,
-        last: i64,
+        offsets: RangeInclusive<i64>,
         path: &StorePath,
         batch: &LocatedBatchHeader,
         true_base: Option<i64>,
@@ -470,31 +545,31 @@ impl LossCollector<'_, '_> {
         if batch.is_control() {
             return Ok(());
         }
-        let place = Location::before(path, batch.position, batch.size);
-        let is_cut = self.is_truncated(&place);
-        let read = self.decode_records(path, batch)?;
-        let stored_offset = match read.records.first() {
-            Some(record) if !batch.is_v2() => record.offset,
-            _ => batch.offset,
-        };
+        let (first, last) = offsets.into_inner();
+        let location = Location::before(path, batch.position, batch.size);
+        let is_truncated = self.is_truncated(&location);
         let is_aborted = self.history.is_aborted(batch);
-        let moved = true_base.map_or(0, |true_base| true_base.wrapping_sub(stored_offset));
-        let mut next = first;
-        for record in &read.records {
-            let offset = record.offset.wrapping_add(moved);
-            if !(next..=last).contains(&offset) {
+        let decoded = self.decode_records(path, batch)?;
+        let offset_shift =
+            true_base.map_or(0, |base| base.wrapping_sub(stored_base(batch, &decoded)));
+        let mut next_offset = first;
+        for record in &decoded.records {
+            let offset = record.offset.wrapping_add(offset_shift);
+            if !(next_offset..=last).contains(&offset) {
                 continue;
             }
-            next = offset.saturating_add(1);
+            next_offset = offset.saturating_add(1);
             // A record counts as damaged only if its own batch fails to decode.
             // A record that is blocked by another batch is unreachable instead.
-            let is_broken = read.fault.is_some() && self.stops.contains(offset);
-            let fate = match (is_cut, is_broken || moved != 0) {
-                (true, _) => LossFate::Cut,
-                (false, true) => LossFate::Damaged,
-                (false, false) => LossFate::Unreachable,
+            let is_broken = decoded.fault.is_some() && self.stops.contains(offset);
+            let fate = if is_truncated {
+                LossFate::Cut
+            } else if is_broken || offset_shift != 0 {
+                LossFate::Damaged
+            } else {
+                LossFate::Unreachable
             };
-            let mut loss = self.new_loss(offset, fate, Some(&place));
+            let mut loss = self.new_loss(offset, fate, Some(&location));
             if is_aborted && loss.is_user_message() {
                 loss = loss.with_kind(LossKind::Aborted);
             }
@@ -507,16 +582,11 @@ impl LossCollector<'_, '_> {
         }
         // Report the offsets that could not be decoded as lost. Skip a compacted batch, because
         // some of its offsets may have had no record.
-        let is_possible = last.abs_diff(first) < max_records_in(batch.size);
-        if read.fault.is_some() && !batch.is_compacted() && is_possible {
-            let fate = if is_cut {
-                LossFate::Cut
-            } else {
-                LossFate::Damaged
-            };
-            for offset in next..=last {
-                let loss = self.new_loss(offset, fate, Some(&place));
-                self.emit_loss(loss);
+        let fits_in_batch = last.abs_diff(first) < max_records_in(batch.size);
+        if decoded.fault.is_some() && !batch.is_compacted() && fits_in_batch {
+            let fate = self.unreadable_fate(&location);
+            for offset in next_offset..=last {
+                self.emit_loss(self.new_loss(offset, fate, Some(&location)));
             }
         }
         Ok(())
@@ -580,6 +650,14 @@ impl LossCollector<'_, '_> {
             Err(BrokerException::Read(error)) => Err(error),
             Err(_) => Ok(DecodedRecords::default()),
         }
+    }
+}
+
+/// Returns the first offset that a batch states. A legacy header holds the last offset instead.
+fn stored_base(batch: &LocatedBatchHeader, decoded: &DecodedRecords) -> i64 {
+    match decoded.records.first() {
+        Some(record) if !batch.is_v2() => record.offset,
+        _ => batch.offset,
     }
 }
 

@@ -155,28 +155,39 @@ pub(crate) fn torn_snapshot_finding(
     image: &ClusterImage,
     release: &Release,
 ) -> Result<Option<Finding>, ReadError> {
-    let Some(place) = image.torn_snapshot.clone() else {
+    let Some(location) = image.torn_snapshot.clone() else {
         return Ok(None);
     };
     let is_controller =
         !preflight::runs_kraft(options) || preflight::has_role(options, "controller");
     let lacks_version = image.snapshot_lacks_version && release.is_since("4.0");
-    let exits = is_controller && (image.has_dangling_record || lacks_version);
-    let dispensable = ClusterImage::dispensable_snapshots(store, &place.file)?;
-    let names = dispensable.iter().flatten().map(StorePath::as_str);
-    let names = Fact::path(names.collect::<Vec<_>>().join(", "));
-    let facts = facts! { path = &place.file, at = place.offset, names = names };
-    let [stops, misleads] = DISPENSABLE_SNAPSHOT_FINDINGS;
-    let place = Some(place);
-    Ok(match (exits, dispensable) {
-        (true, Some(_)) => Some(Finding::startup_blocker(stops, place, facts)),
-        (true, None) => Some(Finding::startup_blocker(ONLY_SNAPSHOT_TORN, place, facts)),
-        (false, Some(_)) => Some(Finding {
+    let node_exits = is_controller && (image.has_dangling_record || lacks_version);
+    let dispensable = ClusterImage::dispensable_snapshots(store, &location.file)?;
+    let names: Vec<&str> = dispensable
+        .iter()
+        .flatten()
+        .map(StorePath::as_str)
+        .collect();
+    let facts = facts! {
+        path = &location.file,
+        at = location.offset,
+        names = Fact::path(names.join(", ")),
+    };
+    let finding = match (node_exits, dispensable) {
+        (true, Some(_)) => Finding::startup_blocker(ids::K_SNAPSHOT_TORN, Some(location), facts),
+        (true, None) => Finding::startup_blocker(ONLY_SNAPSHOT_TORN, Some(location), facts),
+        (false, Some(_)) => Finding {
             hazard: Some(Hazard::default()),
-            ..Finding::new(misleads, Severity::Error, place, facts)
-        }),
-        (false, None) => None,
-    })
+            ..Finding::new(
+                ids::K_SNAPSHOT_SHORT,
+                Severity::Error,
+                Some(location),
+                facts,
+            )
+        },
+        (false, None) => return Ok(None),
+    };
+    Ok(Some(finding))
 }
 
 /// Makes a torn snapshot that stops the node the end of its startup. The node never loads its

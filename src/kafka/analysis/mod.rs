@@ -70,6 +70,9 @@ use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
+/// The role that [`layout::file_role`] gives to a file that the broker does not know.
+const UNKNOWN_FILE_ROLE: &str = "other";
+
 /// Simulates a broker's startup on a log directory and returns the full result.
 ///
 /// `without_rule` disables one rule of the decision table in `kafka::rules`, to show which results
@@ -82,92 +85,160 @@ pub fn recover_without(
     without_rule: Option<&str>,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<RecoveryResult, BadSetting> {
-    let mut chosen = options::resolve_settings(options, store)?;
-    if let Some(at) = options.at {
-        chosen
+    let mut resolved = options::resolve_settings(options, store)?;
+    if let Some(startup_time_ms) = options.at {
+        resolved
             .settings
-            .set_startup_time(at, release.is_since("3.4.0"));
+            .set_startup_time(startup_time_ms, release.is_since("3.4.0"));
     }
     let policy = release.known.recovery_behavior();
     let rules = ActiveRules::of(release.known).without(without_rule);
-    let before_image = chosen.settings.clone();
-    let mut broker = StartupContext::new(store, &before_image, policy, rules, progress);
+
+    // The broker opens the metadata log before it knows the settings that are stored there.
+    let initial_settings = resolved.settings.clone();
+    let mut broker = StartupContext::new(store, &initial_settings, policy, rules, progress);
     let opens_metadata = metadata::is_metadata_log_simulated(store, options, &release);
     // Fail if the store's files could not all be listed, because simulating on a partial listing
     // would give a wrong result.
-    let opened = match store.is_listed() {
+    let open_result = match store.is_listed() {
         Ok(()) if opens_metadata => broker.open_metadata_log(),
-        listed => listed.map_err(BrokerException::from),
+        listing => listing.map_err(BrokerException::from),
     };
-    let metadata = ClusterMetadata::read(&broker, store, options, opens_metadata, opened.is_ok());
-    metadata.apply_topic_settings(store, options, &mut chosen.settings);
-    broker.settings = &chosen.settings;
-    let loaded = opened.and_then(|()| broker.load_logs());
-    let mut stages = vec![Stage {
-        name: StageName::Load,
-        after: broker.disk.clone(),
-    }];
-    let mut end = classify_startup_result(&loaded, broker.offline.as_ref());
-    let sums = ledger::compute_recovery_byte_totals(&broker, end.kind == EndKind::Started);
-    let sums = value_or_end_unreadable(sums, &mut end);
-    let torn_snapshot = metadata.torn_snapshot_finding(store, options, &release);
-    let torn_snapshot = value_or_end_unreadable(torn_snapshot, &mut end);
-    let image = metadata.image_for_strays(torn_snapshot.as_ref());
-    let strays = stray::find_stray_partitions(&broker, options, image);
-    let partitions = broker.partition_fates(&sums);
-    let marks = broker.partition_offset_summary();
-    let files = broker.file_fates(&end);
-    let memory = Rc::new(consumer::LoadedBroker {
-        replaced_metadata: metadata
-            .image
-            .as_ref()
-            .map_or(0, |image| image.replaced_records),
-        ..consumer::LoadedBroker::new(&broker, |dir| strays.contains_key(dir), &metadata.replicas)
-    });
+    let metadata = ClusterMetadata::read(&broker, options, opens_metadata, open_result.is_ok());
+    metadata.apply_topic_settings(store, options, &mut resolved.settings);
+    broker.settings = &resolved.settings;
+    let load_result = open_result.and_then(|()| broker.load_logs());
 
-    let is_started = end.kind == EndKind::Started;
-    let mut findings = broker.ignored_and_unvalidated_input_findings(&chosen.ignored, &end);
-    findings.extend(metadata.coverage_finding(store, torn_snapshot.is_some()));
-    findings.extend(torn_snapshot);
-    findings.extend(metadata::truncation_finding(&partitions));
-    findings.extend(log_below_recovery_point_finding(&partitions));
-    if is_started {
-        findings.extend(stray::stray_findings(&broker, &strays));
-    }
-    findings.extend(input_findings(&broker, store, options, &release, &metadata));
-    if is_started {
-        findings.extend(serving_findings(&broker, store, &memory, &partitions));
-    }
-    findings.sort_by_key(|finding| finding.severity);
+    let inputs = StartupInputs {
+        options,
+        release: &release,
+        metadata: &metadata,
+        ignored_settings: &resolved.ignored,
+    };
+    let analysis = LoadAnalysis::new(&broker, &load_result, &inputs);
+    let outcome = Outcome {
+        options: resolved.used,
+        ..Outcome::of(BrokerUsed::of(&BROKER_INFO, &release))
+    };
+    Ok(analysis.into_result(broker, outcome, with_state))
+}
 
-    let mut state = with_state.then(|| broker.state_json(&end));
-    if is_started {
-        broker.record_shutdown(&mut stages, state.as_mut());
-    }
-    let mut map = broker.map.take_store_map();
-    map.dirty = sums.dirty;
-    let counts = broker.counts;
-    let (trace, rules) = broker.recorder.finish();
-    Ok(RecoveryResult {
-        outcome: Outcome {
-            options: chosen.used,
+/// What a startup was run with, apart from the store.
+struct StartupInputs<'a> {
+    options: &'a RecoveryOptions,
+    release: &'a Release,
+    metadata: &'a ClusterMetadata,
+    ignored_settings: &'a [String],
+}
+
+/// The analysis of a broker directly after it has loaded its logs, or has failed to.
+struct LoadAnalysis {
+    end: StartupEnd,
+    totals: ledger::RecoveryByteTotals,
+    partitions: Vec<PartitionFate>,
+    marks: BTreeMap<Mark, BeforeAfter>,
+    files: Vec<FileFate>,
+    memory: consumer::LoadedBroker,
+    findings: Vec<Finding>,
+}
+
+impl LoadAnalysis {
+    /// Analyses `broker` after loading has ended with `load_result`.
+    fn new(
+        broker: &StartupContext<'_>,
+        load_result: &StartupResult,
+        inputs: &StartupInputs<'_>,
+    ) -> Self {
+        let StartupInputs {
+            options,
+            release,
+            metadata,
+            ignored_settings,
+        } = *inputs;
+        let store = broker.store;
+        let mut end = classify_startup_result(load_result, broker.offline.as_ref());
+        let totals = ledger::compute_recovery_byte_totals(broker, end.kind == EndKind::Started);
+        let totals = value_or_end_unreadable(totals, &mut end);
+        let torn_snapshot = metadata.torn_snapshot_finding(store, options, release);
+        let torn_snapshot = value_or_end_unreadable(torn_snapshot, &mut end);
+        let image = metadata.image_for_strays(torn_snapshot.as_ref());
+        let strays = stray::find_stray_partitions(broker, options, image);
+        let partitions = broker.partition_fates(&totals);
+        let marks = broker.partition_offset_summary();
+        let files = broker.file_fates(&end);
+        let memory = consumer::LoadedBroker {
+            replaced_metadata: metadata.replaced_records(),
+            ..consumer::LoadedBroker::new(
+                broker,
+                |dir| strays.contains_key(dir),
+                &metadata.replicas,
+            )
+        };
+
+        let has_started = end.kind == EndKind::Started;
+        let mut findings = broker.ignored_and_unvalidated_input_findings(ignored_settings, &end);
+        findings.extend(metadata.coverage_finding(store, torn_snapshot.is_some()));
+        findings.extend(torn_snapshot);
+        findings.extend(metadata::truncation_finding(&partitions));
+        findings.extend(log_below_recovery_point_finding(&partitions));
+        if has_started {
+            findings.extend(stray::stray_findings(broker, &strays));
+        }
+        findings.extend(input_findings(broker, store, options, release, metadata));
+        if has_started {
+            findings.extend(serving_findings(broker, store, &memory, &partitions));
+        }
+        findings.sort_by_key(|finding| finding.severity);
+        Self {
             end,
-            marks,
-            ledger: sums.ledger,
-            counts,
-            files: files.into(),
+            totals,
             partitions,
+            marks,
+            files,
+            memory,
             findings,
-            map,
-            spared: deletions_to_force_recovery(&trace),
-            trace,
-            rules,
-            state,
-            ..Outcome::of(BrokerUsed::of(&BROKER_INFO, &release))
-        },
-        stages,
-        memory,
-    })
+        }
+    }
+
+    /// Shuts the broker down if it has started, and completes `outcome` with this analysis and the
+    /// trace. `with_state` adds a dump of the broker's state.
+    fn into_result(
+        self,
+        mut broker: StartupContext<'_>,
+        outcome: Outcome,
+        with_state: bool,
+    ) -> RecoveryResult {
+        let mut stages = vec![Stage {
+            name: StageName::Load,
+            after: broker.disk.clone(),
+        }];
+        let mut state = with_state.then(|| broker.state_json(&self.end));
+        if self.end.kind == EndKind::Started {
+            broker.record_shutdown(&mut stages, state.as_mut());
+        }
+        let mut map = broker.map.take_store_map();
+        map.dirty = self.totals.dirty;
+        let (trace, rules) = broker.recorder.finish();
+        RecoveryResult {
+            outcome: Outcome {
+                end: self.end,
+                marks: self.marks,
+                ledger: self.totals.ledger,
+                counts: broker.counts,
+                files: self.files.into(),
+                partitions: self.partitions,
+                findings: self.findings,
+                map,
+                spared: deletions_to_force_recovery(&trace),
+                trace,
+                rules,
+                state,
+                ..outcome
+            },
+            stages,
+            memory: Rc::new(self.memory),
+        }
+    }
 }
 
 /// Returns the value, or its default after replacing `end` with the read error.
@@ -191,24 +262,29 @@ struct ClusterMetadata {
 }
 
 impl ClusterMetadata {
-    /// Reads the metadata log as `broker` has recovered it. `is_open` is false if that recovery
-    /// failed.
+    /// Reads the metadata log as `broker` has recovered it. `is_simulated` is true if that recovery
+    /// was attempted, and `is_open` is false if it failed.
     fn read(
         broker: &StartupContext<'_>,
-        store: &Store,
         options: &RecoveryOptions,
         is_simulated: bool,
         is_open: bool,
     ) -> Self {
+        let store = broker.store;
         let has_image = is_open
             && broker.policy.metadata_topic == Some(layout::METADATA_TOPIC)
             && store.is_dir(&StorePath::new(layout::METADATA_DIR));
-        let image = has_image.then(|| ClusterImage::read(&broker.disk.to_store()).ok().flatten());
-        let image = image.flatten();
+        // An unreadable log is treated as absent.
+        let image = if has_image {
+            ClusterImage::read(&broker.disk.to_store()).ok().flatten()
+        } else {
+            None
+        };
         let is_truncated = is_simulated && metadata::is_metadata_log_truncated(broker);
         let has_hole = image
             .as_ref()
             .is_some_and(|image| image.first_hole.is_some());
+        // An incomplete image may be out of date, so the input is then replayed past the damage.
         let replicas = if is_truncated || has_hole {
             NodeReplicationState::read(store, options)
         } else {
@@ -230,10 +306,12 @@ impl ClusterMetadata {
         options: &RecoveryOptions,
         settings: &mut options::Settings,
     ) {
-        let refetched = self
-            .is_refetched
-            .then(|| ClusterImage::read_past_damage(store).ok().flatten());
-        match refetched.flatten().as_ref().or(self.image.as_ref()) {
+        let refetched = if self.is_refetched {
+            ClusterImage::read_past_damage(store).ok().flatten()
+        } else {
+            None
+        };
+        match refetched.as_ref().or(self.image.as_ref()) {
             Some(image) => {
                 let broker_configs = image.of_broker(read_node_id(store));
                 settings.apply_cluster_configs(&broker_configs, &image.configs, options);
@@ -254,6 +332,13 @@ impl ClusterMetadata {
             }
             _ => Ok(None),
         }
+    }
+
+    /// Returns the number of destroyed records that a repair has replaced with placeholders.
+    fn replaced_records(&self) -> u64 {
+        self.image
+            .as_ref()
+            .map_or(0, |image| image.replaced_records)
     }
 
     /// Returns the metadata by which the node sets stray partitions aside. A node that exits while
@@ -418,131 +503,105 @@ impl StartupContext<'_> {
     /// is prefixed with the partition's name, unless there is only one partition.
     fn partition_offset_summary(&self) -> BTreeMap<Mark, BeforeAfter> {
         let mut marks = BTreeMap::new();
-        let is_single = self.logs.len() == 1;
         for log in &self.logs {
-            let name = log.dir.as_str();
-            let mut put = |mark: &str, before: Option<i64>, after: i64| {
-                let mark = if is_single {
-                    mark.to_owned()
-                } else {
-                    format!("{name} {mark}")
-                };
-                let moved = BeforeAfter {
-                    before,
-                    after: Some(after),
-                };
-                marks.insert(Mark(mark.into()), moved);
+            let prefix = if self.logs.len() == 1 {
+                String::new()
+            } else {
+                format!("{} ", log.dir.as_str())
             };
-            let before = |read: &observations::OffsetCheckpoint| {
-                let key = format!("{}-{}", log.name.topic, log.name.partition);
-                read.offsets
-                    .as_ref()
-                    .and_then(|offsets| offsets.get(&key))
-                    .copied()
+            let key = format!("{}-{}", log.name.topic, log.name.partition);
+            let offset_in = |checkpoint: &observations::OffsetCheckpoint| {
+                checkpoint.offsets.as_ref()?.get(&key).copied()
             };
-            put(
-                "logStartOffset",
-                before(&self.observations.log_starts),
-                log.log_start,
-            );
-            put(
-                "recoveryPoint",
-                before(&self.observations.recovery_points),
-                log.recovery_point,
-            );
-            put("logEndOffset", None, log.log_end);
+            let old_log_start = offset_in(&self.observations.log_starts);
+            let old_recovery_point = offset_in(&self.observations.recovery_points);
+            for (name, before, after) in [
+                ("logStartOffset", old_log_start, log.log_start),
+                ("recoveryPoint", old_recovery_point, log.recovery_point),
+                ("logEndOffset", None, log.log_end),
+            ] {
+                let mark = Mark(format!("{prefix}{name}").into());
+                let after = Some(after);
+                marks.insert(mark, BeforeAfter { before, after });
+            }
         }
         marks
     }
 
     /// Returns what startup does to each file, including the files that it creates.
     fn file_fates(&self, end: &StartupEnd) -> Vec<FileFate> {
-        let paths: BTreeSet<&StorePath> = self
-            .store
-            .files()
-            .map(|(path, _)| path)
-            .chain(self.disk.paths())
-            .collect();
-        let refused = match (&end.kind, end.facts.get("path")) {
+        let input_paths = self.store.files().map(|(path, _)| path);
+        let paths: BTreeSet<&StorePath> = input_paths.chain(self.disk.paths()).collect();
+        let refused_path = match (&end.kind, end.facts.get("path")) {
             (EndKind::Refused, Some(path)) => path.as_text(),
             _ => None,
         };
         paths
             .into_iter()
-            .map(|path| {
-                let before = self.store.get(path).map(|file| file.size());
-                let now = self.disk.find(path);
-                let size = now.map(|file| self.disk.size(file));
-                let is_written = now.is_some_and(|file| self.disk.is_written(file));
-                let role = layout::file_role(path);
-                // Truncating only trailing zeros loses no data.
-                let loses_data = |from| {
-                    let file = self.store.get(path);
-                    file.is_some_and(|file| end_of_data(&**file, from).is_ok_and(|end| from < end))
-                };
-                let fate = match (before, size) {
-                    _ if refused == Some(path.as_str()) => Fate::Refused,
-                    (_, None) => Fate::Deleted,
-                    (None, Some(_)) => Fate::Created,
-                    (Some(before), Some(size)) if size < before && loses_data(size) => Fate::Cut,
-                    (Some(before), Some(size)) if is_written || size != before => Fate::Changed,
-                    _ if role == "other" => Fate::Ignored,
-                    _ => Fate::Kept,
-                };
-                FileFate {
-                    path: path.clone(),
-                    role: role.to_owned(),
-                    before,
-                    after: size,
-                    written: None,
-                    fate,
-                    goes: None,
-                }
-            })
+            .map(|path| self.file_fate(path, refused_path == Some(path.as_str())))
             .collect()
+    }
+
+    /// Returns what startup does to one file. `is_refused` is true if startup fails on this file.
+    fn file_fate(&self, path: &StorePath, is_refused: bool) -> FileFate {
+        let input_file = self.store.get(path);
+        let recovered_file = self.disk.find(path);
+        let before = input_file.map(|file| file.size());
+        let after = recovered_file.map(|file| self.disk.size(file));
+        let is_written = recovered_file.is_some_and(|file| self.disk.is_written(file));
+        let role = layout::file_role(path);
+        // Truncating only trailing zeros loses no data.
+        let loses_data = |new_size| {
+            input_file
+                .is_some_and(|file| end_of_data(&**file, new_size).is_ok_and(|end| new_size < end))
+        };
+        let fate = match (before, after) {
+            _ if is_refused => Fate::Refused,
+            (_, None) => Fate::Deleted,
+            (None, Some(_)) => Fate::Created,
+            (Some(before), Some(after)) if after < before && loses_data(after) => Fate::Cut,
+            _ if is_written || after != before => Fate::Changed,
+            _ if role == UNKNOWN_FILE_ROLE => Fate::Ignored,
+            _ => Fate::Kept,
+        };
+        FileFate {
+            path: path.clone(),
+            role: role.to_owned(),
+            before,
+            after,
+            written: None,
+            fate,
+            goes: None,
+        }
     }
 
     /// Returns the findings about ignored settings, unknown files and data that startup does not
     /// validate.
     fn ignored_and_unvalidated_input_findings(
         &self,
-        ignored: &[String],
+        ignored_settings: &[String],
         end: &StartupEnd,
     ) -> Vec<Finding> {
-        let mut findings: Vec<Finding> = ignored
-            .iter()
-            .map(|key| {
-                Finding::new(
-                    ids::SETTING_IGNORED,
-                    Severity::Info,
-                    None,
-                    facts! { key = key.clone() },
-                )
-            })
-            .collect();
+        let info = |id, location, facts| Finding::new(id, Severity::Info, location, facts);
+        let mut findings = Vec::new();
+        for key in ignored_settings {
+            let facts = facts! { key = key.clone() };
+            findings.push(info(ids::SETTING_IGNORED, None, facts));
+        }
         for (path, file) in self.store.files() {
-            if layout::file_role(path) == "other" {
-                findings.push(Finding::new(
-                    ids::FILE_UNKNOWN,
-                    Severity::Info,
-                    Some(Location::whole(path, file.size())),
-                    facts! { path = path },
-                ));
+            if layout::file_role(path) == UNKNOWN_FILE_ROLE {
+                let location = Some(Location::whole(path, file.size()));
+                findings.push(info(ids::FILE_UNKNOWN, location, facts! { path = path }));
             }
         }
-        let bytes = self.observations.unvalidated_bytes(self);
-        if end.kind == EndKind::Started && bytes > 0 {
+        let unvalidated_bytes = self.observations.unvalidated_bytes(self);
+        if end.kind == EndKind::Started && unvalidated_bytes > 0 {
             let id = if self.observations.clean_shutdown_file.is_some() {
                 ids::K_NOTHING_CHECKED
             } else {
                 ids::K_NOT_CHECKED
             };
-            findings.push(Finding::new(
-                id,
-                Severity::Info,
-                None,
-                facts! { bytes = bytes },
-            ));
+            findings.push(info(id, None, facts! { bytes = unvalidated_bytes }));
         }
         findings
     }

@@ -202,121 +202,177 @@ impl IntactBatch {
     }
 }
 
-/// Reads the batch at position `at`. Returns `None` unless there is one with a valid checksum.
+/// Reads the batch at `position`. Returns `None` unless there is one with a valid checksum.
 pub(crate) fn intact_batch_at(
     batches: &mut BatchReader<'_>,
     path: &StorePath,
-    at: u64,
+    position: u64,
 ) -> Result<Option<IntactBatch>, ReadError> {
-    batches.skip_to(at);
-    let mut read = || {
-        let Some(batch) = batches.next()? else {
-            return Ok(None);
-        };
-        if !batch.has_known_magic() {
-            return Ok(None);
-        }
-        batches.ensure_valid(&batch)?;
-        if batch.is_v2() {
-            let base = batch.offset;
-            let last = batch.last_offset(path)?;
-            return Ok(Some(IntactBatch { batch, base, last }));
-        }
-        let messages = batches.messages(&batch)?;
-        let crc_valid = messages.iter().all(|(_, crc_valid)| *crc_valid);
-        let ends = messages.first().zip(messages.last());
-        Ok(ends
-            .filter(|_| crc_valid)
-            .map(|((base, _), (last, _))| IntactBatch {
-                batch,
-                base: *base,
-                last: *last,
-            }))
-    };
-    match read() {
+    batches.skip_to(position);
+    match next_intact_batch(batches, path) {
         Ok(intact) => Ok(intact),
         Err(BrokerException::Read(error)) => Err(error),
         Err(_) => Ok(None),
     }
 }
 
+/// Reads and validates the next batch. Damage gives either `None` or the broker's exception.
+fn next_intact_batch(
+    batches: &mut BatchReader<'_>,
+    path: &StorePath,
+) -> Result<Option<IntactBatch>, BrokerException> {
+    let Some(batch) = batches.next()?.filter(LocatedBatchHeader::has_known_magic) else {
+        return Ok(None);
+    };
+    batches.ensure_valid(&batch)?;
+    if batch.is_v2() {
+        let base = batch.offset;
+        let last = batch.last_offset(path)?;
+        return Ok(Some(IntactBatch { batch, base, last }));
+    }
+    let messages = batches.messages(&batch)?;
+    let is_intact = messages.iter().all(|(_, crc_valid)| *crc_valid);
+    Ok(match (messages.first(), messages.last()) {
+        (Some(&(base, _)), Some(&(last, _))) if is_intact => {
+            Some(IntactBatch { batch, base, last })
+        }
+        _ => None,
+    })
+}
+
+/// The readers with which one segment is scanned.
+struct SegmentReaders<'s> {
+    segment: &'s InputSegment,
+    batches: BatchReader<'s>,
+    /// Reads later batches without moving `batches`.
+    lookahead: BatchReader<'s>,
+    finder: IntactBatchFinder<'s>,
+}
+
+impl<'s> SegmentReaders<'s> {
+    fn new(segment: &'s InputSegment, read_mode: SegmentReadMode) -> Self {
+        let InputSegment { path, file, .. } = segment;
+        let open = || BatchReader::new(&**file, path, 0, file.size()).with_read_mode(read_mode);
+        Self {
+            segment,
+            batches: open().with_parallel_crc_verification(&**file, 0..file.size()),
+            lookahead: open(),
+            finder: IntactBatchFinder::new(&**file, path),
+        }
+    }
+
+    /// Returns the header at `position`, whether or not its batch is intact.
+    fn header_at(&mut self, position: u64) -> Result<Option<LocatedBatchHeader>, ReadError> {
+        self.batches.skip_to(position);
+        match self.batches.peek(self.segment.file.size()) {
+            Ok(header) => Ok(header),
+            Err(BrokerException::Read(error)) => Err(error),
+            Err(_) => Ok(None),
+        }
+    }
+
+    /// Returns the base offset of the intact batch at `position`, if there is one.
+    fn base_offset_at(&mut self, position: u64) -> Result<Option<i64>, ReadError> {
+        let intact = intact_batch_at(&mut self.lookahead, &self.segment.path, position)?;
+        Ok(intact.map(|intact| intact.base))
+    }
+
+    /// Returns true if the length in `header` leads to the end of the file or to an intact batch.
+    fn is_length_trusted(&mut self, header: &LocatedBatchHeader) -> Result<bool, ReadError> {
+        let end = header.end();
+        let size = self.segment.file.size();
+        Ok(end == size || (end < size && self.base_offset_at(end)?.is_some()))
+    }
+
+    /// Returns the position of the next intact batch with plausible offsets. The offsets are
+    /// checked because a compressed legacy message can hold incompressible inner messages verbatim,
+    /// and those look like batches but can have any offset.
+    fn next_plausible_batch(&mut self, mut position: u64, expected: i64) -> Result<u64, ReadError> {
+        const MAX_OFFSET_DISTANCE: u64 = 1 << 20;
+        loop {
+            position = self.finder.next_intact_position(position)?;
+            match self.base_offset_at(position)? {
+                Some(base) if base.abs_diff(expected) > MAX_OFFSET_DISTANCE => {}
+                _ => return Ok(position),
+            }
+        }
+    }
+}
+
 impl OffsetScanner {
+    /// Records the offsets that one segment shows to have existed.
     fn scan_segment(
         &mut self,
         segment: &InputSegment,
         read_mode: SegmentReadMode,
     ) -> Result<(), ReadError> {
         let InputSegment { base, path, file } = segment;
-        let in_file = |error: ReadError| error.in_file(path.as_str());
-        let end = end_of_data(&**file, 0).map_err(in_file)?;
-        let open = || BatchReader::new(&**file, path, 0, file.size()).with_read_mode(read_mode);
-        let mut batches = open().with_parallel_crc_verification(&**file, 0..file.size());
-        let mut ahead = open();
-        let mut search = IntactBatchFinder::new(&**file, path);
-        // The previous segment may end early, or a segment between the two may be missing.
-        self.may_have_gap = true;
-        self.unreadable = None;
-        self.advance_to(*base);
-        self.may_have_gap = false;
-        self.unexplained = None;
-        let mut at = 0;
-        while at < end {
-            let Some(intact) = intact_batch_at(&mut batches, path, at)? else {
-                at = self.skip_damage(segment, &mut batches, &mut ahead, &mut search, at)?;
+        let data_end = end_of_data(&**file, 0).map_err(|error| error.in_file(path.as_str()))?;
+        let mut readers = SegmentReaders::new(segment, read_mode);
+        self.begin_segment(*base);
+        let mut position = 0;
+        while position < data_end {
+            let Some(intact) = intact_batch_at(&mut readers.batches, path, position)? else {
+                position = self.skip_damage(&mut readers, position)?;
                 continue;
             };
-            at = intact.batch.end();
-            let next = self.next.unwrap_or(*base);
-            if intact.base == next {
+            position = intact.batch.end();
+            let expected = self.next.unwrap_or(*base);
+            if intact.base == expected {
                 self.add_intact_batch(path, intact);
-                continue;
-            }
-            if intact.batch.is_filler_before(next) {
+            } else if intact.batch.is_filler_before(expected) {
                 self.follows_repair = true;
-                continue;
+            } else {
+                let following_base = readers.base_offset_at(position)?.or(self.next_segment_base);
+                self.add_batch_with_unexpected_offset(path, intact, expected, following_base);
             }
-            let following = match intact_batch_at(&mut ahead, path, at)? {
-                Some(following) => Some(following.base),
-                None => self.next_segment_base,
-            };
-            self.add_batch_with_unexpected_offset(path, intact, next, following);
         }
         // The broker trims a segment when it starts the next one, so zeros at the end of an older
         // segment have replaced batches.
-        if at < file.size() {
-            let zeros = Location::before(path, at, file.size().saturating_sub(at));
+        if position < file.size() {
+            let zeros = Location::before(path, position, file.size().saturating_sub(position));
             self.unexplained.get_or_insert(zeros);
         }
         Ok(())
     }
 
+    /// Advances to the base offset of a segment. The previous segment may end early, or a segment
+    /// between the two may be missing.
+    fn begin_segment(&mut self, base: i64) {
+        self.may_have_gap = true;
+        self.unreadable = None;
+        self.advance_to(base);
+        self.may_have_gap = false;
+        self.unexplained = None;
+    }
+
     /// Advances the expected offset to `offset`. Skipped offsets are recorded as a gap if damage or
     /// a missing file can explain them.
     fn advance_to(&mut self, offset: i64) {
-        let next = self.next.unwrap_or(offset);
-        if offset <= next {
-            self.next = Some(next);
+        let expected = *self.next.get_or_insert(offset);
+        if offset <= expected {
             return;
         }
-        let gone = offset.abs_diff(next);
-        let is_plausible = match &self.unreadable {
-            Some(place) => gone <= max_records_in(place.length),
-            None => gone <= MAX_MISSING_OFFSETS,
-        };
-        if let Some(place) = self.unexplained.take() {
+        let last_skipped = offset.saturating_sub(1);
+        if let Some(location) = self.unexplained.take() {
             self.destroyed.push(DestroyedRange {
-                place,
-                first: next,
-                last: offset.saturating_sub(1),
+                place: location,
+                first: expected,
+                last: last_skipped,
             });
         }
-        if self.may_have_gap && is_plausible {
+        let max_skipped = match &self.unreadable {
+            Some(location) => max_records_in(location.length),
+            None => MAX_MISSING_OFFSETS,
+        };
+        if self.may_have_gap && offset.abs_diff(expected) <= max_skipped {
             self.push_range(KnownOffsetRange {
-                first: next,
-                last: offset.saturating_sub(1),
+                first: expected,
+                last: last_skipped,
                 by: OffsetEvidence::Gap(self.unreadable.clone()),
             });
         }
+        // Only compaction or a repair leaves a gap between adjacent intact batches.
         self.is_compacted |= !self.may_have_gap && !self.follows_repair;
         self.next = Some(offset);
     }
@@ -348,131 +404,104 @@ impl OffsetScanner {
         &mut self,
         path: &StorePath,
         intact: IntactBatch,
-        next: i64,
-        following: Option<i64>,
+        expected: i64,
+        following_base: Option<i64>,
     ) {
-        let is_in_order = intact.base >= next && following.is_none_or(|after| after > intact.last);
-        let span = intact.last.saturating_sub(intact.base);
-        let free = following.filter(|after| after.saturating_sub(next).saturating_sub(1) == span);
-        match free {
-            Some(after) if !is_in_order => {
+        let is_in_order =
+            intact.base >= expected && following_base.is_none_or(|base| base > intact.last);
+        if is_in_order {
+            self.advance_to(intact.base);
+            self.add_intact_batch(path, intact);
+            return;
+        }
+        if let Some(following_base) = following_base {
+            let last_offset_delta = intact.last.saturating_sub(intact.base);
+            let unused_offsets = following_base.saturating_sub(expected);
+            if unused_offsets.saturating_sub(1) == last_offset_delta {
                 self.push_range(KnownOffsetRange {
-                    first: next,
-                    last: after.saturating_sub(1),
+                    first: expected,
+                    last: following_base.saturating_sub(1),
                     by: OffsetEvidence::Neighbours(path.clone(), intact.batch),
                 });
-                self.next = Some(after);
-            }
-            _ if is_in_order => {
-                self.advance_to(intact.base);
-                self.add_intact_batch(path, intact);
+                self.next = Some(following_base);
+                return;
             }
             // The neighbours leave more offsets unused than the batch has, as in a compacted log.
             // Its true offsets cannot be determined, so it is not recorded.
-            _ if following.is_some_and(|after| after.saturating_sub(next) > span) => {}
-            // The batch is recorded with its stored offsets, and the expected offset does not
-            // advance.
-            _ => self.push_range(intact.into_offset_range(path)),
+            if unused_offsets > last_offset_delta {
+                return;
+            }
         }
+        // The batch is recorded with its stored offsets, and the expected offset does not advance.
+        self.push_range(intact.into_offset_range(path));
     }
 
     /// Handles bytes that are not an intact batch, whose header may still name the offsets. Returns
     /// the position at which to continue.
     fn skip_damage(
         &mut self,
-        segment: &InputSegment,
-        batches: &mut BatchReader<'_>,
-        ahead: &mut BatchReader<'_>,
-        search: &mut IntactBatchFinder<'_>,
-        at: u64,
+        readers: &mut SegmentReaders<'_>,
+        position: u64,
     ) -> Result<u64, ReadError> {
-        let InputSegment { path, file, .. } = segment;
-        let size = file.size();
-        batches.skip_to(at);
-        let header = match batches.peek(size) {
-            Ok(header) => header,
-            Err(BrokerException::Read(error)) => return Err(error),
-            Err(_) => None,
+        let InputSegment { base, path, file } = readers.segment;
+        let expected = self.next.unwrap_or(*base);
+        let header = readers.header_at(position)?;
+        let damage_end = match &header {
+            Some(header) if readers.is_length_trusted(header)? => header.end(),
+            _ => readers.next_plausible_batch(position, expected)?,
         };
-        // The length field is trusted if it leads to the end of the file or to an intact batch.
-        let end = header
-            .as_ref()
-            .map(LocatedBatchHeader::end)
-            .filter(|end| *end <= size);
-        let follows = match end {
-            Some(end) if end == size || intact_batch_at(ahead, path, end)?.is_some() => Some(end),
-            _ => None,
-        };
-        let next = self.next.unwrap_or(segment.base);
-        let to = match follows {
-            Some(end) => end,
-            None => next_plausible_batch(segment, ahead, search, at, next)?,
-        };
-        let place = Location::before(path, at, to.saturating_sub(at));
+        let damaged = Location::before(path, position, damage_end.saturating_sub(position));
         self.may_have_gap = true;
-        self.unreadable = Some(place.clone());
-        self.unexplained.get_or_insert_with(|| place.clone());
-        let following = intact_batch_at(ahead, path, to)?.map(|intact| intact.base);
-        // Bound the number of records by the damaged bytes. For a batch that is torn at the end of
-        // the file, use the size in its header.
-        let stated_size = header.as_ref().map_or(0, |header| header.size);
-        let max_records = if to == size {
-            max_records_in(stated_size).min(u64_of(record::MAX_RECORDS))
-        } else {
-            max_records_in(place.length)
-        };
-        // A batch that is torn within its header held at least one record, if it starts with the
-        // expected offset.
-        let is_torn = |header: &LocatedBatchHeader| {
-            to == size
-                && header.end() > size
-                && header.offset == next
-                && header.is_v2()
-                && header.header.count().is_err()
-                && header.size != MARKER_BYTES
-        };
-        let named = header.and_then(|header| {
-            offsets_in_header(&header, next).or(is_torn(&header).then_some((next, next)))
-        });
-        let named = named.filter(|(first, last)| last.abs_diff(*first) < max_records);
-        let fits = |last: i64| {
-            following
-                .or(self.next_segment_base)
-                .is_none_or(|after| last < after)
-        };
-        if let Some((first, last)) = named.filter(|(_, last)| fits(*last)) {
+        self.unreadable = Some(damaged.clone());
+        self.unexplained.get_or_insert_with(|| damaged.clone());
+
+        let following_base = readers
+            .base_offset_at(damage_end)?
+            .or(self.next_segment_base);
+        if let Some(header) = header
+            && let Some((first, last)) =
+                plausible_offsets_in_header(&header, &damaged, file.size(), expected)
+            && following_base.is_none_or(|base| last < base)
+        {
             self.advance_to(first);
-            self.unexplained = (stated_size < place.length).then(|| place.clone());
+            // The header does not explain any damaged bytes after its own batch.
+            self.unexplained = (header.size < damaged.length).then(|| damaged.clone());
             self.push_range(KnownOffsetRange {
                 first,
                 last,
-                by: OffsetEvidence::Header(place),
+                by: OffsetEvidence::Header(damaged),
             });
             self.next = Some(last.saturating_add(1));
         }
-        Ok(to)
+        Ok(damage_end)
     }
 }
 
-/// Returns the position of the next intact batch with plausible offsets. The offsets are checked
-/// because a compressed legacy message can hold incompressible inner messages verbatim, and those
-/// look like batches but can have any offset.
-fn next_plausible_batch(
-    segment: &InputSegment,
-    ahead: &mut BatchReader<'_>,
-    search: &mut IntactBatchFinder<'_>,
-    from: u64,
-    next: i64,
-) -> Result<u64, ReadError> {
-    const MAX_OFFSET_DISTANCE: u64 = 1 << 20;
-    let mut at = from;
-    loop {
-        at = search.next_intact_position(at)?;
-        match intact_batch_at(ahead, &segment.path, at)? {
-            Some(intact) if intact.base.abs_diff(next) > MAX_OFFSET_DISTANCE => {}
-            _ => return Ok(at),
-        }
-    }
+/// Returns the first and last offset that the header of the `damaged` bytes names, if that many
+/// records fit into them.
+fn plausible_offsets_in_header(
+    header: &LocatedBatchHeader,
+    damaged: &Location,
+    file_size: u64,
+    expected: i64,
+) -> Option<(i64, i64)> {
+    let ends_file = damaged.offset.saturating_add(damaged.length) == file_size;
+    // Bound the number of records by the damaged bytes. For a batch that is torn at the end of the
+    // file, use the size in its header.
+    let max_records = if ends_file {
+        max_records_in(header.size).min(u64_of(record::MAX_RECORDS))
+    } else {
+        max_records_in(damaged.length)
+    };
+    let is_torn = ends_file && header.end() > file_size;
+    let lacks_count = header.is_v2() && header.header.count().is_err();
+    // A batch that is torn within its header held at least one record, if it starts with the
+    // expected offset.
+    let held_one_record =
+        is_torn && lacks_count && header.offset == expected && header.size != MARKER_BYTES;
+    offsets_in_header(header, expected)
+        .or(held_one_record.then_some((expected, expected)))
+        .filter(|(first, last)| last.abs_diff(*first) < max_records)
 }
 
 /// Returns the first and last offset of a damaged batch, if its header is consistent and continues

@@ -18,43 +18,42 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// Returns the findings about missing files for all loaded partitions.
 pub(crate) fn missing_file_findings(broker: &StartupContext<'_>) -> Vec<Finding> {
-    let mut reports = Vec::new();
-    let mut limits = Vec::new();
-    let mut unread = Vec::new();
-    let open = broker
+    let first_unstable_offsets: BTreeMap<&StorePath, i64> = broker
         .logs
         .iter()
-        .filter_map(|log| Some((&log.dir, log.producers.first_unstable_offset()?)));
-    let open: BTreeMap<&StorePath, i64> = open.collect();
-    let partition_loads = broker.observations.partition_loads.iter();
-    for log in partition_loads.filter_map(|loading| PartitionFiles::new(broker, &loading.dir)) {
-        if let Some((absence, finding)) = log.missing_segments_finding() {
-            limits.push((absence, log.dir));
-            reports.push(finding);
-        } else if !log.is_metadata() {
-            unread.extend(
-                (log.start > log.checkpointed_offset(&broker.observations.log_starts))
-                    .then_some(log.dir),
-            );
-            reports.extend(log.missing_snapshot_finding());
+        .filter_map(|log| Some((&log.dir, log.producers.first_unstable_offset()?)))
+        .collect();
+    let mut findings = Vec::new();
+    let mut missing_segment_causes = Vec::new();
+    // These partitions lack only segments that startup does not read.
+    let mut lacking_unread_segments = Vec::new();
+    for load in &broker.observations.partition_loads {
+        let Some(files) = PartitionFiles::new(broker, &load.dir) else {
+            continue;
+        };
+        if let Some((cause, finding)) = files.missing_segments_finding() {
+            missing_segment_causes.push((cause, files.dir));
+            findings.push(finding);
+        } else if !files.is_metadata() {
+            if files.start > files.checkpointed_offset(&broker.observations.log_starts) {
+                lacking_unread_segments.push(files.dir);
+            }
+            findings.extend(files.missing_snapshot_finding());
         }
-        reports.extend(
-            open.get(log.dir)
-                .and_then(|first| log.missing_transaction_start_finding(*first)),
-        );
-        reports.extend(log.missing_index_finding());
+        if let Some(&offset) = first_unstable_offsets.get(files.dir) {
+            findings.extend(files.missing_transaction_start_finding(offset));
+        }
+        findings.extend(files.missing_index_finding());
     }
-    if let Some((absence, dir)) = limits.into_iter().min() {
-        reports.insert(0, absence.limit(dir));
+    // One finding, which comes first, says that missing segments limit the result.
+    if let Some((cause, dir)) = missing_segment_causes.into_iter().min() {
+        findings.insert(0, cause.limit(dir));
     }
-    if let Some(first) = unread.first() {
-        reports.push(missing_file_finding(
-            ids::K_PARTIAL_UNREAD,
-            first,
-            facts! { partitions = unread.len() },
-        ));
+    if let Some(dir) = lacking_unread_segments.first() {
+        let facts = facts! { partitions = lacking_unread_segments.len() };
+        findings.push(missing_file_finding(ids::K_PARTIAL_UNREAD, dir, facts));
     }
-    reports
+    findings
 }
 
 /// The files of a partition in the input, by the base offsets in their names.

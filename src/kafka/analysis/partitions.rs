@@ -32,35 +32,28 @@ pub(crate) const LATE_CHECKPOINTS: [(&str, &str); 2] = [
 
 impl StartupContext<'_> {
     /// Returns the result for every partition of the directory, worst first.
-    pub(crate) fn partition_fates(&self, sums: &RecoveryByteTotals) -> Vec<PartitionFate> {
+    pub(crate) fn partition_fates(&self, totals: &RecoveryByteTotals) -> Vec<PartitionFate> {
         let partition_loads: BTreeMap<&StorePath, &PartitionLoadOutcome> = self
             .observations
             .partition_loads
             .iter()
-            .map(|loading| (&loading.dir, loading))
+            .map(|load| (&load.dir, load))
             .collect();
         let logs = self.loaded_logs();
         let high_watermarks = self.late_checkpoint(layout::REPLICATION_OFFSETS).flatten();
-        let folders: BTreeSet<&StorePath> = sums
+        let folders: BTreeSet<&StorePath> = totals
             .of_folder
             .keys()
             .filter(|dir| self.partition_name(dir).is_some())
             .chain(partition_loads.keys().copied())
             .collect();
-        let mut partitions: Vec<PartitionFate> = folders
-            .into_iter()
-            .map(|dir| {
-                let loading = partition_loads.get(dir).copied();
-                let part = sums.of_folder.get(dir).copied().unwrap_or_default();
-                self.partition_fate(
-                    dir,
-                    loading,
-                    logs.get(dir).copied(),
-                    &part,
-                    high_watermarks.as_ref(),
-                )
-            })
-            .collect();
+        let mut partitions = Vec::new();
+        for dir in folders {
+            let load = partition_loads.get(dir).copied();
+            let log = logs.get(dir).copied();
+            let bytes = totals.of_folder.get(dir).copied().unwrap_or_default();
+            partitions.push(self.partition_fate(dir, load, log, &bytes, high_watermarks.as_ref()));
+        }
         sort_worst_first(&mut partitions);
         partitions
     }
@@ -70,36 +63,36 @@ impl StartupContext<'_> {
             .filter(|name| Some(name.topic.as_str()) != self.policy.metadata_topic)
     }
 
+    /// Returns the result for the partition in `dir`. `load` is `None` if startup did not try to
+    /// load the partition, and `log` is `None` if it is not loaded.
     fn partition_fate(
         &self,
         dir: &StorePath,
-        loading: Option<&PartitionLoadOutcome>,
+        load: Option<&PartitionLoadOutcome>,
         log: Option<&PartitionLog>,
-        part: &PartitionByteTotals,
+        totals: &PartitionByteTotals,
         high_watermarks: Option<&CheckpointOffsets>,
     ) -> PartitionFate {
         let indexes_rebuilt = u64_of(self.observations.indexes_rebuilt(dir));
-        let failed = loading.and_then(|loading| loading.failed);
+        let failure = load.and_then(|load| load.failed);
         let key = self
             .partition_name(dir)
             .map(|name| format!("{}-{}", name.topic, name.partition));
-        let in_checkpoint = |offsets: Option<&CheckpointOffsets>| {
-            let key = key.as_deref()?;
-            offsets.and_then(|offsets| offsets.get(key)).copied()
-        };
+        let in_checkpoint =
+            |offsets: Option<&CheckpointOffsets>| offsets?.get(key.as_deref()?).copied();
         let high_watermark = in_checkpoint(high_watermarks);
         PartitionFate {
             name: dir.as_str().to_owned(),
-            verdict: self.partition_verdict(failed, log, part, indexes_rebuilt),
-            rule: failed.map(|failed| failed.rule.id.into()),
-            bytes: part.total,
-            walked_bytes: part.walked,
-            cut_readable: part.readable,
-            cut_unreadable: part.truncated_unreadable(),
-            cut_zeros: part.unwritten,
+            verdict: self.partition_verdict(failure, log, totals, indexes_rebuilt),
+            rule: failure.map(|failure| failure.rule.id.into()),
+            bytes: totals.total,
+            walked_bytes: totals.walked,
+            cut_readable: totals.readable,
+            cut_unreadable: totals.truncated_unreadable(),
+            cut_zeros: totals.unwritten,
             indexes_rebuilt,
             segments: BeforeAfter {
-                before: Some(long_of(part.segments)),
+                before: Some(long_of(totals.segments)),
                 after: log.map(|log| long_len(log.segments.len())),
             },
             log_start: BeforeAfter {
@@ -110,19 +103,20 @@ impl StartupContext<'_> {
                 before: high_watermark,
                 after: log
                     .zip(high_watermark)
-                    .map(|(log, at)| at.max(log.log_start).min(log.log_end)),
+                    .map(|(log, offset)| offset.max(log.log_start).min(log.log_end)),
             },
             recovery_point: BeforeAfter {
                 before: in_checkpoint(self.observations.recovery_points.offsets.as_ref()),
                 after: log.map(|log| log.recovery_point),
             },
             log_end: BeforeAfter {
-                before: log.map(|log| part.readable_end.unwrap_or(i64::MIN).max(log.log_end)),
+                // The log once reached to the last intact batch in the truncated data.
+                before: log.map(|log| totals.readable_end.unwrap_or(i64::MIN).max(log.log_end)),
                 after: log.map(|log| log.log_end),
             },
-            steps: loading
-                .filter(|loading| loading.first_step <= loading.last_step)
-                .map(|loading| (loading.first_step, loading.last_step)),
+            steps: load
+                .filter(|load| load.first_step <= load.last_step)
+                .map(|load| (load.first_step, load.last_step)),
         }
     }
 

@@ -10,6 +10,7 @@
 
 use super::consumer::{LoadedBroker, ServedPartition};
 use crate::broker::RecoveryResult;
+use crate::decode::calendar::DAY_MS;
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::kafka::format::checkpoint::{self, offset_entry};
@@ -22,6 +23,7 @@ use crate::kafka::startup::segment::LogSegment;
 use crate::recovery::result::outcome::StageName;
 use crate::recovery::retention::{DeletionReason, RetentionForecast, ScheduledDeletion};
 use crate::recovery::{Fact, Finding, Hazard, Location, Severity};
+use crate::store::overlay::Overlay;
 use crate::store::{Store, StorePath};
 use std::collections::BTreeSet;
 
@@ -29,6 +31,26 @@ use std::collections::BTreeSet;
 struct ExpiredSegment<'s> {
     segment: &'s LogSegment,
     because: DeletionReason,
+}
+
+impl ExpiredSegment<'_> {
+    /// Returns a deletion for each file of the segment, which is in the folder `dir`.
+    fn file_deletions(
+        &self,
+        dir: &StorePath,
+    ) -> impl IntoIterator<Item = (StorePath, ScheduledDeletion)> {
+        let deletion = ScheduledDeletion {
+            because: self.because,
+            waits: false,
+        };
+        let base = self.segment.base_offset;
+        layout::SEGMENT_EXTENSIONS.map(|extension| {
+            (
+                layout::segment_file_path(dir, base, extension, ""),
+                deletion,
+            )
+        })
+    }
 }
 
 /// Totals of what retention deletes by age and size across all partitions.
@@ -45,62 +67,53 @@ struct RetentionDeletionTotals {
     first: Option<StorePath>,
 }
 
-/// Returns the files that retention deletes if it runs at time `at`, in Unix milliseconds.
+/// Returns the files that retention deletes if it runs at `now_ms`, in Unix milliseconds.
 pub(crate) fn predict_retention_deletions(
     original: &Store,
-    started: &RecoveryResult,
-    at: i64,
+    recovery: &RecoveryResult,
+    now_ms: i64,
 ) -> RetentionForecast {
     let mut forecast = RetentionForecast::default();
-    let mut stages = started.stages.iter();
-    let ready = stages.find(|stage| stage.name == StageName::Load);
-    let (Some(loaded), Some(ready)) = (started.memory.downcast_ref::<LoadedBroker>(), ready) else {
+    let Some((loaded, disk)) = state_after_loading(recovery) else {
         return forecast;
     };
     let progress = &mut |_| {};
-    let mut broker = loaded.context_for_reading(original, &ready.after, progress);
-    let is_served = |partition: &&ServedPartition| {
-        !partition.is_stray && !matches!(partition.name.mark, DirSuffix::Delete | DirSuffix::Stray)
-    };
-    let partitions = || loaded.partitions.iter().filter(is_served);
-    let mut newest = None;
-    for partition in partitions() {
-        let last = partition.segments.values().next_back();
-        newest = newest.max(last.and_then(|last| newest_record_timestamp(&mut broker, last)));
-    }
-    let was_idle = |ms: i64| ms >= 0 && newest.is_some_and(|newest| at.saturating_sub(newest) > ms);
-    let mut sum = RetentionDeletionTotals::default();
-    for partition in partitions() {
+    let mut broker = loaded.context_for_reading(original, disk, progress);
+    let partitions = loaded.partitions.iter().filter(|log| {
+        !log.is_stray && !matches!(log.name.mark, DirSuffix::Delete | DirSuffix::Stray)
+    });
+    let idle_ms = partitions
+        .clone()
+        .filter_map(|log| newest_record_timestamp(&mut broker, log.segments.values().next_back()?))
+        .max()
+        .map(|newest| now_ms.saturating_sub(newest));
+    let mut totals = RetentionDeletionTotals::default();
+    for partition in partitions {
         let retention = loaded.settings.retention(&partition.name.topic);
-        let old = expired_segments(&mut broker, partition, retention, at);
-        let is_emptied = was_idle(retention.ms) && old.len() == partition.segments.len();
-        sum.add_partition(&mut broker, partition, &old, is_emptied);
-        for old in old {
-            let because = old.because;
-            let deletion = ScheduledDeletion {
-                because,
-                waits: false,
-            };
-            let base = old.segment.base_offset;
-            let files = layout::SEGMENT_EXTENSIONS
-                .map(|of| layout::segment_file_path(&partition.dir, base, of, ""));
-            forecast.files.extend(files.map(|path| (path, deletion)));
+        let expired = expired_segments(&mut broker, partition, retention, now_ms);
+        let was_idle = retention.ms >= 0 && idle_ms.is_some_and(|idle_ms| idle_ms > retention.ms);
+        let is_emptied = was_idle && expired.len() == partition.segments.len();
+        totals.add_partition(&mut broker, partition, &expired, is_emptied);
+        for segment in expired {
+            forecast
+                .files
+                .extend(segment.file_deletions(&partition.dir));
         }
     }
-    if let Some(first) = &sum.first {
-        let place = sum.emptied.as_ref().unwrap_or(first);
-        let facts = facts! {
-            path = place,
-            partitions = sum.partitions,
-            segments = sum.segments,
-            bytes = sum.bytes,
-            until = sum.until,
-        };
-        let place = Some(Location::whole(place, 0));
-        let finding = Finding::new(ids::K_RETENTION, Severity::Info, place, facts);
-        forecast.add_finding(finding, sum.emptied.is_some());
+    if let Some(finding) = totals.finding() {
+        forecast.add_finding(finding, totals.emptied.is_some());
     }
     forecast
+}
+
+/// Returns the broker's memory and its files directly after loading.
+fn state_after_loading(recovery: &RecoveryResult) -> Option<(&LoadedBroker, &Overlay)> {
+    let loaded = recovery.memory.downcast_ref::<LoadedBroker>()?;
+    let stage = recovery
+        .stages
+        .iter()
+        .find(|stage| stage.name == StageName::Load)?;
+    Some((loaded, &stage.after))
 }
 
 /// Returns the lines for `server.properties` that keep segments which the forecast deletes. A limit
@@ -110,6 +123,7 @@ pub(crate) fn settings_to_keep_segments(
     forecast: &RetentionForecast,
     loaded: &LoadedBroker,
 ) -> Vec<(String, String)> {
+    const UNLIMITED: &str = "-1";
     let mut names = BTreeSet::new();
     for (path, deletion) in &forecast.files {
         let Some(name) = layout::parse_dir_name(path.parent().as_str(), &DirSuffix::ALL) else {
@@ -128,9 +142,11 @@ pub(crate) fn settings_to_keep_segments(
             names.insert("log.retention.bytes");
         }
     }
-    let settings = names.into_iter().rev();
-    settings
-        .map(|name| (name.to_owned(), "-1".to_owned()))
+    // The reverse order puts the time limit first.
+    names
+        .into_iter()
+        .rev()
+        .map(|name| (name.to_owned(), UNLIMITED.to_owned()))
         .collect()
 }
 
@@ -138,79 +154,99 @@ pub(crate) fn settings_to_keep_segments(
 /// at that segment, so it deletes none of the later ones either.
 pub(crate) fn blocked_retention_finding(
     original: &Store,
-    started: &RecoveryResult,
-    at: i64,
+    recovery: &RecoveryResult,
+    now_ms: i64,
 ) -> Option<Finding> {
-    const DAY: i64 = 86_400_000;
-    let loaded = started.memory.downcast_ref::<LoadedBroker>()?;
-    let ready = started
-        .stages
-        .iter()
-        .find(|stage| stage.name == StageName::Load)?;
+    let (loaded, disk) = state_after_loading(recovery)?;
     let progress = &mut |_| {};
-    let mut broker = loaded.context_for_reading(original, &ready.after, progress);
-    let served = loaded
+    let mut broker = loaded.context_for_reading(original, disk, progress);
+    let mut blocking_segments = loaded
         .partitions
         .iter()
-        .filter(|log| !log.is_stray && log.name.mark == DirSuffix::None);
-    let mut blocked = served
-        .filter(|log| log.segments.len() > 1)
-        .filter_map(|log| {
-            let retention = loaded.settings.retention(&log.name.topic);
-            if !retention.deletes || retention.ms < 0 {
-                return None;
-            }
-            let old = expired_segments(&mut broker, log, retention, at).len();
-            let first_kept = log.segments.values().nth(old)?;
-            let time = newest_record_timestamp(&mut broker, first_kept)?;
-            let written = original
-                .get(&first_kept.path())
-                .and_then(|file| file.modified());
-            let now = at.max(written.unwrap_or(at));
-            (time.saturating_sub(now) > DAY).then(|| (first_kept.path(), time))
-        });
-    let (path, time) = blocked.next()?;
-    let partitions = blocked.count().saturating_add(1);
-    let facts =
-        facts! { path = &path, timestamp = Fact::word(time.to_string()), partitions = partitions };
-    let mut finding = Finding::new(
-        ids::K_RETENTION_BLOCKED,
-        Severity::Warning,
-        Some(Location::whole(&path, 0)),
-        facts,
-    );
+        .filter(|log| !log.is_stray && log.name.mark == DirSuffix::None)
+        .filter_map(|log| segment_blocking_retention(&mut broker, log, now_ms));
+    let (path, timestamp) = blocking_segments.next()?;
+    let facts = facts! {
+        path = &path,
+        timestamp = Fact::word(timestamp.to_string()),
+        partitions = blocking_segments.count().saturating_add(1),
+    };
+    let location = Some(Location::whole(&path, 0));
+    let mut finding = Finding::new(ids::K_RETENTION_BLOCKED, Severity::Warning, location, facts);
     finding.hazard = Some(Hazard::default());
     Some(finding)
 }
 
+/// Returns the path and the newest timestamp of the first segment that retention keeps, if that
+/// timestamp is more than a day in the future.
+fn segment_blocking_retention(
+    broker: &mut StartupContext<'_>,
+    log: &ServedPartition,
+    now_ms: i64,
+) -> Option<(StorePath, i64)> {
+    let retention = broker.settings.retention(&log.name.topic);
+    if log.segments.len() <= 1 || !retention.deletes || retention.ms < 0 {
+        return None;
+    }
+    let expired_count = expired_segments(broker, log, retention, now_ms).len();
+    let first_kept = log.segments.values().nth(expired_count)?;
+    let timestamp = newest_record_timestamp(broker, first_kept)?;
+    let path = first_kept.path();
+    let modified_ms = broker.store.get(&path).and_then(|file| file.modified());
+    let present_ms = now_ms.max(modified_ms.unwrap_or(now_ms));
+    (timestamp.saturating_sub(present_ms) > DAY_MS).then_some((path, timestamp))
+}
+
 impl RetentionDeletionTotals {
+    /// Adds the expired segments of a partition. `is_emptied` is true if it loses all its segments
+    /// because the broker was idle.
     fn add_partition(
         &mut self,
         broker: &mut StartupContext<'_>,
         partition: &ServedPartition,
-        old: &[ExpiredSegment<'_>],
+        expired: &[ExpiredSegment<'_>],
         is_emptied: bool,
     ) {
         // Segments before the log start offset are already invisible to consumers, so they are not
         // counted.
-        let served = old
+        let visible: Vec<&LogSegment> = expired
             .iter()
-            .filter(|old| old.because != DeletionReason::Useless);
-        let served: Vec<&LogSegment> = served.map(|old| old.segment).collect();
-        let Some(last) = served.last() else {
+            .filter(|expired| expired.because != DeletionReason::Useless)
+            .map(|expired| expired.segment)
+            .collect();
+        let Some(newest) = visible.last() else {
             return;
         };
         self.partitions = self.partitions.saturating_add(1);
-        self.segments = self.segments.saturating_add(served.len());
-        self.bytes = served
-            .iter()
-            .fold(self.bytes, |sum, old| sum.saturating_add(old.size));
-        let until = largest_timestamp(broker, last);
-        self.until = self.until.max(until.unwrap_or(0));
+        self.segments = self.segments.saturating_add(visible.len());
+        for segment in &visible {
+            self.bytes = self.bytes.saturating_add(segment.size);
+        }
+        let newest_timestamp = largest_timestamp(broker, newest).unwrap_or(0);
+        self.until = self.until.max(newest_timestamp);
         self.first.get_or_insert_with(|| partition.dir.clone());
         if is_emptied {
             self.emptied.get_or_insert_with(|| partition.dir.clone());
         }
+    }
+
+    /// Returns the finding that reports these totals, if anything is deleted.
+    fn finding(&self) -> Option<Finding> {
+        let dir = self.emptied.as_ref().or(self.first.as_ref())?;
+        let facts = facts! {
+            path = dir,
+            partitions = self.partitions,
+            segments = self.segments,
+            bytes = self.bytes,
+            until = self.until,
+        };
+        let location = Some(Location::whole(dir, 0));
+        Some(Finding::new(
+            ids::K_RETENTION,
+            Severity::Info,
+            location,
+            facts,
+        ))
     }
 }
 
@@ -250,36 +286,37 @@ fn expired_segments<'s>(
     broker: &mut StartupContext<'_>,
     partition: &'s ServedPartition,
     retention: Retention,
-    at: i64,
+    now_ms: i64,
 ) -> Vec<ExpiredSegment<'s>> {
-    let mut old = Vec::new();
-    let mut size = partition
+    let mut expired = Vec::new();
+    let mut log_size = partition
         .segments
         .values()
         .fold(0u64, |sum, segment| sum.saturating_add(segment.size));
     let mut segments = partition.segments.values().peekable();
     while let Some(segment) = segments.next() {
-        let next = segments.peek().map(|next| next.base_offset);
-        let is_past = |broker: &mut StartupContext<'_>| {
+        let next_base = segments.peek().map(|next| next.base_offset);
+        let is_too_old = |broker: &mut StartupContext<'_>| {
             retention.ms >= 0
                 && largest_timestamp(broker, segment)
-                    .is_some_and(|time| at.saturating_sub(time) > retention.ms)
+                    .is_some_and(|time| now_ms.saturating_sub(time) > retention.ms)
         };
         // A segment is deleted by size only if the rest of the log is still at least
         // `retention.bytes` long.
-        let is_over =
-            retention.bytes >= 0 && long_of(size.saturating_sub(segment.size)) >= retention.bytes;
-        let because = match next {
+        let is_log_too_large = retention.bytes >= 0
+            && long_of(log_size.saturating_sub(segment.size)) >= retention.bytes;
+        let because = match next_base {
+            // An empty active segment is never deleted.
             None if segment.size == 0 => break,
-            _ if retention.deletes && is_past(broker) => DeletionReason::Age,
-            _ if retention.deletes && is_over => DeletionReason::Size,
-            Some(next) if next <= partition.start => DeletionReason::Useless,
+            _ if retention.deletes && is_too_old(broker) => DeletionReason::Age,
+            _ if retention.deletes && is_log_too_large => DeletionReason::Size,
+            Some(next_base) if next_base <= partition.start => DeletionReason::Useless,
             _ => break,
         };
-        size = size.saturating_sub(segment.size);
-        old.push(ExpiredSegment { segment, because });
+        log_size = log_size.saturating_sub(segment.size);
+        expired.push(ExpiredSegment { segment, because });
     }
-    old
+    expired
 }
 
 /// Returns the newest record timestamp or, without one, the file's modification time, if known

@@ -2,10 +2,13 @@
 //! tests can compare the two.
 
 use crate::kafka::format::batch::decrement_sequence;
+use crate::kafka::format::checkpoint;
+use crate::kafka::format::index::AbortedTxn;
 use crate::kafka::format::layout::{self, DirSuffix};
 use crate::kafka::format::snapshot;
 use crate::kafka::release::ProducerQuirks;
 use crate::kafka::startup::batches;
+use crate::kafka::startup::index::{LazyIndex, MappedIndexEntry};
 use crate::kafka::startup::load_log::PartitionLog;
 use crate::kafka::startup::observations::OffsetCheckpoint;
 use crate::kafka::startup::producers::ProducerEntry;
@@ -35,31 +38,32 @@ fn file_change_label(
     before: Option<&dyn ReadAt>,
     after: Option<&dyn ReadAt>,
 ) -> Option<&'static str> {
-    let (Some(before), Some(after)) = (before, after) else {
-        return match (before, after) {
-            (None, Some(_)) => Some("created"),
-            (Some(_), None) => Some("deleted"),
-            _ => None,
-        };
+    let (before, after) = match (before, after) {
+        (None, None) => return None,
+        (None, Some(_)) => return Some("created"),
+        (Some(_), None) => return Some("deleted"),
+        (Some(before), Some(after)) => (read_all(before), read_all(after)),
     };
-    let (before, after) = (read_all(before), read_all(after));
     if before == after {
         return None;
     }
-    let shorter = before.len().min(after.len());
-    let is_prefix = before.get(..shorter) == after.get(..shorter);
-    let is_cut = before.len() > after.len();
-    let longer = if is_cut { &before } else { &after };
-    let is_zeros = longer
-        .get(shorter..)
-        .is_some_and(|rest| rest.iter().all(|byte| *byte == 0));
-    Some(match (is_prefix, is_cut, is_zeros) {
-        (false, _, _) => "rewritten",
-        (true, true, true) => "padding-cut",
-        (true, true, false) => "truncated",
-        (true, false, true) => "padded",
-        (true, false, false) => "appended",
-    })
+    let is_zeros = |bytes: &[u8]| bytes.iter().all(|byte| *byte == 0);
+    let label = if let Some(removed) = before.strip_prefix(after.as_slice()) {
+        if is_zeros(removed) {
+            "padding-cut"
+        } else {
+            "truncated"
+        }
+    } else if let Some(added) = after.strip_prefix(before.as_slice()) {
+        if is_zeros(added) {
+            "padded"
+        } else {
+            "appended"
+        }
+    } else {
+        "rewritten"
+    };
+    Some(label)
 }
 
 /// The files directly in a folder, by file name.
@@ -75,9 +79,11 @@ fn files_in_folder(disk: &Overlay, dir: &StorePath) -> FilesByName {
         .collect()
 }
 
-fn producer_json(id: i64, producer: &ProducerEntry, old: ProducerQuirks) -> Value {
+/// Returns the state of a producer. Each of its batches is an array of the first and last sequence
+/// number, the first and last offset, and the timestamp.
+fn producer_json(id: i64, producer: &ProducerEntry, quirks: ProducerQuirks) -> Value {
     let first_sequence = |last: i32, delta: i32| {
-        if old.counts_sequences {
+        if quirks.counts_sequences {
             last.wrapping_sub(delta)
         } else {
             decrement_sequence(last, delta)
@@ -129,12 +135,84 @@ fn snapshot_json(file: &dyn ReadAt, old: ProducerQuirks) -> Value {
     }
 }
 
+/// Decodes a file as ISO 8859-1, which keeps every byte.
+fn latin1_text(file: &dyn ReadAt) -> String {
+    read_all(file).into_iter().map(char::from).collect()
+}
+
+/// Returns the size and checksum of each file, by name.
+fn sizes_and_crcs(files: &FilesByName) -> Map<String, Value> {
+    files
+        .iter()
+        .map(|(name, file)| (name.clone(), size_and_crc(&**file)))
+        .collect()
+}
+
+/// Returns the label, size and checksum of each file in `after` that differs from `before`.
+fn changed_files_json(before: &FilesByName, after: &FilesByName) -> Map<String, Value> {
+    let mut changes = Map::new();
+    for (name, file) in after {
+        let old_file = before.get(name).map(Rc::as_ref);
+        if let Some(label) = file_change_label(old_file, Some(&**file)) {
+            let bytes = read_all(&**file);
+            let change = json!([label, bytes.len(), crc32fast::hash(&bytes)]);
+            changes.insert(name.clone(), change);
+        }
+    }
+    changes
+}
+
+/// Returns what loading did to the segment file `name`, whose change has the given `label`.
+fn segment_fate_json(
+    name: &str,
+    label: Option<&str>,
+    before: &FilesByName,
+    after: &FilesByName,
+) -> Value {
+    let old_size = before.get(name).map(|file| file.size());
+    let new_size = after.get(name).map(|file| file.size());
+    let is_renamed =
+        new_size.is_none() && after.contains_key(&format!("{name}{}", layout::DELETED));
+    let fate = match label {
+        _ if is_renamed => "renamed-deleted",
+        None => "kept",
+        Some("padding-cut") => "truncated",
+        Some(label) => label,
+    };
+    json!({
+        "log": name,
+        "before": old_size,
+        "after": new_size,
+        "truncated": old_size.unwrap_or(0).saturating_sub(new_size.unwrap_or(0)),
+        "fate": fate,
+    })
+}
+
+fn aborted_txn_json(txn: &AbortedTxn) -> Value {
+    json!([
+        txn.producer_id,
+        txn.first_offset,
+        txn.last_offset,
+        txn.last_stable_offset
+    ])
+}
+
 fn checkpoint_json(read: &OffsetCheckpoint) -> Value {
     match (&read.offsets, read.was_there) {
         (_, false) => Value::Null,
         (Some(offsets), true) => json!(offsets),
         (None, true) => json!({"error": "unreadable"}),
     }
+}
+
+/// Returns the offsets in a checkpoint file by partition. A malformed file has none.
+fn checkpoint_file_json(file: &dyn ReadAt) -> Map<String, Value> {
+    let parsed = checkpoint::entries(&read_all(file), checkpoint::offset_entry);
+    parsed
+        .unwrap_or_default()
+        .into_iter()
+        .map(|(topic, partition, offset)| (format!("{topic}-{partition}"), offset.into()))
+        .collect()
 }
 
 /// Returns the JSON value, or an `{"error": …}` object if the real broker would throw while
@@ -155,52 +233,44 @@ impl StartupContext<'_> {
             (_, Some(offline)) if end.rule.as_deref() == Some(offline.rule.id) => "offline",
             _ => "exception",
         };
-        let root = StorePath::new("");
-        let flag = self.observations.clean_shutdown_file.as_ref().map(|file| {
-            let bytes = read_all(&**file);
-            bytes.into_iter().map(char::from).collect::<String>()
-        });
-        let mut tree = Map::new();
-        let mut put = |key: &str, value: Value| tree.insert(key.to_owned(), value);
-        put(
-            "cleanShutdown",
-            self.observations.clean_shutdown_file.is_some().into(),
-        );
-        put("cleanShutdownFile", json!(flag));
-        put(
-            "recoveryPoints",
-            checkpoint_json(&self.observations.recovery_points),
-        );
-        put(
-            "logStartOffsets",
-            checkpoint_json(&self.observations.log_starts),
-        );
-        put("result", result.into());
-        if result == "exception" {
-            put("exception", json!([{"rule": end.rule}]));
+        let has_failed = result == "exception";
+        let clean_shutdown_text = self
+            .observations
+            .clean_shutdown_file
+            .as_deref()
+            .map(latin1_text);
+        let recovery_points = checkpoint_json(&self.observations.recovery_points);
+        let log_starts = checkpoint_json(&self.observations.log_starts);
+        let mut members = Map::new();
+        let mut insert = |key: &str, value: Value| members.insert(key.to_owned(), value);
+        insert("cleanShutdown", clean_shutdown_text.is_some().into());
+        insert("cleanShutdownFile", json!(clean_shutdown_text));
+        insert("recoveryPoints", recovery_points);
+        insert("logStartOffsets", log_starts);
+        insert("result", result.into());
+        if has_failed {
+            insert("exception", json!([{"rule": end.rule}]));
         }
-        let states = self.all_logs_json(result == "exception");
-        let dirs: BTreeSet<String> = self
-            .store
-            .list(&root)
-            .unwrap_or_default()
-            .into_iter()
+        let log_states = self.all_logs_json(has_failed);
+        insert("partitions", self.all_partitions_json(&log_states));
+        let mut root_files = files_in_folder(&self.disk, &StorePath::new(""));
+        root_files.remove(layout::LOCK);
+        insert("rootAfter", sizes_and_crcs(&root_files).into());
+        Value::Object(members)
+    }
+
+    /// Returns an entry for each folder of the input, sorted by name.
+    fn all_partitions_json(&self, log_states: &BTreeMap<String, Value>) -> Value {
+        let root = StorePath::new("");
+        let entries = self.store.list(&root).unwrap_or_default().into_iter();
+        let dirs: BTreeSet<String> = entries
             .filter(|entry| entry.is_dir)
             .map(|entry| entry.name)
             .collect();
         let original = Overlay::over(self.store);
-        let partitions: Vec<Value> = dirs
-            .iter()
-            .map(|dir| self.partition_json(&original, &root.join(dir), states.get(dir)))
-            .collect();
-        put("partitions", partitions.into());
-        let root_files: Map<String, Value> = files_in_folder(&self.disk, &root)
-            .into_iter()
-            .filter(|(name, _)| name != layout::LOCK)
-            .map(|(name, file)| (name, size_and_crc(&*file)))
-            .collect();
-        put("rootAfter", root_files.into());
-        Value::Object(tree)
+        dirs.iter()
+            .map(|dir| self.partition_json(&original, &root.join(dir), log_states.get(dir)))
+            .collect()
     }
 
     /// Returns the state of every log in use. Reading the state maps lazily loaded indexes, which
@@ -222,7 +292,10 @@ impl StartupContext<'_> {
         trees
     }
 
+    /// Returns the in-memory state of a loaded log.
     fn log_json(&mut self, log: &PartitionLog) -> Value {
+        /// Kafka's `Uuid.ZERO_UUID`, which older releases report for a log without a topic id.
+        const ZERO_TOPIC_ID: &str = "AAAAAAAAAAAAAAAAAAAAAA";
         let segments: Vec<Value> = log
             .segments
             .values()
@@ -256,145 +329,100 @@ impl StartupContext<'_> {
             && let Value::Object(members) = &mut tree
         {
             members.remove("localLogStartOffset");
-            let none = "AAAAAAAAAAAAAAAAAAAAAA";
-            let id = log.topic_id.as_deref().unwrap_or(none);
+            let id = log.topic_id.as_deref().unwrap_or(ZERO_TOPIC_ID);
             members.insert("topicId".to_owned(), id.into());
         }
         tree
     }
 
+    /// Returns the state of a segment and the entries of its indexes. This takes a copy of the
+    /// segment, because reading the indexes opens them.
     fn segment_json(&mut self, mut segment: LogSegment) -> Value {
-        let next = segment.read_next_offset(self).map(Value::from);
-        let timestamp = segment
+        let next_offset = segment.read_next_offset(self).map(Value::from);
+        let max_timestamp = segment
             .max_timestamp(self)
             .map(|(timestamp, _)| timestamp.into());
         // Older releases report index offsets as stored in the file, relative to the base offset.
         let is_relative = self.policy.old.is_some() || self.policy.indexes.are_checked();
         let base = if is_relative { segment.base_offset } else { 0 };
-        let pairs = |entries: Vec<(i64, i64)>| {
-            entries
-                .into_iter()
-                .map(|(key, value)| json!([key, value]))
-                .collect::<Value>()
-        };
-        let index = match segment.offset_index.get(&mut self.disk) {
-            Ok(index) => index
-                .clone()
-                .all_entries(&self.disk)
-                .map(|all| {
-                    pairs(
-                        all.into_iter()
-                            .map(|(a, b)| (a.wrapping_sub(base), b))
-                            .collect(),
-                    )
-                })
-                .map_err(BrokerException::from),
-            Err(thrown) => Err(thrown),
-        };
-        let times = match segment.time_index.get(&mut self.disk) {
-            Ok(index) => index
-                .clone()
-                .all_entries(&self.disk)
-                .map(|all| {
-                    pairs(
-                        all.into_iter()
-                            .map(|(a, b)| (a, b.wrapping_sub(base)))
-                            .collect(),
-                    )
-                })
-                .map_err(BrokerException::from),
-            Err(thrown) => Err(thrown),
-        };
-        let aborted = segment.txn_index.all_entries(&self.disk).map(|all| {
-            all.iter()
-                .map(|txn| {
-                    json!([
-                        txn.producer_id,
-                        txn.first_offset,
-                        txn.last_offset,
-                        txn.last_stable_offset
-                    ])
-                })
-                .collect::<Value>()
+        let offset_index = self.index_json(&mut segment.offset_index, |(offset, position)| {
+            json!([offset.wrapping_sub(base), position])
         });
+        let time_index = self.index_json(&mut segment.time_index, |(timestamp, offset)| {
+            json!([timestamp, offset.wrapping_sub(base)])
+        });
+        let aborted = segment
+            .txn_index
+            .all_entries(&self.disk)
+            .map(|entries| entries.iter().map(aborted_txn_json).collect());
         json!({
             "baseOffset": segment.base_offset,
             "size": segment.size,
-            "nextOffset": value_or_error_json(next),
-            "maxTimestamp": value_or_error_json(timestamp),
-            "index": value_or_error_json(index),
-            "timeindex": value_or_error_json(times),
+            "nextOffset": value_or_error_json(next_offset),
+            "maxTimestamp": value_or_error_json(max_timestamp),
+            "index": value_or_error_json(offset_index),
+            "timeindex": value_or_error_json(time_index),
             "abortedTxns": value_or_error_json(aborted),
         })
     }
 
+    /// Opens an offset or time index, and returns its entries as an array.
+    fn index_json(
+        &mut self,
+        index: &mut LazyIndex,
+        entry_json: impl Fn(MappedIndexEntry) -> Value,
+    ) -> StartupResult<Value> {
+        let entries = index.get(&mut self.disk)?.all_entries(&self.disk)?;
+        Ok(entries.into_iter().map(entry_json).collect())
+    }
+
+    /// Returns what loading did to the files in `dir`. `state` is the state of its log, if that is
+    /// loaded.
     fn partition_json(&self, original: &Overlay, dir: &StorePath, state: Option<&Value>) -> Value {
         let before = files_in_folder(original, dir);
         let after = files_in_folder(&self.disk, dir);
         let names: BTreeSet<&String> = before.keys().chain(after.keys()).collect();
         let mut changes = Map::new();
-        let mut fates = Vec::new();
+        let mut segment_fates = Vec::new();
         for name in names {
-            let was = before.get(name).map(|file| &**file);
-            let is = after.get(name).map(|file| &**file);
-            let how = file_change_label(was, is);
-            if let Some(how) = how {
-                changes.insert(name.clone(), how.into());
+            let old_file = before.get(name).map(Rc::as_ref);
+            let new_file = after.get(name).map(Rc::as_ref);
+            let label = file_change_label(old_file, new_file);
+            if let Some(label) = label {
+                changes.insert(name.clone(), label.into());
             }
             if name.ends_with(layout::LOG) {
-                let is_renamed =
-                    is.is_none() && after.contains_key(&format!("{name}{}", layout::DELETED));
-                let (size, left) = (was.map(ReadAt::size), is.map(ReadAt::size));
-                fates.push(json!({
-                    "log": name,
-                    "before": size,
-                    "after": left,
-                    "truncated": size.unwrap_or(0).saturating_sub(left.unwrap_or(0)),
-                    "fate": match how {
-                        _ if is_renamed => "renamed-deleted",
-                        None => "kept",
-                        Some("padding-cut") => "truncated",
-                        Some(how) => how,
-                    },
-                }));
+                segment_fates.push(segment_fate_json(name, label, &before, &after));
             }
         }
-        let files: Map<String, Value> = after
-            .iter()
-            .map(|(name, file)| (name.clone(), size_and_crc(&**file)))
-            .collect();
-        let snapshots: Map<String, Value> = after
-            .iter()
-            .filter(|(name, _)| name.ends_with(layout::SNAPSHOT))
-            .map(|(name, file)| {
-                let tree = snapshot_json(&**file, self.policy.producer_quirks);
-                (name.clone(), tree)
-            })
-            .collect();
         let (recovered, rebuilt) = self.recovered_and_rebuilt_segments(dir);
-        let point = self
-            .observations
-            .recovery_points
-            .offsets
-            .as_ref()
-            .and_then(|offsets| offsets.get(dir.as_str()))
-            .copied()
-            .unwrap_or(0);
+        let recovery_points = self.observations.recovery_points.offsets.as_ref();
+        let recovery_point = recovery_points.and_then(|offsets| offsets.get(dir.as_str()));
         let mut tree = json!({
             "dir": dir.as_str(),
             "loaded": state.is_some(),
-            "recoveryPointUsed": point,
-            "segmentFates": fates,
+            "recoveryPointUsed": recovery_point.copied().unwrap_or(0),
+            "segmentFates": segment_fates,
             "changes": changes,
             "recoveredSegments": recovered,
             "rebuiltSegments": rebuilt,
-            "filesAfter": files,
-            "snapshots": snapshots,
+            "filesAfter": sizes_and_crcs(&after),
+            "snapshots": self.snapshots_json(&after),
         });
         if let (Some(state), Value::Object(members)) = (state, &mut tree) {
             members.insert("state".to_owned(), state.clone());
         }
         tree
+    }
+
+    /// Returns the content of each producer snapshot among `files`, by name.
+    fn snapshots_json(&self, files: &FilesByName) -> Map<String, Value> {
+        let quirks = self.policy.producer_quirks;
+        files
+            .iter()
+            .filter(|(name, _)| name.ends_with(layout::SNAPSHOT))
+            .map(|(name, file)| (name.clone(), snapshot_json(&**file, quirks)))
+            .collect()
     }
 
     /// Returns the base offsets of the recovered segments and of those with rebuilt indexes. The
@@ -421,66 +449,34 @@ impl StartupContext<'_> {
     /// file and the changed partition files.
     pub(crate) fn state_after_shutdown_json(
         &self,
-        loaded: &Overlay,
-        closed: &StartupResult,
+        disk_after_loading: &Overlay,
+        shutdown_result: &StartupResult,
     ) -> Value {
         let root = StorePath::new("");
-        let text = |name: &str| {
-            let file = self.disk.find(&root.join(name))?;
-            Some(read_all(self.disk.reader(file)))
-        };
-        let flag = text(layout::CLEAN_SHUTDOWN_FILE)
-            .map(|bytes| bytes.into_iter().map(char::from).collect::<String>());
-        let offsets = |name: &str| {
-            text(name).map(|bytes| {
-                let read = crate::kafka::format::checkpoint::entries(
-                    &bytes,
-                    crate::kafka::format::checkpoint::offset_entry,
-                );
-                read.unwrap_or_default()
-                    .into_iter()
-                    .map(|(topic, partition, offset)| {
-                        (format!("{topic}-{partition}"), offset.into())
-                    })
-                    .collect::<Map<String, Value>>()
-            })
-        };
+        let clean_shutdown_text = self.root_file(layout::CLEAN_SHUTDOWN_FILE).map(latin1_text);
         let mut changes = Map::new();
-        for entry in self.store.list(&root).unwrap_or_default() {
+        let entries = self.store.list(&root).unwrap_or_default();
+        for entry in entries.into_iter().filter(|entry| entry.is_dir) {
             let dir = root.join(&entry.name);
-            if !entry.is_dir {
-                continue;
-            }
-            let (before, after) = (
-                files_in_folder(loaded, &dir),
-                files_in_folder(&self.disk, &dir),
-            );
-            let changed: Map<String, Value> = after
-                .iter()
-                .filter_map(|(name, file)| {
-                    let was = before.get(name).map(|file| &**file);
-                    let how = file_change_label(was, Some(&**file))?;
-                    let bytes = read_all(&**file);
-                    Some((
-                        name.clone(),
-                        json!([how, bytes.len(), crc32fast::hash(&bytes)]),
-                    ))
-                })
-                .collect();
-            if !changed.is_empty() {
-                changes.insert(entry.name, changed.into());
+            let before = files_in_folder(disk_after_loading, &dir);
+            let after = files_in_folder(&self.disk, &dir);
+            let changed_files = changed_files_json(&before, &after);
+            if !changed_files.is_empty() {
+                changes.insert(entry.name, changed_files.into());
             }
         }
-        let mut tree = json!({
-            "result": if closed.is_ok() { "ok" } else { "exception" },
-            "cleanShutdownFile": flag,
-            "recoveryPoints": offsets(layout::RECOVERY_POINTS),
+        json!({
+            "result": if shutdown_result.is_ok() { "ok" } else { "exception" },
+            "cleanShutdownFile": clean_shutdown_text,
+            "recoveryPoints": self.root_file(layout::RECOVERY_POINTS).map(checkpoint_file_json),
             "changes": changes,
-        });
-        if let Value::Object(members) = &mut tree {
-            let starts = json!(offsets(layout::LOG_START_OFFSETS));
-            members.insert("logStartOffsets".to_owned(), starts);
-        }
-        tree
+            "logStartOffsets": self.root_file(layout::LOG_START_OFFSETS).map(checkpoint_file_json),
+        })
+    }
+
+    /// Returns a file in the root of the simulated disk.
+    fn root_file(&self, name: &str) -> Option<&dyn ReadAt> {
+        let file = self.disk.find(&StorePath::new("").join(name))?;
+        Some(self.disk.reader(file))
     }
 }

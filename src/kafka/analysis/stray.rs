@@ -39,43 +39,50 @@ pub(crate) fn find_stray_partitions(
 ) -> BTreeMap<StorePath, StrayReason> {
     let store = broker.store;
     let meta = StorePath::new(layout::META_PROPERTIES);
-    let is_of_zookeeper = read_property(store, &meta, "version").as_deref() == Some("0");
-    if !(is_kraft_meta_properties(store, &meta)
-        || is_of_zookeeper && preflight::runs_kraft(options))
-    {
-        return BTreeMap::new();
+    let is_zookeeper_dir = read_property(store, &meta, "version").as_deref() == Some("0");
+    let runs_kraft = is_kraft_meta_properties(store, &meta)
+        || (is_zookeeper_dir && preflight::runs_kraft(options));
+    let mut strays = BTreeMap::new();
+    if !runs_kraft {
+        return strays;
     }
-    // Detect a ZooKeeper directory that was never migrated. A migration puts the topics into the
-    // metadata log, so that log must have topics. If there is no metadata log, a controller role
-    // rules out a migration, which uses separate controllers.
-    let is_not_migrated = is_of_zookeeper
-        && image.map_or(preflight::has_role(options, "controller"), |image| {
-            image.topic_ids().is_empty()
-        });
-    let node = read_node_id(store);
-    let is_stray = |log: &PartitionLog| {
-        let image = image.zip(node).zip(log.topic_id.as_deref());
-        image.is_some_and(|((image, node), id)| !image.has(id, log.name.partition, node))
+    let is_not_migrated = is_zookeeper_dir && rules_out_migration(options, image);
+    let node_id = read_node_id(store);
+    let is_unassigned = |log: &PartitionLog| match (image, node_id, &log.topic_id) {
+        (Some(image), Some(node_id), Some(topic_id)) => {
+            !image.has(topic_id, log.name.partition, node_id)
+        }
+        _ => false,
     };
-    let logs = broker
-        .logs
-        .iter()
-        .filter(|log| log.name.mark == DirSuffix::None && log.log_end > log.log_start);
-    let strays = logs.filter_map(|log| {
-        let has_no_id = store
+    for log in &broker.logs {
+        if log.name.mark != DirSuffix::None || log.log_end <= log.log_start {
+            continue;
+        }
+        let has_id_file = store
             .get(&log.dir.join(layout::PARTITION_METADATA))
-            .is_none();
-        let why = match has_no_id {
-            _ if is_not_migrated && log.dir.as_str() != layout::METADATA_DIR => {
-                StrayReason::NotMigrated
-            }
-            true if broker.policy.renames_strays => StrayReason::NoTopicId,
-            false if is_stray(log) => StrayReason::Stray,
-            _ => return None,
+            .is_some();
+        let reason = if is_not_migrated && log.dir.as_str() != layout::METADATA_DIR {
+            StrayReason::NotMigrated
+        } else if !has_id_file && broker.policy.renames_strays {
+            StrayReason::NoTopicId
+        } else if has_id_file && is_unassigned(log) {
+            StrayReason::Stray
+        } else {
+            continue;
         };
-        Some((log.dir.clone(), why))
-    });
-    strays.collect()
+        strays.insert(log.dir.clone(), reason);
+    }
+    strays
+}
+
+/// Returns true if a ZooKeeper directory cannot have been migrated. A migration puts the topics
+/// into the metadata log, so that log must have topics. If there is no metadata log, a controller
+/// role rules out a migration, which uses separate controllers.
+fn rules_out_migration(options: &RecoveryOptions, image: Option<&ClusterImage>) -> bool {
+    match image {
+        Some(image) => image.topic_ids().is_empty(),
+        None => preflight::has_role(options, "controller"),
+    }
 }
 
 /// The id of the finding about partitions that an earlier startup renamed to `-stray`.
@@ -133,30 +140,31 @@ pub(crate) fn stray_findings(
     broker: &StartupContext<'_>,
     reasons: &BTreeMap<StorePath, StrayReason>,
 ) -> Vec<Finding> {
-    let [no_topic_id, stray, deleted, not_migrated] = FINDING_IDS;
-    let strays = match broker.policy.knows_stray {
-        true => stray,
-        false => deleted,
+    let unassigned_id = if broker.policy.knows_stray {
+        ids::K_NOT_HERE
+    } else {
+        ids::K_NOT_HERE_DELETED
     };
-    let per_reason = [
-        (StrayReason::NoTopicId, no_topic_id),
-        (StrayReason::Stray, strays),
-        (StrayReason::NotMigrated, not_migrated),
-    ]
-    .map(|(why, id)| {
-        let logs = broker.logs.iter();
-        let logs: Vec<&PartitionLog> = logs
-            .filter(|log| reasons.get(&log.dir) == Some(&why))
-            .collect();
-        let first = logs.first()?;
-        let records = logs.iter().fold(0i64, |sum, log| {
-            sum.saturating_add(log.log_end.saturating_sub(log.log_start))
-        });
+    let mut findings = Vec::new();
+    for (reason, id) in [
+        (StrayReason::NoTopicId, ids::K_NO_TOPIC_ID),
+        (StrayReason::Stray, unassigned_id),
+        (StrayReason::NotMigrated, ids::K_NOT_MIGRATED),
+    ] {
+        let has_reason = |log: &&PartitionLog| reasons.get(&log.dir) == Some(&reason);
+        let logs: Vec<&PartitionLog> = broker.logs.iter().filter(has_reason).collect();
+        let Some(first) = logs.first() else {
+            continue;
+        };
+        let records = logs
+            .iter()
+            .map(|log| log.log_end.saturating_sub(log.log_start))
+            .fold(0, i64::saturating_add);
         let facts = facts! { path = &first.dir, partitions = logs.len(), records = records };
-        let place = Location::whole(&first.dir, 0);
-        let mut finding = Finding::new(id, Severity::Error, Some(place), facts);
+        let location = Location::whole(&first.dir, 0);
+        let mut finding = Finding::new(id, Severity::Error, Some(location), facts);
         finding.hazard = Some(Hazard::default());
-        Some(finding)
-    });
-    per_reason.into_iter().flatten().collect()
+        findings.push(finding);
+    }
+    findings
 }

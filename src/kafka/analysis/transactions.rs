@@ -20,6 +20,7 @@ use crate::kafka::contents::walk::decode_batch_records;
 use crate::kafka::format::batch::MARKER_BYTES;
 use crate::kafka::format::index::{ABORTED_TXN, AbortedTxn, aborted_txn};
 use crate::kafka::format::layout::{self, PartitionDirName};
+use crate::kafka::format::record::Record;
 use crate::kafka::release::SegmentReadMode;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, read_small_file};
 use crate::store::{ReadError, Store, StorePath};
@@ -85,16 +86,16 @@ impl TransactionHistory {
         coordinator: &TransactionCoordinatorLog<'_>,
     ) -> Result<Self, ReadError> {
         let mut history = Self::default();
-        let Some(first) = segments
-            .first()
-            .filter(|_| runs.iter().any(|run| run.has_transactions))
-        else {
+        if !runs.iter().any(|run| run.has_transactions) {
+            return Ok(history);
+        }
+        let Some(first_segment) = segments.first() else {
             return Ok(history);
         };
         let scan = TransactionScan::from_runs(segments, runs, read_mode)?;
         let evidence = TransactionOutcomeEvidence {
             name,
-            index: read_aborted_transactions(store, &first.path.parent())?,
+            index: read_aborted_transactions(store, &first_segment.path.parent())?,
             segments,
             coordinator,
         };
@@ -139,36 +140,29 @@ impl TransactionHistory {
         scan: &TransactionScan,
         evidence: &TransactionOutcomeEvidence<'_>,
     ) -> Result<(), ReadError> {
-        let mut following = TransactionOutcome::Open;
-        let mut gaps_to = None;
-        for (gaps_from, event) in events.list.iter().rev() {
-            let gaps = scan
-                .gaps
-                .get(*gaps_from..gaps_to.unwrap_or(scan.gaps.len()))
-                .unwrap_or_default();
-            let is_last = gaps_to.replace(*gaps_from).is_none();
+        let mut next_outcome = TransactionOutcome::Open;
+        let mut gaps_end = scan.gaps.len();
+        for (index_from_end, (gaps_start, event)) in events.list.iter().rev().enumerate() {
+            let is_last_event = index_from_end == 0;
+            // These gaps are between this event and the producer's next one.
+            let gaps = scan.gaps.get(*gaps_start..gaps_end).unwrap_or_default();
+            gaps_end = *gaps_start;
             let span = match event {
                 ProducerEvent::Marker { commit, .. } => {
-                    following = TransactionOutcome::from_commit(*commit);
+                    next_outcome = TransactionOutcome::from_commit(*commit);
                     continue;
                 }
                 ProducerEvent::Span(span) => span,
             };
-            let (outcome, was_marked) = if gaps.is_empty() && !is_last {
-                (following, true)
+            let InferredOutcome {
+                outcome,
+                had_marker,
+            } = if gaps.is_empty() && !is_last_event {
+                InferredOutcome::with_marker(next_outcome)
             } else {
-                evidence.infer_outcome(span, gaps, following)?
+                evidence.infer_outcome(span, gaps, next_outcome)?
             };
-            let hides = |outcome| {
-                matches!(
-                    outcome,
-                    TransactionOutcome::Aborted | TransactionOutcome::Unknown
-                )
-            };
-            let differs = outcome != following
-                && outcome != TransactionOutcome::Open
-                && !(hides(outcome) && hides(following));
-            if differs && (was_marked || !is_last) {
+            if outcome.needs_marker_before(next_outcome) && (had_marker || !is_last_event) {
                 self.missing.push(MissingTransactionMarker {
                     producer: span.producer,
                     epoch: span.epoch,
@@ -178,14 +172,12 @@ impl TransactionHistory {
                     offset: gaps.first().map_or(scan.end, |gap| gap.first),
                 });
             }
-            following = outcome;
-            self.spans.insert(
-                (span.producer, span.first),
-                TransactionSpan {
-                    outcome,
-                    ..span.clone()
-                },
-            );
+            next_outcome = outcome;
+            let resolved = TransactionSpan {
+                outcome,
+                ..span.clone()
+            };
+            self.spans.insert((span.producer, span.first), resolved);
         }
         Ok(())
     }
@@ -197,6 +189,34 @@ impl TransactionOutcome {
             Self::Committed
         } else {
             Self::Aborted
+        }
+    }
+
+    /// Returns true if records with this outcome need a marker of their own, because consumers
+    /// would otherwise treat them like the producer's next records, whose outcome is `next`.
+    fn needs_marker_before(self, next: Self) -> bool {
+        let is_hidden = |outcome| matches!(outcome, Self::Aborted | Self::Unknown);
+        self != next && self != Self::Open && !(is_hidden(self) && is_hidden(next))
+    }
+}
+
+/// The outcome of transactional batches, as far as the evidence shows it.
+struct InferredOutcome {
+    outcome: TransactionOutcome,
+    /// True if a marker must have been written for the batches.
+    had_marker: bool,
+}
+
+impl InferredOutcome {
+    const OPEN: Self = Self {
+        outcome: TransactionOutcome::Open,
+        had_marker: false,
+    };
+
+    fn with_marker(outcome: TransactionOutcome) -> Self {
+        Self {
+            outcome,
+            had_marker: true,
         }
     }
 }
@@ -235,54 +255,56 @@ struct TransactionOutcomeEvidence<'e> {
 
 impl TransactionOutcomeEvidence<'_> {
     /// Infers the outcome of transactional batches that are followed by damage (`gaps`) or by the
-    /// end of the log instead of a marker. The returned flag is true if a marker must have been
-    /// written for them.
+    /// end of the log instead of a marker. `next_outcome` is that of the producer's next batches.
     fn infer_outcome(
         &self,
         span: &TransactionSpan,
         gaps: &[OffsetGap],
-        following: TransactionOutcome,
-    ) -> Result<(TransactionOutcome, bool), ReadError> {
-        let own = || {
+        next_outcome: TransactionOutcome,
+    ) -> Result<InferredOutcome, ReadError> {
+        let producer_aborts = || {
             self.index
                 .iter()
                 .filter(|txn| txn.producer_id == span.producer)
         };
-        if own().any(|txn| txn.first_offset <= span.last && span.last < txn.last_offset) {
-            return Ok((TransactionOutcome::Aborted, true));
+        if producer_aborts().any(|txn| (txn.first_offset..txn.last_offset).contains(&span.last)) {
+            return Ok(InferredOutcome::with_marker(TransactionOutcome::Aborted));
         }
-        match self.coordinator.find(
+        let decision = self.coordinator.find(
             span.producer,
             self.name,
             span.time_ms,
             span.previous_marker_ms,
-        )? {
-            Some(decision) if let Some(commit) = decision.commit => {
-                return Ok((
-                    TransactionOutcome::from_commit(commit),
-                    decision.is_complete,
-                ));
+        )?;
+        if let Some(decision) = decision {
+            if let Some(commit) = decision.commit {
+                return Ok(InferredOutcome {
+                    outcome: TransactionOutcome::from_commit(commit),
+                    had_marker: decision.is_complete,
+                });
             }
-            Some(decision) if !decision.is_complete && following == TransactionOutcome::Open => {
-                return Ok((TransactionOutcome::Open, false));
+            if !decision.is_complete && next_outcome == TransactionOutcome::Open {
+                return Ok(InferredOutcome::OPEN);
             }
-            _ => {}
         }
         if gaps.is_empty() {
-            return Ok((TransactionOutcome::Open, false));
+            return Ok(InferredOutcome::OPEN);
         }
-        let is_not_aborted = gaps.iter().all(|gap| self.abort_index_covers_gap(gap))
-            && (following == TransactionOutcome::Committed
-                || following == TransactionOutcome::Aborted
-                    && own().any(|txn| txn.first_offset > span.last));
-        Ok((
-            if is_not_aborted {
-                TransactionOutcome::Committed
-            } else {
-                TransactionOutcome::Unknown
-            },
-            true,
-        ))
+        // The batches committed if neither a destroyed marker nor the next one aborted them.
+        let no_abort_in_gaps = gaps.iter().all(|gap| self.abort_index_covers_gap(gap));
+        let no_abort_after_gaps = match next_outcome {
+            TransactionOutcome::Committed => true,
+            TransactionOutcome::Aborted => {
+                producer_aborts().any(|txn| txn.first_offset > span.last)
+            }
+            TransactionOutcome::Open | TransactionOutcome::Unknown => false,
+        };
+        let outcome = if no_abort_in_gaps && no_abort_after_gaps {
+            TransactionOutcome::Committed
+        } else {
+            TransactionOutcome::Unknown
+        };
+        Ok(InferredOutcome::with_marker(outcome))
     }
 
     /// Returns true if the transaction index of the gap's segment has an entry after the gap.
@@ -328,14 +350,15 @@ struct TransactionScan {
 }
 
 impl TransactionScan {
+    /// Collects the transactional batches in `runs`, and the gaps that may have held a marker.
     fn from_runs(
         segments: &[InputSegment],
         runs: &[ConsecutiveBatches],
         read_mode: SegmentReadMode,
     ) -> Result<Self, ReadError> {
         let mut scan = Self::default();
-        let mut previous: Option<(&InputSegment, u64)> = None;
         let mut reader: Option<BatchReader<'_>> = None;
+        let mut previous_batch_end = 0;
         // Counts the offsets in the current gap that held data according to a damaged batch's
         // header. Those offsets cannot have held a marker.
         let mut data_offsets = 0u64;
@@ -345,61 +368,43 @@ impl TransactionScan {
                 OffsetEvidence::Batch(path, batch) | OffsetEvidence::Neighbours(path, batch) => {
                     (path, batch)
                 }
-                OffsetEvidence::Header(place) if place.length != MARKER_BYTES => {
-                    data_offsets = data_offsets
-                        .saturating_add(range.last.abs_diff(range.first))
-                        .saturating_add(1);
+                OffsetEvidence::Header(location) if location.length != MARKER_BYTES => {
+                    let count = range.last.abs_diff(range.first).saturating_add(1);
+                    data_offsets = data_offsets.saturating_add(count);
                     continue;
                 }
                 OffsetEvidence::Header(_) | OffsetEvidence::Gap(_) => continue,
             };
-            let same = previous.filter(|(segment, _)| segment.path == *path);
-            let Some(segment) = same
-                .map(|(segment, _)| segment)
-                .or_else(|| segments.iter().find(|segment| segment.path == *path))
-            else {
-                continue;
-            };
-            let skipped = match (same, previous) {
-                (Some((_, end)), _) => batch.position.saturating_sub(end),
+            let has_room_for_marker = match &reader {
+                Some(reader) if reader.path() == path => {
+                    batch.position.saturating_sub(previous_batch_end) >= MARKER_BYTES
+                }
                 // The previous batch is in another file, and an entire segment may be missing in
                 // between.
-                (None, Some(_)) => u64::MAX,
-                (None, None) => 0,
+                Some(_) => true,
+                None => false,
             };
-            if skipped >= MARKER_BYTES
-                && pos_of(range.first.saturating_sub(scan.end)) > data_offsets
-            {
+            let Some(reader) = switch_to_segment(&mut reader, segments, path, read_mode) else {
+                continue;
+            };
+            if has_room_for_marker && pos_of(range.first.saturating_sub(scan.end)) > data_offsets {
                 scan.gaps.push(OffsetGap {
                     first: scan.end,
                     next: range.first,
                 });
             }
-            if same.is_none() {
-                reader = Some(
-                    BatchReader::with_small_buffer(
-                        &*segment.file,
-                        &segment.path,
-                        0,
-                        segment.file.size(),
-                    )
-                    .with_read_mode(read_mode),
-                );
-            }
-            if let Some(reader) = reader.as_mut()
-                && batch.is_transactional()
-            {
+            if batch.is_transactional() {
                 scan.add_batch(reader, batch, range.first, range.last)?;
             }
-            (previous, data_offsets, scan.end) = (
-                Some((segment, batch.end())),
-                0,
-                range.last.saturating_add(1),
-            );
+            scan.end = range.last.saturating_add(1);
+            previous_batch_end = batch.end();
+            data_offsets = 0;
         }
         Ok(scan)
     }
 
+    /// Adds a transactional batch with the offsets `first..=last` to its producer's events. A batch
+    /// with an incomplete header is ignored.
     fn add_batch(
         &mut self,
         reader: &mut BatchReader<'_>,
@@ -416,29 +421,28 @@ impl TransactionScan {
         ) else {
             return Ok(());
         };
-        let gaps = self.gaps.len();
-        let records = pos_of(count.into());
+        let gaps_before = self.gaps.len();
         let events = self.producers.entry(producer).or_default();
         if batch.is_control() {
-            // A marker's key holds a version and the marker type. Its value holds a version and the
-            // coordinator's epoch.
             if let Some(record) = decode_batch_records(reader, batch)?.records.first() {
-                let commit = record.key.as_deref().and_then(|key| key.get(2..4)) == Some(&[0, 1]);
-                let epoch = record
-                    .value
-                    .as_deref()
-                    .and_then(|value| value.get(2..)?.first_chunk());
-                events.coordinator_epoch = epoch.map_or(0, |epoch| i32::from_be_bytes(*epoch));
-                events
-                    .list
-                    .push((gaps, ProducerEvent::Marker { commit, time_ms }));
+                let commit = is_commit_marker(record);
+                let marker = ProducerEvent::Marker { commit, time_ms };
+                events.coordinator_epoch = marker_coordinator_epoch(record).unwrap_or(0);
+                events.list.push((gaps_before, marker));
             }
             return Ok(());
         }
-        let previous_marker_ms = match events.list.last_mut().filter(|(before, _)| *before == gaps)
-        {
+        let records = pos_of(count.into());
+        // The producer's previous event counts only if there is no damage in between.
+        let adjacent_event = events
+            .list
+            .last_mut()
+            .filter(|(gaps, _)| *gaps == gaps_before);
+        let previous_marker_ms = match adjacent_event {
             Some((_, ProducerEvent::Span(span))) => {
-                (span.last, span.epoch, span.time_ms) = (last, epoch, time_ms);
+                span.last = last;
+                span.epoch = epoch;
+                span.time_ms = time_ms;
                 span.records = span.records.saturating_add(records);
                 return Ok(());
             }
@@ -455,7 +459,36 @@ impl TransactionScan {
             time_ms,
             previous_marker_ms,
         };
-        events.list.push((gaps, ProducerEvent::Span(span)));
+        events.list.push((gaps_before, ProducerEvent::Span(span)));
         Ok(())
     }
+}
+
+/// Returns `reader` after making it read the segment `path`, or `None` if there is no such segment.
+fn switch_to_segment<'r, 's>(
+    reader: &'r mut Option<BatchReader<'s>>,
+    segments: &'s [InputSegment],
+    path: &StorePath,
+    read_mode: SegmentReadMode,
+) -> Option<&'r mut BatchReader<'s>> {
+    if reader.as_ref().is_none_or(|reader| reader.path() != path) {
+        let InputSegment { path, file, .. } =
+            segments.iter().find(|segment| segment.path == *path)?;
+        let batches = BatchReader::with_small_buffer(&**file, path, 0, file.size());
+        *reader = Some(batches.with_read_mode(read_mode));
+    }
+    reader.as_mut()
+}
+
+/// Returns true if a control record is a COMMIT marker. Its key holds a version and the marker
+/// type, each in two bytes.
+fn is_commit_marker(record: &Record) -> bool {
+    const COMMIT: &[u8] = &[0, 1];
+    record.key.as_deref().and_then(|key| key.get(2..4)) == Some(COMMIT)
+}
+
+/// Returns the coordinator's epoch, which follows a version of two bytes in a marker's value.
+fn marker_coordinator_epoch(record: &Record) -> Option<i32> {
+    let epoch = record.value.as_deref()?.get(2..)?.first_chunk()?;
+    Some(i32::from_be_bytes(*epoch))
 }
