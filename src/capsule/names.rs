@@ -11,9 +11,10 @@ use crate::evidence::Evidence;
 use crate::evidence::aliases::{AliasTable, Aliases};
 use crate::facts;
 use crate::recovery::{Finding, Severity, ids};
-use crate::store::{Store, StorePath};
+use crate::store::{ReadAt, Store, StorePath};
 use sha2::{Digest, Sha256};
 use std::collections::BTreeSet;
+use std::rc::Rc;
 
 /// The JSON key for the hash that ties a file of real names to its redacted analysis. The other
 /// keys are placeholders such as `topic-1`, which never start with `$`.
@@ -35,54 +36,60 @@ fn is_names_file(path: &StorePath) -> bool {
 }
 
 /// Finds the input file that lists the real names for this redacted analysis, and returns its
-/// table. If no file matches, returns a warning for each rejected file.
+/// table. If no file matches, returns a warning for each rejected file. If different files without
+/// a fingerprint match, returns a warning for each of those.
 pub(super) fn find_alias_table(
     input_files: &Store,
     manifest: &Manifest,
     evidence: &Evidence,
-    own_fingerprint: &str,
+    capsule_fingerprint: &str,
 ) -> Result<AliasTable, Vec<Finding>> {
+    let predates_fingerprints = manifest.evidence_version == 1;
     let mut warnings = Vec::new();
-    let mut without_fingerprint = Vec::new();
-    let warning = |id, path: &StorePath, reason: String| {
-        Finding::new(
-            id,
-            Severity::Warning,
-            None,
-            facts! { path = path, why = reason },
-        )
-    };
+    let mut matches_by_aliases = Vec::new();
     for (path, file) in input_files.files().filter(|(path, _)| is_names_file(path)) {
-        let table = read_member(file, path)
-            .map_err(|error| error.why)
-            .and_then(|bytes| {
-                let json = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&bytes);
-                serde_json::from_slice::<AliasTable>(json).map_err(|error| error.to_string())
-            });
-        match table {
-            Err(reason) => warnings.push(warning(ids::NAMES_UNREADABLE, path, reason)),
-            Ok(table) => match table.get(FINGERPRINT_KEY) {
-                Some(owner) if owner == own_fingerprint => return Ok(table),
-                None if manifest.evidence_version == 1
-                    && matches_capsule_aliases(&table, manifest, evidence) =>
-                {
-                    without_fingerprint.push((path, table));
-                }
-                _ => warnings.push(warning(ids::NAMES_OF_ANOTHER, path, String::new())),
-            },
+        let table = match read_alias_table(file, path) {
+            Ok(table) => table,
+            Err(reason) => {
+                warnings.push(warning(ids::NAMES_UNREADABLE, path, reason));
+                continue;
+            }
+        };
+        match table.get(FINGERPRINT_KEY) {
+            Some(fingerprint) if fingerprint == capsule_fingerprint => return Ok(table),
+            None if predates_fingerprints
+                && matches_capsule_aliases(&table, manifest, evidence) =>
+            {
+                matches_by_aliases.push((path, table))
+            }
+            _ => warnings.push(warning(ids::NAMES_OF_ANOTHER, path, String::new())),
         }
     }
-    without_fingerprint.dedup_by(|(_, one), (_, other)| one == other);
-    if without_fingerprint.len() > 1 {
-        let ambiguous = without_fingerprint.iter();
-        return Err(ambiguous
+
+    // Copies of one file, such as repeated downloads, are not ambiguous.
+    matches_by_aliases.dedup_by(|(_, left), (_, right)| left == right);
+    if matches_by_aliases.len() > 1 {
+        return Err(matches_by_aliases
+            .iter()
             .map(|(path, _)| warning(ids::NAMES_AMBIGUOUS, path, String::new()))
             .collect());
     }
-    without_fingerprint
-        .pop()
-        .map(|(_, table)| table)
-        .ok_or(warnings)
+    match matches_by_aliases.pop() {
+        Some((_, table)) => Ok(table),
+        None => Err(warnings),
+    }
+}
+
+/// Parses a names file, which may begin with a byte order mark.
+fn read_alias_table(file: &Rc<dyn ReadAt>, path: &StorePath) -> Result<AliasTable, String> {
+    let bytes = read_member(file, path).map_err(|error| error.why)?;
+    let json = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&bytes);
+    serde_json::from_slice(json).map_err(|error| error.to_string())
+}
+
+fn warning(id: &'static str, path: &StorePath, reason: String) -> Finding {
+    let facts = facts! { path = path, why = reason };
+    Finding::new(id, Severity::Warning, None, facts)
 }
 
 /// Returns true if `table` fits the redacted analysis: both have the same `topic-N` and `group-N`

@@ -40,96 +40,114 @@ impl Capsule {
 pub fn open(input_files: &Store) -> Option<Result<Capsule, ReadError>> {
     let mut files = input_files.files();
     let (path, file) = files.find(|(path, _)| path.name() == MANIFEST_FILE)?;
-    let folder = path.parent();
-    Some(read_capsule(input_files, &folder, file, path))
+    Some(read_capsule(input_files, file, path))
 }
 
+/// Reads the capsule with this manifest. Its other files are in the same folder of `input_files`.
 fn read_capsule(
     input_files: &Store,
-    folder: &StorePath,
-    about: &Rc<dyn ReadAt>,
-    path: &StorePath,
+    manifest_file: &Rc<dyn ReadAt>,
+    manifest_path: &StorePath,
 ) -> Result<Capsule, ReadError> {
-    let bad = |path: &StorePath, reason: String| ReadError {
-        file: path.to_string(),
-        offset: 0,
-        len: 0,
-        why: reason,
-    };
-    let part = |name: &str| {
-        let path = folder.join(name);
-        let file = input_files.get(&path).cloned();
-        let file =
-            file.ok_or_else(|| bad(&path, "the capsule does not contain this file".to_owned()))?;
-        Ok::<_, ReadError>((path, file))
-    };
-    let mut about: Manifest = serde_json::from_slice(&read_member(about, path)?)
-        .map_err(|error| bad(path, format!("not a valid capsule: {error}")))?;
-    if about.schema != SCHEMA {
-        let reason = format!(
-            "the capsule has format {} from storescope {}, but this version reads {SCHEMA}",
-            about.schema, about.tool
-        );
-        return Err(bad(path, reason));
-    }
-    let (path, file) = part(EVIDENCE_FILE)?;
-    let encoded = read_member(&file, &path)?;
-    let mut evidence =
-        stored::decode(&encoded, about.evidence_version).map_err(|reason| bad(&path, reason))?;
-    if !about.with_names {
-        let own_fingerprint = names::fingerprint(about.made, &encoded);
-        match names::find_alias_table(input_files, &about, &evidence, &own_fingerprint) {
+    let folder = manifest_path.parent();
+    let mut manifest = read_manifest(manifest_file, manifest_path)?;
+
+    let evidence_path = folder.join(EVIDENCE_FILE);
+    let encoded = read_member(
+        required_member(input_files, &evidence_path)?,
+        &evidence_path,
+    )?;
+    let mut evidence = stored::decode(&encoded, manifest.evidence_version)
+        .map_err(|reason| invalid_capsule(&evidence_path, reason))?;
+    if !manifest.with_names {
+        let fingerprint = names::fingerprint(manifest.made, &encoded);
+        match names::find_alias_table(input_files, &manifest, &evidence, &fingerprint) {
             Ok(table) => {
-                let mut names = Aliases::for_restoring_real_names(&table);
-                evidence.rename(&mut names);
-                about.apply_aliases(&mut names);
+                let mut aliases = Aliases::for_restoring_real_names(&table);
+                evidence.rename(&mut aliases);
+                manifest.apply_aliases(&mut aliases);
             }
             Err(warnings) => evidence.findings.extend(warnings),
         }
     }
-    let (_, bytes) = part(BYTES_FILE)?;
     let evidence = Rc::new(evidence);
-    let mut store = store_from_included_ranges(&about, &bytes);
-    if !about.includes_all_store_bytes() {
+
+    let bytes = required_member(input_files, &folder.join(BYTES_FILE))?;
+    let mut store = store_from_included_ranges(&manifest, bytes);
+    // A partial store cannot be analysed again, so it answers with the saved results.
+    if !manifest.includes_all_store_bytes() {
         store.attach_precomputed_results(evidence.clone());
     }
     Ok(Capsule {
-        about,
+        about: manifest,
         evidence,
         store,
     })
 }
 
+/// Parses a manifest, and rejects one in a format that this version does not read.
+fn read_manifest(file: &Rc<dyn ReadAt>, path: &StorePath) -> Result<Manifest, ReadError> {
+    let manifest: Manifest = serde_json::from_slice(&read_member(file, path)?)
+        .map_err(|error| invalid_capsule(path, format!("not a valid capsule: {error}")))?;
+    if manifest.schema != SCHEMA {
+        let reason = format!(
+            "the capsule has format {} from storescope {}, but this version reads {SCHEMA}",
+            manifest.schema, manifest.tool
+        );
+        return Err(invalid_capsule(path, reason));
+    }
+    Ok(manifest)
+}
+
+fn required_member<'s>(
+    input_files: &'s Store,
+    path: &StorePath,
+) -> Result<&'s Rc<dyn ReadAt>, ReadError> {
+    input_files
+        .get(path)
+        .ok_or_else(|| invalid_capsule(path, "the capsule does not contain this file".to_owned()))
+}
+
+fn invalid_capsule(path: &StorePath, reason: String) -> ReadError {
+    ReadError {
+        file: path.to_string(),
+        offset: 0,
+        len: 0,
+        why: reason,
+    }
+}
+
 /// Rebuilds a store from the byte ranges that a capsule includes, which are stored back to back
 /// in `bytes`. Reading any other range fails and says why.
-fn store_from_included_ranges(about: &Manifest, bytes: &Rc<dyn ReadAt>) -> Store {
-    let reason = match about.with_names {
-        true => REASON_NOT_INCLUDED,
-        false => REASON_REDACTED,
+fn store_from_included_ranges(manifest: &Manifest, bytes: &Rc<dyn ReadAt>) -> Store {
+    let reason = if manifest.with_names {
+        REASON_NOT_INCLUDED
+    } else {
+        REASON_REDACTED
     };
-    let mut store = Store::new(about.name.as_str());
-    for dir in &about.dirs {
+    let mut store = Store::new(manifest.name.as_str());
+    for dir in &manifest.dirs {
         store.insert_dir(dir.clone());
     }
-    let mut at = 0u64;
-    for file in &about.files {
+    let mut offset_in_bytes = 0u64;
+    for file in &manifest.files {
         let mut pieces = Vec::new();
-        for (offset, length) in &file.pieces {
+        for &(offset, length) in &file.pieces {
             pieces.push(AvailableRange {
-                offset: *offset,
-                length: *length,
-                at,
+                offset,
+                length,
+                at: offset_in_bytes,
             });
-            at = at.saturating_add(*length);
+            offset_in_bytes = offset_in_bytes.saturating_add(length);
         }
         pieces.sort_by_key(|piece| piece.offset);
-        let pieces = PartialFile {
+        let partial_file = PartialFile {
             size: file.length,
             pieces,
-            bytes: bytes.clone(),
+            bytes: Rc::clone(bytes),
             why: reason,
         };
-        store.insert(file.path.clone(), Rc::new(pieces));
+        store.insert(file.path.clone(), Rc::new(partial_file));
     }
     store
 }

@@ -4,7 +4,7 @@
 use super::{
     BYTES_FILE, EVIDENCE_FILE, MANIFEST_FILE, Manifest, ManifestFile, SCHEMA, names, stored,
 };
-use crate::decode::num::usize_of;
+
 use crate::evidence::Evidence;
 use crate::evidence::aliases::{AliasTable, Aliases};
 use crate::language::Language;
@@ -12,7 +12,7 @@ use crate::recovery::Location;
 use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::store::as_zip::write_zip;
 use crate::store::in_page::embed_zip_in_html;
-use crate::store::{ReadError, Store, StorePath};
+use crate::store::{ReadError, Store, StorePath, read_range};
 use crate::view_model::summary::edited_notice_from_findings;
 use std::collections::BTreeMap;
 use std::io::Write;
@@ -37,68 +37,46 @@ pub struct PackedCapsule {
     pub table: AliasTable,
 }
 
-/// Packs a store and its analysis into a capsule (a file for sharing). `made` is the current time
-/// in Unix milliseconds.
+/// Packs a store and its analysis into a capsule (a file for sharing). `created_ms` is the current
+/// time in Unix milliseconds. Unless `with_names` is set, all names are redacted and no bytes of
+/// the store are included.
 pub fn pack(
     store: &Store,
     mut evidence: Evidence,
-    made: i64,
+    created_ms: i64,
     with_names: bool,
 ) -> Result<PackedCapsule, ReadError> {
-    let outcome = &evidence.outcome;
+    let ranges = if with_names {
+        choose_included_byte_ranges(store, &evidence)
+    } else {
+        RangesByFile::new()
+    };
+    let bytes = read_included_bytes(store, &ranges)?;
+    let broker = &evidence.outcome.broker;
     let mut manifest = Manifest {
         edited: edited_notice_from_findings(&evidence.findings, Language::English)
             .map(|notice| notice.to_string()),
         schema: SCHEMA.to_owned(),
         evidence_version: stored::VERSION,
         tool: env!("STORESCOPE_VERSION").to_owned(),
-        made,
-        broker: format!("{} {}", outcome.broker.family, outcome.broker.release),
+        made: created_ms,
+        broker: format!("{} {}", broker.family, broker.release),
         verdict: String::new(),
         with_names,
         name: StorePath::new(store.name()),
         dirs: store.dirs().cloned().collect(),
-        files: Vec::new(),
+        files: manifest_files(store, &evidence, &ranges),
     };
-    let mut pieces = if with_names {
-        choose_included_byte_ranges(store, &evidence)
-    } else {
-        BTreeMap::new()
-    };
-    let mut bytes = Vec::new();
-    let inputs = evidence.inputs.iter().flatten();
-    let sums: BTreeMap<_, _> = inputs.map(|input| (&input.path, &input.sha256)).collect();
-    for (path, file) in store.files() {
-        let pieces = pieces.remove(path).unwrap_or_default();
-        for piece in &pieces {
-            let at = bytes.len();
-            let length = usize_of(piece.end.saturating_sub(piece.start));
-            bytes.resize(at.saturating_add(length), 0);
-            let read_result =
-                file.read_exact_at(piece.start, bytes.get_mut(at..).unwrap_or_default());
-            read_result.map_err(|error| error.in_file(path.as_str()))?;
-        }
-        let length = |piece: &Range<u64>| piece.end.saturating_sub(piece.start);
-        manifest.files.push(ManifestFile {
-            path: path.clone(),
-            length: file.size(),
-            sha256: sums.get(path).map(|sum| (*sum).clone()),
-            pieces: pieces
-                .iter()
-                .map(|piece| (piece.start, length(piece)))
-                .collect(),
-        });
-    }
-    let mut table = AliasTable::default();
+
+    let mut aliases = Aliases::default();
     if !with_names {
-        let mut aliases = Aliases::default();
         evidence.redact(&mut aliases);
         manifest.apply_aliases(&mut aliases);
         for file in &mut manifest.files {
             file.sha256 = None;
         }
-        table = aliases.table();
     }
+    // The verdict can contain names, so it is rendered after the redaction.
     let mut rendered = evidence.outcome.clone();
     crate::view_model::text::fill_sentences(&mut rendered);
     manifest.verdict = rendered.end.sentence;
@@ -106,8 +84,43 @@ pub fn pack(
         manifest,
         evidence,
         bytes,
-        table,
+        table: aliases.table(),
     })
+}
+
+/// Reads `ranges` into one buffer, in the order of the store's files.
+fn read_included_bytes(store: &Store, ranges: &RangesByFile) -> Result<Vec<u8>, ReadError> {
+    let mut bytes = Vec::new();
+    for (path, file) in store.files() {
+        for range in ranges.get(path).into_iter().flatten() {
+            let piece = read_range(file.as_ref(), range.clone())
+                .map_err(|error| error.in_file(path.as_str()))?;
+            bytes.extend(piece);
+        }
+    }
+    Ok(bytes)
+}
+
+/// Describes each file of the store, with its checksum and its included `ranges`.
+fn manifest_files(store: &Store, evidence: &Evidence, ranges: &RangesByFile) -> Vec<ManifestFile> {
+    let inputs = evidence.inputs.iter().flatten();
+    let checksums: BTreeMap<_, _> = inputs.map(|input| (&input.path, &input.sha256)).collect();
+    let start_and_length =
+        |range: &Range<u64>| (range.start, range.end.saturating_sub(range.start));
+    store
+        .files()
+        .map(|(path, file)| ManifestFile {
+            path: path.clone(),
+            length: file.size(),
+            sha256: checksums.get(path).copied().cloned(),
+            pieces: ranges
+                .get(path)
+                .into_iter()
+                .flatten()
+                .map(start_and_length)
+                .collect(),
+        })
+        .collect()
 }
 
 impl PackedCapsule {
@@ -153,63 +166,55 @@ type RangesByFile = BTreeMap<StorePath, Vec<Range<u64>>>;
 /// large store, the order of priority is: small files, the positions of recovery steps, findings
 /// and lost messages, and both ends of each file.
 fn choose_included_byte_ranges(store: &Store, evidence: &Evidence) -> RangesByFile {
-    let mut kept = RangesByFile::new();
+    let file_sizes = || store.files().map(|(path, file)| (path, file.size()));
+    let mut ranges = RangesByFile::new();
     if store.bytes() <= MAX_INCLUDED_BYTES {
-        for (path, file) in store.files().filter(|(_, file)| file.size() > 0) {
-            let all = 0..file.size();
-            kept.insert(path.clone(), Vec::from([all]));
+        for (path, size) in file_sizes().filter(|(_, size)| *size > 0) {
+            ranges.entry(path.clone()).or_default().push(0..size);
         }
-        return kept;
+        return ranges;
     }
+
     let mut budget = MAX_INCLUDED_BYTES;
-    let mut keep = |path: &StorePath, from: u64, to: u64| {
+    let mut include_with_context = |path: &StorePath, range: Range<u64>| {
         let size = store.get(path).map_or(0, |file| file.size());
-        let piece = from.saturating_sub(CONTEXT_BYTES)..to.saturating_add(CONTEXT_BYTES).min(size);
-        let length = piece.end.saturating_sub(piece.start);
+        let start = range.start.saturating_sub(CONTEXT_BYTES);
+        let end = range.end.saturating_add(CONTEXT_BYTES).min(size);
+        let length = end.saturating_sub(start);
         if length > 0 && length <= budget {
             budget = budget.saturating_sub(length);
-            kept.entry(path.clone()).or_default().push(piece);
+            ranges.entry(path.clone()).or_default().push(start..end);
         }
     };
-    for (path, file) in store
-        .files()
-        .filter(|(_, file)| file.size() <= SMALL_FILE_BYTES)
-    {
-        keep(path, 0, file.size());
+    for (path, size) in file_sizes().filter(|(_, size)| *size <= SMALL_FILE_BYTES) {
+        include_with_context(path, 0..size);
     }
+    // A location can be long, so only the context around its two ends is included.
+    for location in referenced_input_locations(evidence) {
+        let start = location.offset;
+        let end = start.saturating_add(location.length);
+        include_with_context(&location.file, start..start);
+        include_with_context(&location.file, end..end);
+    }
+    for (path, size) in file_sizes().filter(|(_, size)| *size > SMALL_FILE_BYTES) {
+        include_with_context(path, 0..0);
+        include_with_context(path, size..size);
+    }
+    ranges.values_mut().for_each(merge_ranges);
+    ranges
+}
+
+/// Yields the locations in the input files to which steps, findings and lost messages refer.
+fn referenced_input_locations(evidence: &Evidence) -> impl Iterator<Item = &Location> {
     let steps = evidence.outcome.trace.steps.iter();
-    let steps = steps.filter_map(|step| step.place.as_ref());
-    let findings = evidence.outcome.findings.iter();
-    let findings = findings.chain(
-        evidence
-            .checked
-            .iter()
-            .flat_map(|checked| &checked.findings),
-    );
-    let findings = findings.filter_map(|finding| finding.place.as_ref());
-    let lost = evidence.losses.iter().flatten();
-    let lost = lost.filter_map(|loss| loss.place.as_ref());
-    let is_original = |place: &&Location| place.image == StoreSnapshotPoint::Before;
-    for Location {
-        file,
-        offset,
-        length,
-        ..
-    } in steps.chain(findings).chain(lost).filter(is_original)
-    {
-        keep(file, *offset, *offset);
-        let end = offset.saturating_add(*length);
-        keep(file, end, end);
-    }
-    for (path, file) in store
-        .files()
-        .filter(|(_, file)| file.size() > SMALL_FILE_BYTES)
-    {
-        keep(path, 0, 0);
-        keep(path, file.size(), file.size());
-    }
-    kept.values_mut().for_each(merge_ranges);
-    kept
+    let check_findings = evidence.checked.iter().flat_map(|report| &report.findings);
+    let findings = evidence.outcome.findings.iter().chain(check_findings);
+    let losses = evidence.losses.iter().flatten();
+    steps
+        .filter_map(|step| step.place.as_ref())
+        .chain(findings.filter_map(|finding| finding.place.as_ref()))
+        .chain(losses.filter_map(|loss| loss.place.as_ref()))
+        .filter(|location| location.image == StoreSnapshotPoint::Before)
 }
 
 /// Sorts ranges and merges those that overlap or touch.

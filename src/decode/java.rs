@@ -19,32 +19,20 @@ pub fn string(bytes: &[u8]) -> Cow<'_, str> {
 fn decode_malformed(bytes: &[u8]) -> String {
     let mut text = String::with_capacity(bytes.len());
     let mut rest = bytes;
-    loop {
-        match rest {
-            [] => return text,
-            [0xed, 0xa0..=0xbf, 0x80..=0xbf, tail @ ..] | [0xed, 0xa0..=0xbf, tail @ ..] => {
-                text.push('\u{fffd}');
-                rest = tail;
-            }
-            _ => match std::str::from_utf8(rest) {
-                Ok(good) => {
-                    text.push_str(good);
-                    return text;
-                }
-                Err(error) => {
-                    let (good, bad) = rest.split_at(error.valid_up_to().min(rest.len()));
-                    text.push_str(&String::from_utf8_lossy(good));
-                    if matches!(bad, [0xed, 0xa0..=0xbf, ..]) {
-                        rest = bad;
-                        continue;
-                    }
-                    text.push('\u{fffd}');
-                    let skip = error.error_len().unwrap_or(bad.len());
-                    rest = bad.get(skip..).unwrap_or(&[]);
-                }
-            },
+    while let Some(chunk) = rest.utf8_chunks().next() {
+        text.push_str(chunk.valid());
+        if chunk.invalid().is_empty() {
+            break;
         }
+        text.push(char::REPLACEMENT_CHARACTER);
+        let malformed = rest.get(chunk.valid().len()..).unwrap_or_default();
+        rest = match malformed {
+            // These are the encodings of U+D800 to U+DFFF, with or without their last byte.
+            [0xed, 0xa0..=0xbf, 0x80..=0xbf, tail @ ..] | [0xed, 0xa0..=0xbf, tail @ ..] => tail,
+            _ => malformed.get(chunk.invalid().len()..).unwrap_or_default(),
+        };
     }
+    text
 }
 
 /// Computes `String.hashCode()`, a wrapping hash over UTF-16 code units.

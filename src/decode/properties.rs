@@ -62,37 +62,44 @@ fn split_key_value(line: &str) -> (&str, &str) {
     (key, rest.trim_start_matches(BLANKS))
 }
 
-/// Decodes the escapes. A `\u` escape is one UTF-16 code unit, so a character can take two.
+/// Decodes the escapes. A `\u` escape is one UTF-16 code unit, so a character can take two. An
+/// unpaired surrogate becomes `?`.
 fn unescape(text: &str) -> String {
-    let mut decoded: Vec<u16> = Vec::new();
-    let mut letters = text.chars();
-    while let Some(letter) = letters.next() {
-        let letter = match letter {
-            '\\' => match letters.next() {
+    let mut utf16: Vec<u16> = Vec::new();
+    let mut chars = text.chars();
+    while let Some(mut character) = chars.next() {
+        if character == '\\' {
+            character = match chars.next() {
                 Some('t') => '\t',
                 Some('n') => '\n',
                 Some('r') => '\r',
                 Some('f') => '\u{c}',
-                Some('u') => {
-                    let digits: String = letters.by_ref().take(4).collect();
-                    let is_valid = digits.len() == 4 && !digits.starts_with('+');
-                    match u16::from_str_radix(&digits, 16) {
-                        Ok(code) if is_valid => {
-                            decoded.push(code);
-                            continue;
-                        }
-                        _ => MALFORMED,
+                Some('u') => match take_hex_code(&mut chars) {
+                    Some(code) => {
+                        utf16.push(code);
+                        continue;
                     }
-                }
+                    None => MALFORMED,
+                },
                 Some(other) => other,
                 None => break,
-            },
-            letter => letter,
-        };
-        decoded.extend_from_slice(letter.encode_utf16(&mut [0; 2]));
+            };
+        }
+        utf16.extend_from_slice(character.encode_utf16(&mut [0; 2]));
     }
-    let letters = char::decode_utf16(decoded);
-    letters.map(|letter| letter.unwrap_or('?')).collect()
+    char::decode_utf16(utf16)
+        .map(|decoded| decoded.unwrap_or('?'))
+        .collect()
+}
+
+/// Consumes the four characters after `\u`, and returns their value if all are hexadecimal digits.
+fn take_hex_code(chars: &mut std::str::Chars<'_>) -> Option<u16> {
+    let digits: String = chars.take(4).collect();
+    // Unlike Java, `from_str_radix` accepts a leading sign.
+    if digits.len() != 4 || digits.starts_with('+') {
+        return None;
+    }
+    u16::from_str_radix(&digits, 16).ok()
 }
 
 #[cfg(test)]

@@ -85,16 +85,12 @@ impl Aliases {
     /// Redacts or restores every name in a recovery result. Its rendered sentences contain names
     /// too, so they are cleared.
     pub fn replace_in_outcome(&mut self, outcome: &mut Outcome) {
+        // Every field is listed, so that a new one does not compile until it is considered here.
         let Outcome {
             schema: _,
             tool: _,
             broker: _,
-            options:
-                OptionsUsed {
-                    settings,
-                    assumed: _,
-                    at: _,
-                },
+            options,
             end,
             marks,
             ledger: _,
@@ -103,13 +99,7 @@ impl Aliases {
             files,
             partitions,
             findings,
-            map:
-                StoreMap {
-                    lanes,
-                    files: map_files,
-                    clock: _,
-                    dirty: _,
-                },
+            map,
             trace,
             rules: _,
             spared,
@@ -121,55 +111,75 @@ impl Aliases {
         // The advice text contains file and topic names. Remove the text here; it is rendered again
         // later from the repair plans.
         *advice = None;
-        let aliases = self;
-        for partition in partitions.iter() {
-            aliases.assign_partition_folder_alias(&partition.name);
-        }
+
         // Redact the queues before the files and steps, so that the placeholders `topic-1`,
         // `topic-2` follow the order of the queue list.
-        for lane in lanes {
-            aliases.replace_queue_or_file_name(lane);
+        for partition in partitions.iter() {
+            self.assign_partition_folder_alias(&partition.name);
         }
-        for file in map_files {
-            aliases.replace_in_path(&mut file.path);
-        }
+        self.replace_in_map(map);
         for file in Arc::make_mut(files) {
-            aliases.replace_in_path(&mut file.path);
+            self.replace_in_path(&mut file.path);
         }
         for path in spared.iter_mut().flatten() {
-            aliases.replace_in_path(path);
+            self.replace_in_path(path);
         }
         for partition in partitions {
-            partition.name = aliases.queue_alias(&partition.name);
+            partition.name = self.queue_alias(&partition.name);
         }
         for step in &mut Arc::make_mut(trace).steps {
-            aliases.replace_in_step(step);
+            self.replace_in_step(step);
         }
         for finding in findings {
-            aliases.replace_in_finding(finding);
+            self.replace_in_finding(finding);
         }
-        *marks = std::mem::take(marks)
-            .into_iter()
-            .map(|(mut mark, moved)| {
-                aliases.replace_partition_in_mark_label(&mut mark);
-                (mark, moved)
-            })
-            .collect();
+        for (mut mark, movement) in std::mem::take(marks) {
+            self.replace_partition_in_mark_label(&mut mark);
+            marks.insert(mark, movement);
+        }
+        self.replace_in_options(options);
+        self.replace_in_end(end);
+        for candidate in candidates {
+            self.replace_in_candidate(candidate);
+        }
+    }
+
+    fn replace_in_map(&mut self, map: &mut StoreMap) {
+        let StoreMap {
+            lanes,
+            files,
+            clock: _,
+            dirty: _,
+        } = map;
+        for lane in lanes {
+            self.replace_queue_or_file_name(lane);
+        }
+        for file in files {
+            self.replace_in_path(&mut file.path);
+        }
+    }
+
+    fn replace_in_options(&mut self, options: &mut OptionsUsed) {
+        let OptionsUsed {
+            settings,
+            assumed: _,
+            at: _,
+        } = options;
         for value in settings.values_mut() {
-            aliases.replace_in_text_argument(value);
+            self.replace_in_text_argument(value);
         }
-        aliases.replace_in_end(end);
-        for AlternativeReleases {
+    }
+
+    fn replace_in_candidate(&mut self, candidate: &mut AlternativeReleases) {
+        let AlternativeReleases {
             releases: _,
             end,
             differs,
-        } in candidates
-        {
-            aliases.replace_in_end(end);
-            for differs in differs {
-                if let ComparedVerdictField::Mark { mark, .. } = differs {
-                    aliases.replace_partition_in_mark_label(mark);
-                }
+        } = candidate;
+        self.replace_in_end(end);
+        for difference in differs {
+            if let ComparedVerdictField::Mark { mark, .. } = difference {
+                self.replace_partition_in_mark_label(mark);
             }
         }
     }
@@ -365,6 +375,7 @@ impl Aliases {
     /// Redacts or restores the names in a finding. Its rendered sentence contains names too, so the
     /// sentence is cleared.
     pub fn replace_in_finding(&mut self, finding: &mut Finding) {
+        // Every field is listed, so that a new one does not compile until it is considered here.
         let Finding {
             id: _,
             severity: _,
@@ -378,17 +389,20 @@ impl Aliases {
         } = finding;
         sentence.clear();
         self.replace_in_text_arguments(facts);
-        let hazard_locations = hazard.iter_mut().flat_map(
-            |Hazard {
-                 releases: _,
-                 messages: _,
-                 places,
-                 beside: _,
-                 later: _,
-             }| places,
-        );
-        for place in place.iter_mut().chain(hazard_locations) {
-            self.replace_in_location(place);
+        if let Some(location) = place {
+            self.replace_in_location(location);
+        }
+        if let Some(hazard) = hazard {
+            let Hazard {
+                releases: _,
+                messages: _,
+                places,
+                beside: _,
+                later: _,
+            } = hazard;
+            for location in places {
+                self.replace_in_location(location);
+            }
         }
     }
 

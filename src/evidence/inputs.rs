@@ -32,31 +32,30 @@ pub fn checksum_files(
     store: &Store,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Vec<InputFile>, ReadError> {
-    let files: Vec<_> = store.files().collect();
-    let mut current = Progress {
+    let mut overall = Progress {
         bytes: 0,
         of: store.bytes(),
     };
-    let mut inputs = Vec::with_capacity(files.len());
+    let mut inputs = Vec::new();
     let mut buffer = Vec::new();
-    for (path, data) in files {
-        let mut hash = Sha256::new();
-        let mut at = 0;
-        let size = data.size();
-        while at < size {
-            let len = u64_of(data.block()).min(size.saturating_sub(at));
+    for (path, file) in store.files() {
+        let size = file.size();
+        let mut hasher = Sha256::new();
+        let mut offset = 0;
+        while offset < size {
+            let len = u64_of(file.block()).min(size.saturating_sub(offset));
             buffer.resize(usize_of(len), 0);
-            data.read_exact_at(at, &mut buffer)
+            file.read_exact_at(offset, &mut buffer)
                 .map_err(|error| error.in_file(path.as_str()))?;
-            hash.update(&buffer);
-            at = at.saturating_add(len);
-            current.bytes = current.bytes.saturating_add(len);
-            progress(current);
+            hasher.update(&buffer);
+            offset = offset.saturating_add(len);
+            overall.bytes = overall.bytes.saturating_add(len);
+            progress(overall);
         }
         inputs.push(InputFile {
             path: path.clone(),
             length: size,
-            sha256: hex(&hash.finalize()),
+            sha256: hex(&hasher.finalize()),
         });
     }
     Ok(inputs)

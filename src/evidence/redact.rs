@@ -57,28 +57,33 @@ impl Evidence {
         for plan in plans.iter_mut().flatten() {
             apply_aliases_to_plan(plan, aliases);
         }
-        if let Some(CheckReport {
-            schema: _,
-            tool: _,
-            broker: _,
-            seen: _,
-            losses: _,
-            advice,
-            findings,
-            unread,
-        }) = checked
-        {
-            *advice = None;
-            for finding in findings {
-                aliases.replace_in_finding(finding);
-            }
-            if let Some(unread) = unread {
-                aliases.replace_in_read_error(unread);
-            }
+        if let Some(report) = checked {
+            apply_aliases_to_check_report(report, aliases);
         }
-        if let Some(positions) = positions {
-            apply_aliases_to_offsets(positions, aliases);
+        if let Some(offsets) = positions {
+            apply_aliases_to_offsets(offsets, aliases);
         }
+    }
+}
+
+/// Replaces the names in a check report, and removes its advice, whose text contains names.
+fn apply_aliases_to_check_report(report: &mut CheckReport, aliases: &mut Aliases) {
+    let CheckReport {
+        schema: _,
+        tool: _,
+        broker: _,
+        seen: _,
+        losses: _,
+        advice,
+        findings,
+        unread,
+    } = report;
+    *advice = None;
+    for finding in findings {
+        aliases.replace_in_finding(finding);
+    }
+    if let Some(error) = unread {
+        aliases.replace_in_read_error(error);
     }
 }
 
@@ -113,6 +118,8 @@ fn apply_aliases_to_loss(loss: &mut Loss, aliases: &mut Aliases) {
     }
 }
 
+/// Replaces the names in a plan. Every field is listed, so that a new one does not compile until it
+/// is considered here.
 fn apply_aliases_to_plan(plan: &mut Plan, aliases: &mut Aliases) {
     let Plan {
         remedies,
@@ -129,29 +136,20 @@ fn apply_aliases_to_plan(plan: &mut Plan, aliases: &mut Aliases) {
         damage,
         basis,
     } = plan;
-    for named in damage {
-        aliases.replace_in_location(&mut named.place);
+    for damage in damage {
+        aliases.replace_in_location(&mut damage.place);
     }
-    if let Some(Basis {
-        version,
-        settings,
-        files,
-        role,
-        space,
-        owners,
-        unflushed_after: _,
-    }) = basis
-    {
-        for premise in [version, settings, files, role, space, owners] {
-            aliases.replace_in_text_arguments(&mut premise.facts);
-        }
+    if let Some(basis) = basis {
+        apply_aliases_to_basis(basis, aliases);
     }
     for loss in first_losses {
         apply_aliases_to_loss(loss, aliases);
     }
-    let prerequisite = prerequisite.as_mut().map(|first| &mut first.finding);
-    for finding in notes.iter_mut().chain(history).chain(prerequisite) {
+    for finding in notes.iter_mut().chain(history) {
         aliases.replace_in_finding(finding);
+    }
+    if let Some(prerequisite) = prerequisite {
+        aliases.replace_in_finding(&mut prerequisite.finding);
     }
     for (_, path) in paths {
         aliases.replace_in_path(path);
@@ -159,27 +157,46 @@ fn apply_aliases_to_plan(plan: &mut Plan, aliases: &mut Aliases) {
     for line in log {
         aliases.replace_in_log_line(line);
     }
-    for edit in remedies.iter_mut().flat_map(|remedy| &mut remedy.edits) {
-        match edit {
-            Edit::Create { path, bytes } | Edit::Write { path, bytes, .. } => {
-                aliases.replace_in_path(path);
-                aliases.redact_or_restore_repair_bytes(bytes);
-            }
-            Edit::Delete { path } | Edit::Truncate { path, .. } | Edit::Restore { path } => {
-                aliases.replace_in_path(path);
-            }
-            Edit::Rename { path, to } => {
-                aliases.replace_in_path(path);
-                aliases.replace_in_path(to);
-            }
-            Edit::Set { .. } => {}
+    for edit in remedies.iter_mut().flat_map(|repair| &mut repair.edits) {
+        apply_aliases_to_edit(edit, aliases);
+    }
+}
+
+fn apply_aliases_to_basis(basis: &mut Basis, aliases: &mut Aliases) {
+    let Basis {
+        version,
+        settings,
+        files,
+        role,
+        space,
+        owners,
+        unflushed_after: _,
+    } = basis;
+    for premise in [version, settings, files, role, space, owners] {
+        aliases.replace_in_text_arguments(&mut premise.facts);
+    }
+}
+
+fn apply_aliases_to_edit(edit: &mut Edit, aliases: &mut Aliases) {
+    match edit {
+        Edit::Create { path, bytes } | Edit::Write { path, bytes, .. } => {
+            aliases.replace_in_path(path);
+            aliases.redact_or_restore_repair_bytes(bytes);
         }
+        Edit::Delete { path } | Edit::Truncate { path, .. } | Edit::Restore { path } => {
+            aliases.replace_in_path(path);
+        }
+        Edit::Rename { path, to } => {
+            aliases.replace_in_path(path);
+            aliases.replace_in_path(to);
+        }
+        Edit::Set { .. } => {}
     }
 }
 
 /// Replaces the names in the consumer offsets. The outer fields are all listed, so that a new
 /// one does not compile until it is considered here.
-fn apply_aliases_to_offsets(positions: &mut ConsumerOffsets, aliases: &mut Aliases) {
+fn apply_aliases_to_offsets(offsets: &mut ConsumerOffsets, aliases: &mut Aliases) {
     let ConsumerOffsets {
         schema: _,
         broker: _,
@@ -191,7 +208,7 @@ fn apply_aliases_to_offsets(positions: &mut ConsumerOffsets, aliases: &mut Alias
         replica: _,
         sources,
         findings,
-    } = positions;
+    } = offsets;
     for QueueEnds { topic, .. } in topics {
         *topic = aliases.topic_alias(topic);
     }

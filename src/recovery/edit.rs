@@ -121,42 +121,45 @@ impl<'de> Deserialize<'de> for HexBytes {
 }
 
 /// Returns the store with the edits applied in order. Edits that change a setting or restore a file
-/// are skipped.
+/// are skipped, and so are those that truncate, write or rename a file that does not exist.
 pub fn apply(store: &Store, edits: &[Edit]) -> Result<Store, ReadError> {
     if edits.is_empty() {
         return Ok(store.clone());
     }
-    let mut disk = Overlay::over(store);
+    let mut overlay = Overlay::over(store);
     for edit in edits {
         match edit {
-            Edit::Delete { path } => disk.delete_all(path),
-            Edit::Create { path, bytes } => {
-                disk.replace(path, &bytes.0)?;
+            Edit::Delete { path } => overlay.delete_all(path),
+            Edit::Create {
+                path,
+                bytes: HexBytes(bytes),
+            } => {
+                overlay.replace(path, bytes)?;
             }
             Edit::Truncate { path, length } => {
-                if let Some(file) = disk.find(path) {
-                    disk.set_size(file, *length);
+                if let Some(file) = overlay.find(path) {
+                    overlay.set_size(file, *length);
                 }
             }
             Edit::Write {
                 path,
                 offset,
-                bytes,
+                bytes: HexBytes(bytes),
             } => {
-                if let Some(file) = disk.find(path) {
-                    disk.extend(file, offset.saturating_add(u64_of(bytes.0.len())));
-                    disk.write(file, *offset, &bytes.0)?;
+                if let Some(file) = overlay.find(path) {
+                    overlay.extend(file, offset.saturating_add(u64_of(bytes.len())));
+                    overlay.write(file, *offset, bytes)?;
                 }
             }
             Edit::Rename { path, to } => {
-                if let Some(file) = disk.find(path) {
-                    disk.rename(file, to.clone());
+                if let Some(file) = overlay.find(path) {
+                    overlay.rename(file, to.clone());
                 }
             }
             Edit::Set { .. } | Edit::Restore { .. } => {}
         }
     }
-    Ok(disk.to_store())
+    Ok(overlay.to_store())
 }
 
 #[doc(hidden)]

@@ -132,32 +132,34 @@ fn advance_crc_by_chunk<P: Polynomial, const N: usize>(remainder: u32, bytes: &[
 
 /// Builds the slicing-by-16 tables for a bit-reversed polynomial. `tables[n][byte]` is the
 /// remainder of `byte` followed by `n` zero bytes.
-const fn build_tables(reversed: u32) -> [[u32; 256]; 16] {
+const fn build_tables(reversed_polynomial: u32) -> [[u32; 256]; 16] {
     let mut tables = [[0; 256]; 16];
+    // The first table comes from dividing each byte by the polynomial, bit by bit.
     let mut byte = 0;
     while byte < 256 {
         let mut remainder = byte as u32;
         let mut bit = 0;
         while bit < 8 {
-            let low = remainder & 1;
+            let low_bit = remainder & 1;
             remainder >>= 1;
-            if low == 1 {
-                remainder ^= reversed;
+            if low_bit == 1 {
+                remainder ^= reversed_polynomial;
             }
             bit += 1;
         }
         tables[0][byte] = remainder;
         byte += 1;
     }
-    let mut further = 1;
-    while further < 16 {
+    // Each further table advances the previous one by a zero byte.
+    let mut table = 1;
+    while table < 16 {
         let mut byte = 0;
         while byte < 256 {
-            let nearer = tables[further - 1][byte];
-            tables[further][byte] = (nearer >> 8) ^ tables[0][(nearer & 0xff) as usize];
+            let previous = tables[table - 1][byte];
+            tables[table][byte] = (previous >> 8) ^ tables[0][(previous & 0xff) as usize];
             byte += 1;
         }
-        further += 1;
+        table += 1;
     }
     tables
 }

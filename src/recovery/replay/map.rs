@@ -120,30 +120,28 @@ impl StoreMap {
     /// and its checkpoint times. The state at step 0 lacks these values, because the broker reads
     /// them only in later steps.
     pub fn as_found(&self, trace: &Trace) -> StoreStateAtStep {
-        let mut found = self.at(trace, 0);
+        let mut state = self.at(trace, 0);
+        // The first change to each lane or time shows the value that it had in the input.
         for change in trace.steps.iter().flat_map(|step| &step.changes) {
-            match change {
+            match *change {
                 Change::Lane {
                     lane,
                     from,
                     to,
                     how,
-                } if found.lanes.get(*lane).is_some_and(|lane| !lane.known) => {
-                    let end = if *how == LaneMove::Read { to } else { from };
-                    found.apply(&Change::Lane {
-                        lane: *lane,
-                        from: LaneEnd::EMPTY,
-                        to: *end,
-                        how: LaneMove::Read,
-                    });
+                } if state.lanes.get(lane).is_some_and(|lane| !lane.known) => {
+                    let original_end = if how == LaneMove::Read { to } else { from };
+                    state.move_lane_end(lane, LaneEnd::EMPTY, original_end, LaneMove::Read);
                 }
-                Change::Mark { mark, .. } if mark.is_time() && !found.marks.contains_key(mark) => {
-                    found.apply(change);
+                Change::Mark { ref mark, .. }
+                    if mark.is_time() && !state.marks.contains_key(mark) =>
+                {
+                    state.apply(change);
                 }
                 _ => {}
             }
         }
-        found
+        state
     }
 }
 
@@ -244,76 +242,82 @@ impl StoreStateAtStep {
                 from,
                 to,
                 how,
-            } => {
-                if let Some(lane) = self.lanes.get_mut(*lane) {
-                    let sums = match lane.lane.kind {
-                        LaneKind::Queue => &mut self.of_queues,
-                        LaneKind::Index => &mut self.of_index,
-                        LaneKind::Log => &mut RebuiltAndTruncatedCounts::default(),
-                    };
-                    lane.move_end(*from, *to, *how, sums);
-                }
-            }
+            } => self.move_lane_end(*lane, *from, *to, *how),
         }
+    }
+
+    /// Moves the end of the lane at `index`, and updates the totals for its kind of lane.
+    fn move_lane_end(&mut self, index: usize, from: LaneEnd, to: LaneEnd, how: LaneMove) {
+        let Some(lane) = self.lanes.get_mut(index) else {
+            return;
+        };
+        let totals = match lane.lane.kind {
+            LaneKind::Queue => &mut self.of_queues,
+            LaneKind::Index => &mut self.of_index,
+            LaneKind::Log => &mut RebuiltAndTruncatedCounts::default(),
+        };
+        lane.move_end(from, to, how, totals);
     }
 }
 
 impl LaneState {
+    /// Moves the end of this lane, and records the affected entries here and in `totals`.
     fn move_end(
         &mut self,
         from: LaneEnd,
         to: LaneEnd,
         how: LaneMove,
-        sums: &mut RebuiltAndTruncatedCounts,
+        totals: &mut RebuiltAndTruncatedCounts,
     ) {
-        let entries = to.entries.saturating_sub(from.entries);
+        let added_entries = to.entries.saturating_sub(from.entries);
         // The first rebuild of a queue or index file starts at the first rebuilt message. A later
         // rebuild continues from the current end.
         let continues_rebuild = how == LaneMove::Rebuilt && self.rebuilt > 0;
         let from = if continues_rebuild { self.end } else { from };
-        match how {
-            LaneMove::Read => {}
-            LaneMove::Rebuilt => {
-                self.rebuilt = self.rebuilt.saturating_add(entries);
-                sums.rebuilt = sums.rebuilt.saturating_add(entries);
-            }
-            LaneMove::Cut | LaneMove::Destroyed => {
-                self.cut = self.cut.saturating_sub(entries);
-                sums.cut = sums.cut.saturating_sub(entries);
-            }
-        }
-        if how == LaneMove::Rebuilt && self.lane.log_start < 0 {
-            self.lane.log_start = from.log_offset.max(0);
-        }
         self.end = to;
         self.known = true;
-        if how == LaneMove::Read && entries < 0 {
-            return; // The entries were only renumbered, so no range was read.
+        match how {
+            // The entries were only renumbered, so no range was read.
+            LaneMove::Read if added_entries < 0 => return,
+            LaneMove::Read => {}
+            LaneMove::Rebuilt => {
+                self.rebuilt = self.rebuilt.saturating_add(added_entries);
+                totals.rebuilt = totals.rebuilt.saturating_add(added_entries);
+                if self.lane.log_start < 0 {
+                    self.lane.log_start = from.log_offset.max(0);
+                }
+            }
+            // A truncation adds a negative number of entries.
+            LaneMove::Cut | LaneMove::Destroyed => {
+                self.cut = self.cut.saturating_sub(added_entries);
+                totals.cut = totals.cut.saturating_sub(added_entries);
+            }
         }
-        let (low, high) = if from.log_offset <= to.log_offset {
-            (from.log_offset, to.log_offset)
-        } else {
-            (to.log_offset, from.log_offset)
+        let range = EntryLogRange {
+            from: from.log_offset.min(to.log_offset),
+            to: from.log_offset.max(to.log_offset),
+            entries: added_entries.saturating_abs(),
+            how,
         };
+        self.record_range(range, continues_rebuild);
+    }
+
+    /// Appends `range`. If it continues a rebuild that ended at its start, the two are merged.
+    fn record_range(&mut self, mut range: EntryLogRange, continues_rebuild: bool) {
         if continues_rebuild
             && let Some(last) = self.stretches.last_mut()
-            && (last.how, last.to) == (how, low)
+            && last.how == range.how
+            && last.to == range.from
         {
-            last.to = high;
-            last.entries = last.entries.saturating_add(entries.saturating_abs());
+            last.to = range.to;
+            last.entries = last.entries.saturating_add(range.entries);
             return;
         }
-        let start = self.lane.log_start.max(0);
-        self.stretches.push(EntryLogRange {
-            from: if how == LaneMove::Read || low < 0 {
-                start
-            } else {
-                low
-            },
-            to: high,
-            entries: entries.saturating_abs(),
-            how,
-        });
+        // A negative log offset is the end of an empty lane.
+        if range.how == LaneMove::Read || range.from < 0 {
+            range.from = self.lane.log_start.max(0);
+        }
+        self.stretches.push(range);
     }
 }
 

@@ -88,11 +88,11 @@ pub enum NameOrigin {
 
 /// Yields each component of a path with its classification.
 pub fn classify_path_components(path: &str) -> impl Iterator<Item = (&str, NameOrigin)> {
-    let mut before = "";
-    let mut before_that = "";
+    let mut parent = "";
+    let mut grandparent = "";
     path.split('/').map(move |part| {
-        let origin = classify_component(part, before, before_that);
-        (before_that, before) = (before, part);
+        let origin = classify_component(part, parent, grandparent);
+        (grandparent, parent) = (parent, part);
         (part, origin)
     })
 }
@@ -102,36 +102,42 @@ pub fn is_broker_defined_path(path: &str) -> bool {
     classify_path_components(path).all(|(_, origin)| origin == NameOrigin::Brokers)
 }
 
-/// Decides who chose one component of a path, so that redaction keeps only the broker's own
-/// names. `before` and `before_that` are its parent and grandparent.
-fn classify_component(part: &str, before: &str, before_that: &str) -> NameOrigin {
+/// Decides who chose one component of a path, so that redaction keeps only the broker's own names.
+/// `parent` and `grandparent` are empty where the path has none.
+fn classify_component(name: &str, parent: &str, grandparent: &str) -> NameOrigin {
     // Any directory directly below the consume queue directory is a topic, whatever it looks like.
     // Its subdirectories are queue ids.
-    if before.ends_with("consumequeue") || before == "consumequeue_ext" {
+    if is_queue_root(parent) {
         return NameOrigin::Topics;
     }
-    let is_queue = || {
-        let below_topic =
-            before_that.ends_with("consumequeue") || before_that == "consumequeue_ext";
-        below_topic && part.parse().is_ok_and(|id: i32| id.to_string() == part)
-    };
-    let is_new = || {
-        let number = part
-            .strip_prefix("<new-")
-            .and_then(|rest| rest.strip_suffix('>'));
-        number.is_some_and(is_digits)
-    };
-    if part.is_empty()
-        || NAMES.contains(&part)
-        || is_offset_name(part)
-        || (matches!(before, "" | "index") && is_timestamp_name(part))
-        || is_queue()
-        || is_new()
-    {
+    let is_broker_defined = name.is_empty()
+        || NAMES.contains(&name)
+        || is_offset_name(name)
+        || (matches!(parent, "" | "index") && is_timestamp_name(name))
+        || (is_queue_root(grandparent) && is_queue_id(name))
+        || is_new_file_placeholder(name);
+    if is_broker_defined {
         NameOrigin::Brokers
     } else {
         NameOrigin::Somebodys
     }
+}
+
+/// Returns true for a directory that has one subdirectory for each topic.
+fn is_queue_root(name: &str) -> bool {
+    name.ends_with("consumequeue") || name == "consumequeue_ext"
+}
+
+/// Returns true for a number exactly as the broker would write it.
+fn is_queue_id(name: &str) -> bool {
+    name.parse().is_ok_and(|id: i32| id.to_string() == name)
+}
+
+/// Returns true for a placeholder such as `<new-1>`.
+fn is_new_file_placeholder(name: &str) -> bool {
+    name.strip_prefix("<new-")
+        .and_then(|rest| rest.strip_suffix('>'))
+        .is_some_and(is_digits)
 }
 
 /// Returns true for a file name that is an offset: twenty digits with optional known extensions. An

@@ -305,9 +305,15 @@ const STEPS_PER_RULE: u32 = 20_000;
 #[derive(Default)]
 pub struct TraceRecorder {
     trace: Trace,
-    /// The recovery rules that have applied so far, by id. Each has its number of uses and the
-    /// index of its last step.
-    rules: BTreeMap<&'static str, (&'static Rule, u32, usize)>,
+    /// The recovery rules that have applied so far, by id.
+    rules: BTreeMap<&'static str, RuleUsage>,
+}
+
+struct RuleUsage {
+    rule: &'static Rule,
+    uses: u32,
+    /// The index of the rule's last step in the trace.
+    last_step: usize,
 }
 
 impl TraceRecorder {
@@ -328,36 +334,39 @@ impl TraceRecorder {
     pub fn step_with_log(
         &mut self,
         rule: &'static Rule,
-        place: Option<Location>,
+        location: Option<Location>,
         facts: Facts,
         changes: Vec<Change>,
         tally: Vec<(RuleId, u64)>,
         log: Vec<LogLine>,
     ) {
-        let (_, so_far, last) = self.rules.entry(rule.id).or_insert((rule, 0, 0));
-        *so_far = so_far.saturating_add(1);
-        let is_frequent = *so_far > STEPS_PER_RULE;
-        if is_frequent && changes.is_empty() && tally.is_empty() {
-            if let Some(last) = self.trace.steps.get_mut(*last) {
-                last.count = last.count.saturating_add(1);
+        let usage = self.rules.entry(rule.id).or_insert(RuleUsage {
+            rule,
+            uses: 0,
+            last_step: 0,
+        });
+        usage.uses = usage.uses.saturating_add(1);
+        let is_over_limit = usage.uses > STEPS_PER_RULE;
+        // A step with changes or a tally is always recorded, because replaying the trace needs it.
+        if is_over_limit && changes.is_empty() && tally.is_empty() {
+            if let Some(step) = self.trace.steps.get_mut(usage.last_step) {
+                step.count = step.count.saturating_add(1);
             }
             return;
         }
-        *last = self.trace.steps.len();
-        let number = u32::try_from(self.trace.steps.len())
-            .unwrap_or(u32::MAX)
-            .saturating_add(1);
+        let index = self.trace.steps.len();
+        usage.last_step = index;
         self.trace.steps.push(Step {
-            number,
+            number: u32::try_from(index).unwrap_or(u32::MAX).saturating_add(1),
             phase: rule.phase,
             rule: RuleId::Borrowed(rule.id),
             kind: rule.kind,
-            place,
+            place: location,
             facts,
             count: 1,
             tally,
             changes,
-            log: if is_frequent { Vec::new() } else { log },
+            log: if is_over_limit { Vec::new() } else { log },
         });
     }
 
@@ -371,13 +380,9 @@ impl TraceRecorder {
 
     /// Returns the recorded steps, and the source reference of each recovery rule that they use.
     pub fn finish(self) -> (Arc<Trace>, BTreeMap<RuleId, RuleCitation>) {
-        let cited = |(id, (rule, ..)): (&'static str, (&'static Rule, u32, usize))| {
-            (id.into(), rule.into())
-        };
-        (
-            self.trace.into(),
-            self.rules.into_iter().map(cited).collect(),
-        )
+        let rules = self.rules.into_iter();
+        let citations = rules.map(|(id, usage)| (id.into(), usage.rule.into()));
+        (self.trace.into(), citations.collect())
     }
 
     /// Returns the steps recorded so far.

@@ -10,6 +10,7 @@ use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
 use similar::{Algorithm, DiffOp};
 use std::collections::{BTreeMap, BTreeSet};
+use std::iter::zip;
 
 /// The differences between two outcomes.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -107,54 +108,53 @@ pub fn verdict_differences(left: &Outcome, right: &Outcome) -> Vec<ComparedVerdi
 /// Pairs up the overall results of two startups (end, offsets, byte totals, entry counts and silent
 /// harm), including the equal parts.
 pub fn compare_verdict_fields(left: &Outcome, right: &Outcome) -> Vec<ComparedVerdictField> {
-    let end = ComparedVerdictField::End {
+    let mut fields = vec![ComparedVerdictField::End {
         left: left.end.kind,
         right: right.end.kind,
         left_rule: left.end.rule.clone(),
         right_rule: right.end.rule.clone(),
-    };
-    let after = |outcome: &Outcome, mark: &Mark| {
-        let moved = outcome.marks.get(mark);
-        moved.map_or(Some(UNUSED_MARK), |moved| moved.after)
-    };
+    }];
+
     let marks: BTreeSet<&Mark> = left.marks.keys().chain(right.marks.keys()).collect();
-    let marks = marks.into_iter().map(|mark| ComparedVerdictField::Mark {
-        mark: mark.clone(),
-        left: after(left, mark),
-        right: after(right, mark),
-    });
-    let ledgers = log_amounts_by_category(&left.ledger)
-        .into_iter()
-        .zip(log_amounts_by_category(&right.ledger));
-    let ledgers = ledgers.map(|((part, left), (_, right))| ComparedVerdictField::Ledger {
-        part: part.to_owned(),
-        left,
-        right,
-    });
-    let entries = entry_counts(&left.counts)
-        .into_iter()
-        .zip(entry_counts(&right.counts));
-    let entries = entries.map(|((count, left), (_, right))| ComparedVerdictField::Count {
-        count: count.to_owned(),
-        left,
-        right,
-    });
-    let ours = affected_messages_by_hazard(left);
-    let theirs = affected_messages_by_hazard(right);
-    let hazards: BTreeSet<&String> = ours.keys().chain(theirs.keys()).copied().collect();
-    let hazards = hazards
-        .into_iter()
-        .map(|hazard| ComparedVerdictField::Hazard {
-            hazard: hazard.clone(),
-            left: ours.get(hazard).copied(),
-            right: theirs.get(hazard).copied(),
+    for mark in marks {
+        fields.push(ComparedVerdictField::Mark {
+            mark: mark.clone(),
+            left: value_after_recovery(left, mark),
+            right: value_after_recovery(right, mark),
         });
-    std::iter::once(end)
-        .chain(marks)
-        .chain(ledgers)
-        .chain(entries)
-        .chain(hazards)
-        .collect()
+    }
+
+    let left_amounts = log_amounts_by_category(&left.ledger);
+    let right_amounts = log_amounts_by_category(&right.ledger);
+    for ((category, left), (_, right)) in zip(left_amounts, right_amounts) {
+        let part = category.to_owned();
+        fields.push(ComparedVerdictField::Ledger { part, left, right });
+    }
+
+    for ((name, left), (_, right)) in zip(entry_counts(&left.counts), entry_counts(&right.counts)) {
+        let count = name.to_owned();
+        fields.push(ComparedVerdictField::Count { count, left, right });
+    }
+
+    let left_hazards = affected_messages_by_hazard(left);
+    let right_hazards = affected_messages_by_hazard(right);
+    let hazard_ids: BTreeSet<_> = left_hazards.keys().chain(right_hazards.keys()).collect();
+    for &id in hazard_ids {
+        fields.push(ComparedVerdictField::Hazard {
+            hazard: id.clone(),
+            left: left_hazards.get(id).copied(),
+            right: right_hazards.get(id).copied(),
+        });
+    }
+    fields
+}
+
+/// Returns [`UNUSED_MARK`] if the outcome has no such offset or timestamp.
+fn value_after_recovery(outcome: &Outcome, mark: &Mark) -> Option<i64> {
+    outcome
+        .marks
+        .get(mark)
+        .map_or(Some(UNUSED_MARK), |values| values.after)
 }
 
 impl ComparedVerdictField {
@@ -254,32 +254,26 @@ fn step_keys(outcome: &Outcome) -> Vec<StepKey<'_>> {
 /// Aligns the steps of two recoveries with a diff, so that corresponding steps can be shown
 /// side by side.
 fn align_steps(left: &Outcome, right: &Outcome) -> Vec<StepAlignment> {
-    let ops =
+    let diff =
         similar::capture_diff_slices(Algorithm::Patience, &step_keys(left), &step_keys(right));
-    let mut pairs = Vec::new();
-    for op in ops {
-        let from_left = op.old_range();
-        let from_right = op.new_range();
-        let lefts = left.trace.steps.get(from_left).unwrap_or(&[]);
-        let rights = right.trace.steps.get(from_right).unwrap_or(&[]);
+    let mut alignment = Vec::new();
+    for op in diff {
+        let left_steps = left.trace.steps.get(op.old_range()).unwrap_or(&[]);
+        let right_steps = right.trace.steps.get(op.new_range()).unwrap_or(&[]);
         if matches!(op, DiffOp::Equal { .. }) {
-            for (a, b) in lefts.iter().zip(rights) {
-                push_aligned_step_pair(&mut pairs, a, b);
+            for (left_step, right_step) in zip(left_steps, right_steps) {
+                push_aligned_step_pair(&mut alignment, left_step, right_step);
             }
         } else {
-            pairs.extend(
-                lefts
-                    .iter()
-                    .map(|step| StepAlignment::Left { left: step.number }),
-            );
-            pairs.extend(
-                rights
-                    .iter()
-                    .map(|step| StepAlignment::Right { right: step.number }),
-            );
+            for step in left_steps {
+                alignment.push(StepAlignment::Left { left: step.number });
+            }
+            for step in right_steps {
+                alignment.push(StepAlignment::Right { right: step.number });
+            }
         }
     }
-    pairs
+    alignment
 }
 
 fn push_aligned_step_pair(pairs: &mut Vec<StepAlignment>, a: &Step, b: &Step) {

@@ -364,9 +364,10 @@ pub struct LossCount {
 }
 
 impl LossCount {
-    /// Counts every message of a loss.
+    /// Adds the messages of `loss` to the count for their fate. Unless retention deleted them, they
+    /// are also added to every other count that applies to them.
     pub fn add(&mut self, loss: &Loss) {
-        let fate = match loss.fate {
+        let fate_count = match loss.fate {
             LossFate::Cut => &mut self.cut,
             LossFate::Unreachable => &mut self.unreachable,
             LossFate::Undelivered => &mut self.undelivered,
@@ -375,19 +376,25 @@ impl LossCount {
             LossFate::Cleaned => &mut self.cleaned,
         };
         let messages = loss.messages();
-        *fate = fate.saturating_add(messages);
+        *fate_count = fate_count.saturating_add(messages);
         if !loss.fate.is_loss() {
             return;
         }
-        let is_user = loss.is_user_message();
+        let is_user_message = loss.is_user_message();
         for (count, applies) in [
             (&mut self.readable, loss.readable),
-            (&mut self.readable_other, loss.readable && !is_user),
+            (&mut self.readable_other, loss.readable && !is_user_message),
             (&mut self.internal, loss.internal),
             (&mut self.aborted, loss.kind == Some(LossKind::Aborted)),
-            (&mut self.consumed, is_user && loss.consumed == Some(true)),
+            (
+                &mut self.consumed,
+                is_user_message && loss.consumed == Some(true),
+            ),
             (&mut self.refetched, loss.refetched),
-            (&mut self.refetched_other, loss.refetched && !is_user),
+            (
+                &mut self.refetched_other,
+                loss.refetched && !is_user_message,
+            ),
         ] {
             if applies {
                 *count = count.saturating_add(messages);

@@ -64,6 +64,25 @@ impl ServerLogCheck {
             self.lines.push(MatchedLine { line, says });
         }
     }
+
+    fn record_if_past_event(
+        &mut self,
+        line: &str,
+        parsed: &ParsedLine,
+        patterns: &[PastEventLogPattern],
+    ) {
+        if let Some(event) = match_past_event_line(patterns, parsed) {
+            self.record_line(line, event);
+        }
+    }
+
+    fn sort_differences_first(&mut self) {
+        self.lines.sort_by_key(|line| match line.says {
+            LineMatch::Other { .. } | LineMatch::Alone => 0,
+            LineMatch::Before { .. } => 1,
+            LineMatch::Same { .. } => 2,
+        });
+    }
 }
 
 /// A line that the simulated startup prints.
@@ -73,7 +92,17 @@ struct ExpectedLine<'o> {
     is_matched: bool,
     /// How many more repeats of `line` may still be matched. The simulation counts repeated lines
     /// without keeping their text.
-    more: u64,
+    repeats_left: u64,
+}
+
+impl ExpectedLine<'_> {
+    fn matches(&self, message: &str, tolerance: LineMatchTolerance) -> bool {
+        template::line_matches(&self.line.text, message, tolerance)
+    }
+
+    fn is_repeated(&self) -> bool {
+        self.line.more > 0
+    }
 }
 
 /// Compares `log` with the lines that `outcome` predicts. Lines that match neither a prediction nor
@@ -83,114 +112,109 @@ pub fn compare_server_log(
     patterns: &[PastEventLogPattern],
     log: &str,
 ) -> ServerLogCheck {
-    let steps = outcome.trace.steps.iter();
-    let expected = steps.flat_map(|step| step.log.iter().map(|line| (step.number, line)));
-    let mut by_key: BTreeMap<String, Vec<ExpectedLine<'_>>> = BTreeMap::new();
-    let mut first = None;
-    for (step, line) in expected {
-        first.get_or_insert(line);
-        let same_template = by_key
-            .entry(template::template_key(&line.text))
-            .or_default();
-        let is_matched = false;
-        let more = line.more;
-        same_template.push(ExpectedLine {
-            step,
-            line,
-            is_matched,
-            more,
-        });
-    }
-    let lines: Vec<(&str, ParsedLine)> = log
-        .lines()
-        .map(|line| (line, layout::parse_log_line(line)))
-        .collect();
-    let begins = |(_, parsed): &(&str, ParsedLine)| {
-        first.is_some_and(|first| {
-            template::line_matches(&first.text, &parsed.message, LineMatchTolerance::Subject)
-        })
-    };
-    let begin = lines.iter().rposition(begins);
-    let mut result = ServerLogCheck::default();
+    let mut expected = expected_lines_by_template(outcome);
+    let parsed_lines: Vec<ParsedLine> = log.lines().map(layout::parse_log_line).collect();
+    let startup_index = last_startup_index(outcome, &parsed_lines).unwrap_or(0);
+
+    let mut check = ServerLogCheck::default();
     // Report an unexpected line only if a matched line follows it. Otherwise it may have been
     // logged after the startup had finished.
     let mut unexpected = Vec::new();
-    for (no, (line, parsed)) in lines.iter().enumerate() {
-        let says = parsed.message.as_str();
-        let is_of_start = begin.is_some_and(|begin| no >= begin) || begin.is_none();
-        let same_template = by_key
-            .get_mut(&template::template_key(says))
-            .filter(|_| is_of_start);
-        match same_template.and_then(|same_template| match_expected_line(same_template, says)) {
+    for (index, (line, parsed)) in log.lines().zip(&parsed_lines).enumerate() {
+        let line_match = match expected.get_mut(&template::template_key(&parsed.message)) {
+            Some(candidates) if index >= startup_index => {
+                match_expected_line(candidates, &parsed.message)
+            }
+            _ => None,
+        };
+        match line_match {
             Some(LineMatch::Alone) => unexpected.push((line, parsed)),
-            Some(says) => {
-                unexpected
-                    .drain(..)
-                    .for_each(|(line, _)| result.record_line(line, LineMatch::Alone));
-                result.record_line(line, says);
-            }
-            None => {
-                if let Some(says) = match_past_event_line(patterns, parsed) {
-                    result.record_line(line, says);
+            Some(line_match) => {
+                for (unexpected_line, _) in unexpected.drain(..) {
+                    check.record_line(unexpected_line, LineMatch::Alone);
                 }
+                check.record_line(line, line_match);
             }
+            None => check.record_if_past_event(line, parsed, patterns),
         }
     }
     for (line, parsed) in unexpected {
-        if let Some(says) = match_past_event_line(patterns, parsed) {
-            result.record_line(line, says);
-        }
+        check.record_if_past_event(line, parsed, patterns);
     }
-    result.lines.sort_by_key(|result| match result.says {
-        LineMatch::Other { .. } | LineMatch::Alone => 0,
-        LineMatch::Before { .. } => 1,
-        LineMatch::Same { .. } => 2,
-    });
-    result
+    check.sort_differences_first();
+    check
 }
 
-/// Matches a line against the expected lines that start with the same words.
-fn match_expected_line(same_template: &mut [ExpectedLine<'_>], says: &str) -> Option<LineMatch> {
-    let find = |may| {
-        let mut same_template = same_template.iter();
-        same_template.position(|expected| {
-            let is_free = !expected.is_matched || expected.line.more > 0;
-            is_free && template::line_matches(&expected.line.text, says, may)
-        })
-    };
-    let same = find(LineMatchTolerance::Exact);
-    if let Some(expected) = same
-        .or_else(|| find(LineMatchTolerance::Values))
-        .and_then(|at| same_template.get_mut(at))
-    {
+/// Groups the lines that `outcome` predicts by their [`template::template_key`].
+fn expected_lines_by_template(outcome: &Outcome) -> BTreeMap<String, Vec<ExpectedLine<'_>>> {
+    let mut by_template = BTreeMap::<_, Vec<_>>::new();
+    for step in &outcome.trace.steps {
+        for line in &step.log {
+            let key = template::template_key(&line.text);
+            by_template.entry(key).or_default().push(ExpectedLine {
+                step: step.number,
+                line,
+                is_matched: false,
+                repeats_left: line.more,
+            });
+        }
+    }
+    by_template
+}
+
+/// Returns the index of the last line that looks like the first one of the simulated startup.
+fn last_startup_index(outcome: &Outcome, lines: &[ParsedLine]) -> Option<usize> {
+    let first = outcome
+        .trace
+        .steps
+        .iter()
+        .find_map(|step| step.log.first())?;
+    lines.iter().rposition(|line| {
+        template::line_matches(&first.text, &line.message, LineMatchTolerance::Subject)
+    })
+}
+
+/// Matches a logged message against the expected lines that start with the same words, and marks
+/// the one that it uses up. Returns `None` if the simulation prints no line of this kind.
+fn match_expected_line(candidates: &mut [ExpectedLine<'_>], message: &str) -> Option<LineMatch> {
+    for tolerance in [LineMatchTolerance::Exact, LineMatchTolerance::Values] {
+        let matching = candidates
+            .iter_mut()
+            .filter(|expected| !expected.is_matched || expected.is_repeated())
+            .find(|expected| expected.matches(message, tolerance));
+        let Some(expected) = matching else {
+            continue;
+        };
         expected.is_matched = true;
         let step = expected.step;
         // Accept different numbers in a line that is logged repeatedly, because the simulation
         // keeps the text of only the first few repeats.
-        if same.is_some() || expected.line.more > 0 {
+        if tolerance == LineMatchTolerance::Exact || expected.is_repeated() {
             return Some(LineMatch::Same { step });
         }
-        let expected = expected.line.text.clone();
-        return Some(LineMatch::Other { step, expected });
+        return Some(LineMatch::Other {
+            step,
+            expected: expected.line.text.clone(),
+        });
     }
-    // The simulation keeps the text of only the first few repeats of a line, and counts the rest.
-    // Accept up to that many further lines, even if they name other files.
-    let is_of_series = |expected: &&mut ExpectedLine<'_>| {
-        expected.is_matched
-            && expected.more > 0
-            && template::line_matches(&expected.line.text, says, LineMatchTolerance::Subject)
-    };
-    if let Some(expected) = same_template.iter_mut().find(is_of_series) {
-        expected.more = expected.more.saturating_sub(1);
+
+    // The simulation only counts the later repeats of a line. Accept up to that many further lines,
+    // even if they name other files.
+    let is_same_kind =
+        |expected: &ExpectedLine<'_>| expected.matches(message, LineMatchTolerance::Subject);
+    let repeated = candidates.iter_mut().find(|expected| {
+        expected.is_matched && expected.repeats_left > 0 && is_same_kind(expected)
+    });
+    if let Some(expected) = repeated {
+        expected.repeats_left = expected.repeats_left.saturating_sub(1);
         return Some(LineMatch::Same {
             step: expected.step,
         });
     }
-    let mut same_template = same_template.iter();
-    let is_known = same_template.any(|expected| {
-        template::line_matches(&expected.line.text, says, LineMatchTolerance::Subject)
-    });
-    is_known.then_some(LineMatch::Alone)
+    candidates
+        .iter()
+        .any(is_same_kind)
+        .then_some(LineMatch::Alone)
 }
 
 /// Matches a line against the patterns for earlier events.

@@ -30,6 +30,31 @@ pub(super) struct Entry {
 }
 
 impl Entry {
+    /// Creates an empty entry for a first line of this kind.
+    fn new(first_line: &LineKind) -> Self {
+        let level = match first_line {
+            LineKind::Logged(level) => *level,
+            _ => Level::None,
+        };
+        Self {
+            level,
+            text: String::new(),
+            numbers: Vec::new(),
+            trace: None,
+            has_exception: false,
+        }
+    }
+
+    fn push_line(&mut self, line: &str, kind: &LineKind, number: u64) {
+        if matches!(kind, LineKind::Exception | LineKind::Trace) {
+            self.trace.get_or_insert(self.numbers.len());
+            self.has_exception |= exception_start(line).is_some();
+        }
+        self.text.push_str(line);
+        self.text.push('\n');
+        self.numbers.push(number);
+    }
+
     /// Returns the stack trace alone.
     pub fn trace_alone(&self) -> Option<Self> {
         let start = self.trace?;
@@ -54,37 +79,22 @@ enum LineKind {
 /// Passes each entry of `log` to `visit`. `first_line` is the number of the log's first line.
 pub(super) fn for_each_entry(log: &str, first_line: u64, visit: &mut dyn FnMut(&Entry)) {
     let mut current: Option<Entry> = None;
-    for (number, line) in (first_line..).zip(log.lines()) {
-        let line = strip_ansi_colours(line);
-        let unwrapped = unwrap_json(&line).unwrap_or(line);
-        for line in unwrapped.lines().map(normalize) {
-            if line.is_empty() {
-                continue;
-            }
+    for (number, raw_line) in (first_line..).zip(log.lines()) {
+        let uncoloured = strip_ansi_colours(raw_line);
+        // One line of JSON can hold a message with its entire stack trace.
+        let text = unwrap_json(&uncoloured).unwrap_or(uncoloured);
+        for line in text.lines().map(normalize).filter(|line| !line.is_empty()) {
             let kind = classify(&line);
-            if let Some(done) = current.take_if(|entry| !continues(entry, &kind)) {
-                visit(&done);
+            if let Some(finished) = current.take_if(|entry| !continues(entry, &kind)) {
+                visit(&finished);
             }
-            let entry = current.get_or_insert_with(|| Entry {
-                level: match kind {
-                    LineKind::Logged(level) => level,
-                    _ => Level::None,
-                },
-                text: String::new(),
-                numbers: Vec::new(),
-                trace: None,
-                has_exception: false,
-            });
-            if matches!(kind, LineKind::Exception | LineKind::Trace) {
-                entry.trace.get_or_insert(entry.numbers.len());
-                entry.has_exception |= exception_start(&line).is_some();
-            }
-            entry.text.push_str(&line);
-            entry.text.push('\n');
-            entry.numbers.push(number);
+            let entry = current.get_or_insert_with(|| Entry::new(&kind));
+            entry.push_line(&line, &kind, number);
         }
     }
-    current.iter().for_each(visit);
+    if let Some(last) = current {
+        visit(&last);
+    }
 }
 
 fn continues(entry: &Entry, kind: &LineKind) -> bool {

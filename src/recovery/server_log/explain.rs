@@ -84,34 +84,51 @@ pub(crate) fn resemblance(catalog: &LogCatalog, log: &str) -> usize {
 
 /// Explains the logs of one broker.
 pub(crate) fn explain(broker: &str, catalog: &LogCatalog, logs: &[LogText]) -> LogExplanation {
-    let mut result = LogExplanation {
-        broker: broker.to_owned(),
-        ..LogExplanation::default()
-    };
     let mut events = Vec::new();
+    let mut unknown_warnings = 0u64;
+    let mut partly_read = Vec::new();
     for log in logs {
         let mut scan = LogScan::new(catalog, &log.name);
-        for_each_entry(&log.text, log.first_line, &mut |entry| scan.read(entry));
-        result.unknown_warnings = result.unknown_warnings.saturating_add(scan.warnings);
+        for_each_entry(&log.text, log.first_line, &mut |entry| {
+            scan.process_entry(entry)
+        });
+        unknown_warnings = unknown_warnings.saturating_add(scan.warnings);
         events.extend(scan.finish());
         if log.first_line > 1 {
-            result.partly_read.push((log.name.clone(), log.first_line));
+            partly_read.push((log.name.clone(), log.first_line));
         }
     }
-    if events.iter().any(|event| event.is_failure_with_cause()) {
+    // Once the cause of a failure is known, its symptoms add nothing.
+    if events.iter().any(Event::is_failure_with_cause) {
         events.retain(|event| event.impact != Impact::Symptom);
     }
-    let serious = || events.iter().filter(|event| event.line.needs_attention());
-    let mut needs = Vec::from_iter(serious().flat_map(|event| event.needs.iter().cloned()));
-    if needs.is_empty() && serious().next().is_some() {
-        needs.extend(catalog.essentials.iter().map(|path| (*path).to_owned()));
+    LogExplanation {
+        broker: broker.to_owned(),
+        needs: paths_to_examine(catalog, &events),
+        events: events.into_iter().map(|event| event.line).collect(),
+        unknown_warnings,
+        partly_read,
+    }
+}
+
+/// Returns the distinct paths that the serious events refer to. If there are such events but they
+/// name no path, returns the broker's essential files.
+fn paths_to_examine(catalog: &LogCatalog, events: &[Event]) -> Vec<String> {
+    let mut serious = events
+        .iter()
+        .filter(|event| event.line.needs_attention())
+        .peekable();
+    if serious.peek().is_none() {
+        return Vec::new();
+    }
+    let mut paths: Vec<String> = serious.flat_map(|event| &event.needs).cloned().collect();
+    if paths.is_empty() {
+        paths.extend(catalog.essentials.iter().map(|path| (*path).to_owned()));
     }
     let mut listed = BTreeSet::new();
-    needs.retain(|path| listed.insert(path.clone()));
-    needs.truncate(MAX_NEEDS);
-    result.needs = needs;
-    result.events = events.into_iter().map(|event| event.line).collect();
-    result
+    paths.retain(|path| listed.insert(path.clone()));
+    paths.truncate(MAX_NEEDS);
+    paths
 }
 
 struct Event {
@@ -128,6 +145,16 @@ impl Event {
     fn is_failure_with_cause(&self) -> bool {
         self.impact == Impact::Fails && self.line.needs_attention() && !self.line.is_unknown()
     }
+}
+
+/// A line of the catalog that was found in an entry.
+struct CatalogMatch<'c> {
+    known: &'c KnownLine,
+    /// The index of the matching line within the entry.
+    line_index: usize,
+    facts: Facts,
+    /// The top-level file or directory that the entry is about, or an empty string.
+    subject: String,
 }
 
 /// The state of reading one file.
@@ -161,26 +188,31 @@ impl<'c> LogScan<'c> {
         }
     }
 
-    fn read(&mut self, entry: &Entry) {
-        let has = |parts: &[&str]| parts.iter().any(|part| entry.text.contains(part));
-        if has(self.catalog.begins) {
+    /// Records the event that `entry` shows, if any, and tracks where startups begin and succeed.
+    fn process_entry(&mut self, entry: &Entry) {
+        let contains_any =
+            |markers: &[&str]| markers.iter().any(|marker| entry.text.contains(marker));
+        if contains_any(self.catalog.begins) {
             self.startup = self.startup.saturating_add(1);
             self.seen.clear();
             self.previous.clear();
         }
-        let is_uncaught = has(&[self.catalog.main_method, "Exception in thread"]);
-        let is_bare = entry.level == Level::None;
+        let is_uncaught = contains_any(&[self.catalog.main_method, "Exception in thread"]);
+        let is_bare_exception = entry.level == Level::None && entry.has_exception;
         match self.explain_entry(entry) {
             // The console shows an uncaught exception directly after an unrelated line.
             Some(known) if known.impact == Impact::Harmless && known.id != OTHER => {
-                let is_separate = is_uncaught && !is_bare && entry.level != Level::Error;
-                if let Some(trace) = entry.trace_alone().filter(|_| is_separate) {
-                    self.read(&trace);
+                let is_below_error = matches!(entry.level, Level::Info | Level::Warning);
+                if is_uncaught
+                    && is_below_error
+                    && let Some(trace) = entry.trace_alone()
+                {
+                    self.process_entry(&trace);
                 }
             }
             Some(_) => {}
             None if entry.level == Level::Error => self.add_unknown(entry, 0),
-            None if is_uncaught || is_bare && entry.has_exception => {
+            None if is_uncaught || is_bare_exception => {
                 self.add_unknown(entry, entry.trace.unwrap_or(0));
             }
             None if entry.level == Level::Warning => {
@@ -188,23 +220,19 @@ impl<'c> LogScan<'c> {
             }
             None => {}
         }
-        if has(self.catalog.succeeds) {
+        if contains_any(self.catalog.succeeds) {
             self.last_successful_startup = self.startup;
         }
     }
 
-    /// Records the event for a known entry, and returns the line that it matches.
+    /// Records the event for a known entry, and returns the catalog line that it matches.
     fn explain_entry(&mut self, entry: &Entry) -> Option<&'c KnownLine> {
-        let (known, index, facts, subject) = self.catalog.lines.iter().find_map(|known| {
-            let (index, mut facts) = known.find(&entry.text)?;
-            let subject = self.locate(entry, &mut facts);
-            let context = LineContext {
-                facts: &facts,
-                previous: self.previous.get(&subject).copied(),
-                seen: &self.seen,
-            };
-            (known.condition)(&context).then_some((known, index, facts, subject))
-        })?;
+        let CatalogMatch {
+            known,
+            line_index,
+            facts,
+            subject,
+        } = self.match_catalog(entry)?;
         self.seen.insert(known.id);
         if known.id != OTHER {
             self.previous.insert(subject.clone(), known.id);
@@ -212,6 +240,48 @@ impl<'c> LogScan<'c> {
         if known.impact == Impact::Context {
             return Some(known);
         }
+        self.blame_pending_event(known, &facts);
+
+        let mut event = self.new_event(entry, line_index, known.id, known.impact);
+        event.line.texts.clone_from(&known.texts);
+        event.line.facts = facts;
+        event.line.sample = known.sample.map(str::to_owned);
+        if !subject.is_empty() {
+            event.needs.push(subject.clone());
+        }
+        event
+            .needs
+            .extend(known.needs.iter().map(|path| (*path).to_owned()));
+        // Harmless lines get no subject, so that all of one kind merge into one event.
+        if known.impact != Impact::Harmless {
+            event.subject = subject;
+        }
+        self.add(event);
+        Some(known)
+    }
+
+    /// Returns the first line of the catalog that occurs in `entry` and whose condition holds.
+    fn match_catalog(&self, entry: &Entry) -> Option<CatalogMatch<'c>> {
+        self.catalog.lines.iter().find_map(|known| {
+            let (line_index, mut facts) = known.find(&entry.text)?;
+            let subject = self.locate(entry, &mut facts);
+            let context = LineContext {
+                facts: &facts,
+                previous: self.previous.get(&subject).copied(),
+                seen: &self.seen,
+            };
+            (known.condition)(&context).then_some(CatalogMatch {
+                known,
+                line_index,
+                facts,
+                subject,
+            })
+        })
+    }
+
+    /// Turns the latest event into a warning, if it looked harmless and `known` shows that it was
+    /// not.
+    fn blame_pending_event(&mut self, known: &KnownLine, facts: &Facts) {
         if let Some((id, text)) = known.blames
             && let Some(blamed) = &mut self.pending
             && blamed.line.id == id
@@ -220,21 +290,9 @@ impl<'c> LogScan<'c> {
             blamed.impact = Impact::Harms;
             blamed.line.severity = Severity::Warning;
             blamed.line.texts = vec![format!("explain.{text}")];
-            blamed.line.facts.clone_from(&facts);
+            blamed.line.facts.clone_from(facts);
             blamed.line.sample = None;
         }
-        let mut event = self.event(entry, index, known.id, known.impact);
-        event.line.texts.clone_from(&known.texts);
-        event.line.facts = facts;
-        event.line.sample = known.sample.map(str::to_owned);
-        let named = Some(subject.as_str()).filter(|subject| !subject.is_empty());
-        let needs = named.iter().chain(known.needs);
-        event.needs = needs.map(|path| (*path).to_owned()).collect();
-        if known.impact != Impact::Harmless {
-            event.subject = subject;
-        }
-        self.add(event);
-        Some(known)
     }
 
     /// Makes the path in `facts` relative to the store. Returns the top-level file or directory
@@ -254,15 +312,16 @@ impl<'c> LogScan<'c> {
         partition.map(|name| name.to_string()).unwrap_or_default()
     }
 
-    fn event(&self, entry: &Entry, index: usize, id: &str, impact: Impact) -> Event {
-        let text = entry.text.lines().nth(index).unwrap_or_default();
+    /// Creates an event without texts or facts, which quotes the line at `line_index` in `entry`.
+    fn new_event(&self, entry: &Entry, line_index: usize, id: &str, impact: Impact) -> Event {
+        let text = entry.text.lines().nth(line_index).unwrap_or_default();
         let mut quote: String = text.chars().take(MAX_QUOTED_CHARS).collect();
         if quote.len() < text.len() {
             quote.push('…');
         }
         let line = ExplainedLine {
             file: self.file.to_owned(),
-            line: entry.numbers.get(index).copied().unwrap_or(0),
+            line: entry.numbers.get(line_index).copied().unwrap_or(0),
             quote,
             count: 1,
             id: id.to_owned(),
@@ -285,7 +344,7 @@ impl<'c> LogScan<'c> {
     }
 
     fn add_unknown(&mut self, entry: &Entry, index: usize) {
-        let mut event = self.event(entry, index, UNKNOWN, Impact::Fails);
+        let mut event = self.new_event(entry, index, UNKNOWN, Impact::Fails);
         event.line.texts.push("explain.unknown".to_owned());
         event.subject = event.line.quote.replace(char::is_numeric, "");
         self.add(event);

@@ -36,12 +36,12 @@ pub(crate) fn find_interrupted_recoveries(
     log: &str,
     markers: &RecoveryLogMarkers,
 ) -> Option<InterruptedRecoveries> {
-    let mut found = InterruptedRecoveries::default();
+    let mut interrupted = InterruptedRecoveries::default();
     let mut current: Option<Attempt> = None;
     for line in log.lines() {
-        let has = |parts: &[&str]| parts.iter().any(|part| line.contains(part));
-        if has(markers.begins) {
-            found.count = found.count.saturating_add(1);
+        let contains_any = |parts: &[&str]| parts.iter().any(|part| line.contains(part));
+        if contains_any(markers.begins) {
+            interrupted.count = interrupted.count.saturating_add(1);
             current = Some(Attempt {
                 began_ms: time_of_day_ms(line),
                 is_signalled: false,
@@ -52,18 +52,20 @@ pub(crate) fn find_interrupted_recoveries(
             continue;
         };
         // A broker that is stopped while it loads also logs errors, which are not the cause.
-        if has(markers.ends) || has(markers.fails) && !attempt.is_signalled {
-            found = InterruptedRecoveries::default();
+        let fails_by_itself = !attempt.is_signalled && contains_any(markers.fails);
+        if fails_by_itself || contains_any(markers.ends) {
+            interrupted = InterruptedRecoveries::default();
             current = None;
-        } else if has(markers.signalled) {
+        } else if contains_any(markers.signalled) {
             attempt.is_signalled = true;
-        } else if has(markers.advances) {
-            found.seconds = found
-                .seconds
-                .max(attempt.estimate_seconds(line).unwrap_or(0));
+        } else if contains_any(markers.advances)
+            && let Some(seconds) = attempt.estimate_seconds(line)
+        {
+            interrupted.seconds = interrupted.seconds.max(seconds);
         }
     }
-    (found.count > 1 || current?.is_signalled).then_some(found)
+    let last_is_signalled = current.is_some_and(|attempt| attempt.is_signalled);
+    (interrupted.count > 1 || last_is_signalled).then_some(interrupted)
 }
 
 impl Attempt {

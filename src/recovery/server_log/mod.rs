@@ -135,34 +135,35 @@ impl<R> PendingLogLines<R> {
     }
 }
 
-/// Fills a template with values. Returns the text, and the positions of the values that are user
-/// data.
-pub fn fill_template(text: &str, values: &Facts) -> (String, Vec<RedactableName>) {
-    let mut names = Vec::new();
-    let mut filled = String::with_capacity(text.len().saturating_mul(2));
-    let mut rest = text;
-    while let Some((before, tail)) = rest.split_once('{') {
-        filled.push_str(before);
-        let Some((name, after)) = tail.split_once('}') else {
-            rest = tail;
+/// Replaces each `{name}` in a template with its value, or with nothing if `values` has none.
+/// Returns the text, and the positions of the values that are user data.
+pub fn fill_template(template: &str, values: &Facts) -> (String, Vec<RedactableName>) {
+    let mut redactable = Vec::new();
+    let mut filled = String::with_capacity(template.len().saturating_mul(2));
+    let mut rest = template;
+    while let Some((literal, after_brace)) = rest.split_once('{') {
+        filled.push_str(literal);
+        let Some((name, after_placeholder)) = after_brace.split_once('}') else {
+            rest = after_brace;
             break;
         };
-        if let Some(value) = values.get(name) {
-            if value.is_user_data() {
-                names.push(RedactableName {
-                    at: filled.len(),
-                    name: value.clone(),
-                });
-            }
-            match value.as_text() {
-                Some(text) => filled.push_str(text),
-                None => filled.push_str(&value.to_string()),
-            }
+        rest = after_placeholder;
+        let Some(value) = values.get(name) else {
+            continue;
+        };
+        if value.is_user_data() {
+            redactable.push(RedactableName {
+                at: filled.len(),
+                name: value.clone(),
+            });
         }
-        rest = after;
+        match value.as_text() {
+            Some(text) => filled.push_str(text),
+            None => filled.push_str(&value.to_string()),
+        }
     }
     filled.push_str(rest);
-    (filled, names)
+    (filled, redactable)
 }
 
 /// Yields the placeholder values of each line in `log` that matches one of the templates in

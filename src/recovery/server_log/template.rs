@@ -42,47 +42,59 @@ fn match_words<'w>(
 /// Returns true if an actual message matches the expected one within the given tolerance.
 pub fn line_matches(expected: &str, actual: &str, tolerance: LineMatchTolerance) -> bool {
     match_words(expected, actual, |expected, actual| {
-        word_matches(expected, actual, tolerance, true)
+        word_matches(expected, actual, tolerance, NumberRole::Value)
     })
 }
 
-/// Matches one word. `is_value` is true if a number at this position is standalone and not part of
-/// a name.
+/// What a number would be at some position in a word.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum NumberRole {
+    /// It would be a standalone value, as at the start of a word or in `offset=12`.
+    Value,
+    PartOfName,
+}
+
+/// The characters after which a number is a standalone value.
+const VALUE_PREFIXES: [char; 5] = ['=', '(', '[', ',', ':'];
+
+/// Matches the rest of one word. In `expected`, `$STORE` matches any text and `#` any number.
+/// `role` applies to a number at the start of `expected`.
 fn word_matches(
     expected: &str,
     actual: &str,
     tolerance: LineMatchTolerance,
-    is_value: bool,
+    role: NumberRole,
 ) -> bool {
-    if let Some(below) = expected.strip_prefix("$STORE") {
-        let mut rests = actual
-            .char_indices()
-            .map(|(at, _)| at)
-            .chain([actual.len()]);
-        return rests.any(|at| {
-            actual
-                .get(at..)
-                .is_some_and(|rest| word_matches(below, rest, tolerance, false))
-        });
+    let continues_as_name =
+        |expected, actual| word_matches(expected, actual, tolerance, NumberRole::PartOfName);
+    if let Some(after_store) = expected.strip_prefix("$STORE") {
+        let mut suffixes = (0..=actual.len()).filter_map(|start| actual.get(start..));
+        return suffixes.any(|suffix| continues_as_name(after_store, suffix));
     }
     let Some(first) = expected.chars().next() else {
         return actual.is_empty();
     };
-    let may_differ = match tolerance {
+
+    let number_may_differ = match tolerance {
         LineMatchTolerance::Exact => false,
-        LineMatchTolerance::Values => is_value,
+        LineMatchTolerance::Values => role == NumberRole::Value,
         LineMatchTolerance::Subject => true,
     };
-    let number = |text: &str| text.len().saturating_sub(skip_digits(text).len());
-    if first == '#' || first.is_ascii_digit() && may_differ {
-        let expected = expected.strip_prefix('#').unwrap_or(skip_digits(expected));
-        return number(actual) > 0 && word_matches(expected, skip_digits(actual), tolerance, false);
+    if first == '#' || (first.is_ascii_digit() && number_may_differ) {
+        let after_number = expected.strip_prefix('#').unwrap_or(skip_digits(expected));
+        return actual.starts_with(|c: char| c.is_ascii_digit())
+            && continues_as_name(after_number, skip_digits(actual));
     }
-    let (Some(expected), Some(actual)) = (expected.strip_prefix(first), actual.strip_prefix(first))
-    else {
-        return false;
+
+    let next_role = if VALUE_PREFIXES.contains(&first) {
+        NumberRole::Value
+    } else {
+        NumberRole::PartOfName
     };
-    word_matches(expected, actual, tolerance, "=([,:".contains(first))
+    match (expected.strip_prefix(first), actual.strip_prefix(first)) {
+        (Some(expected), Some(actual)) => word_matches(expected, actual, tolerance, next_role),
+        _ => false,
+    }
 }
 
 fn skip_digits(text: &str) -> &str {
@@ -91,31 +103,56 @@ fn skip_digits(text: &str) -> &str {
 
 /// Returns the values of a template's `{name}` placeholders in a log message, or `None` if the
 /// message does not match the template.
-pub fn extract_values(template: &str, actual: &str) -> Option<Facts> {
+pub fn extract_values(template: &str, message: &str) -> Option<Facts> {
     let mut values = Facts::new();
-    let is_worded = match_words(template, actual, |template, actual| {
-        let slot = template
-            .split_once('{')
-            .and_then(|(before, after_wildcard)| {
-                let (name, after) = after_wildcard.split_once('}')?;
-                Some((before, name, after))
-            });
-        let Some((before, name, after)) = slot else {
-            return word_matches(template, actual, LineMatchTolerance::Exact, true);
+    let is_match = match_words(template, message, |expected, actual| {
+        let Some(placeholder) = Placeholder::parse(expected) else {
+            return word_matches(
+                expected,
+                actual,
+                LineMatchTolerance::Exact,
+                NumberRole::Value,
+            );
         };
-        let value = actual
-            .strip_prefix(before)
-            .and_then(|actual| actual.strip_suffix(after));
-        let Some(value) = value.filter(|value| !value.is_empty()) else {
+        let Some(value) = placeholder.value_in(actual) else {
             return false;
         };
-        let fact = value
-            .parse::<i64>()
-            .map_or_else(|_| Fact::text(value), Fact::from);
-        values.insert(name.to_owned().into(), fact);
+        values.insert(placeholder.name.to_owned().into(), value);
         true
     });
-    is_worded.then_some(values)
+    is_match.then_some(values)
+}
+
+/// A word of a template that has the form `prefix{name}suffix`.
+struct Placeholder<'t> {
+    prefix: &'t str,
+    name: &'t str,
+    suffix: &'t str,
+}
+
+impl<'t> Placeholder<'t> {
+    fn parse(word: &'t str) -> Option<Self> {
+        let (prefix, rest) = word.split_once('{')?;
+        let (name, suffix) = rest.split_once('}')?;
+        Some(Self {
+            prefix,
+            name,
+            suffix,
+        })
+    }
+
+    /// Returns the number or the non-empty text that `word` has in place of this placeholder.
+    fn value_in(&self, word: &str) -> Option<Fact> {
+        let value = word.strip_prefix(self.prefix)?.strip_suffix(self.suffix)?;
+        if value.is_empty() {
+            return None;
+        }
+        Some(
+            value
+                .parse::<i64>()
+                .map_or_else(|_| Fact::text(value), Fact::from),
+        )
+    }
 }
 
 /// Returns a key that all lines with the same template share, so that a line need not be compared

@@ -247,6 +247,15 @@ pub enum VersionBound {
     Until(&'static str),
 }
 
+impl VersionBound {
+    fn allows(self, version: VersionNumber) -> bool {
+        match self {
+            Self::Since(line) => is_between(version, line, None),
+            Self::Until(line) => is_between(version, "0", Some(line)),
+        }
+    }
+}
+
 /// The result of inferring the broker version from a store's files.
 pub struct DetectedVersion<K> {
     /// The newest possible release.
@@ -262,39 +271,38 @@ pub struct DetectedVersion<K> {
 
 impl<K: ReleaseRuleSet> DetectedVersion<K> {
     /// Determines the releases that are consistent with the version hints found in the files.
-    pub fn from_hints(mut signs: Vec<VersionHint>) -> Self {
+    pub fn from_hints(mut hints: Vec<VersionHint>) -> Self {
         // Lower bounds come first, because a feature that is present is better evidence than one
         // that is absent.
-        signs.sort_by_key(|sign| matches!(sign.bound, VersionBound::Until(_)));
+        hints.sort_by_key(|hint| matches!(hint.bound, VersionBound::Until(_)));
         let mut candidates = K::PROVED.to_vec();
         let mut since = None;
         let mut findings = Vec::new();
-        for sign in signs {
-            let fits = |known: &K| match sign.bound {
-                VersionBound::Since(line) => is_between(known.number(), line, None),
-                VersionBound::Until(line) => is_between(known.number(), "0", Some(line)),
-            };
-            let left: Vec<K> = candidates.iter().copied().filter(fits).collect();
+        for hint in hints {
+            let mut remaining = candidates.clone();
+            remaining.retain(|release| hint.bound.allows(release.number()));
             // Skip a hint that excludes no release, or that contradicts a more reliable hint. Files
             // written before an upgrade can contradict newer ones.
-            if left.is_empty() || left.len() == candidates.len() {
+            if remaining.is_empty() || remaining.len() == candidates.len() {
                 continue;
             }
-            candidates = left;
-            if let VersionBound::Since(line) = sign.bound {
+            candidates = remaining;
+            if let VersionBound::Since(line) = hint.bound {
                 since = Some(line);
             }
-            findings.push(Finding::new(sign.id, Severity::Info, sign.place, facts! {}));
+            findings.push(Finding::new(hint.id, Severity::Info, hint.place, facts! {}));
         }
-        let known = candidates.last().copied().unwrap_or(K::NEWEST);
+
+        let newest = candidates.last().copied().unwrap_or(K::NEWEST);
+        let source = if findings.is_empty() {
+            VersionSource::Assumed
+        } else {
+            VersionSource::Inferred
+        };
         let release = Release {
-            asked: known.name().to_owned(),
-            found: if findings.is_empty() {
-                VersionSource::Assumed.as_str()
-            } else {
-                VersionSource::Inferred.as_str()
-            },
-            known,
+            asked: newest.name().to_owned(),
+            found: source.as_str(),
+            known: newest,
         };
         Self {
             release,

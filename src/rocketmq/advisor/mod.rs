@@ -1,6 +1,7 @@
 //! Assesses the impact of a RocketMQ startup: which messages applications lose, receive twice or
 //! cannot read afterwards.
 
+mod impact;
 mod premises;
 mod served;
 mod unaffected;
@@ -14,70 +15,18 @@ use super::open::detect_version::detect_version;
 use super::open::replication;
 use super::options::Settings;
 use super::release::Release;
+use super::repairs;
 use super::startup::metadata::config;
-use super::{consumer_offsets, early_delivery, offset_resets, repairs, timer};
 use crate::broker::advisor::{
     BrokerPremises, SimulatedStartup, StartupImpact, StartupImpactAnalyzer,
 };
 use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::contents::consumer_offsets::ConsumerOffsets;
-use crate::facts;
-use crate::recovery::finding::{MIXED_OWNERS, UNSAVED_STATE};
-use crate::recovery::result::advice::AdvisedAction;
-use crate::recovery::result::effects::{ReplicationRole, StartupSideEffects};
-use crate::recovery::result::losses::{Loss, LossCount, LossFate};
-use crate::recovery::result::plan::{ManualPrerequisite, ONLY_WITHOUT_REPLICAS, Repair};
-use crate::recovery::retention::RetentionForecast;
-use crate::recovery::{Finding, Progress, Severity};
-use crate::rocketmq::ids;
+use crate::recovery::Progress;
+use crate::recovery::result::effects::ReplicationRole;
+use crate::recovery::result::losses::{Loss, LossFate};
+use crate::recovery::result::plan::Repair;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
-
-/// Pairs the id of each finding about missing log data with the action to take before startup. A
-/// follower needs no action, because it fetches the data again from another replica.
-const MISSING_DATA_PREREQUISITES: &[(&str, AdvisedAction)] = &[
-    (ids::HAZARD_QUEUES_DESTROYED, AdvisedAction::Restore),
-    (ids::LOG_HOLE, AdvisedAction::Restore),
-    (ids::DLEDGER_SHORT, AdvisedAction::Restore),
-];
-
-/// Pairs the id of each finding about the node's own files with the action that the operator must
-/// take, because a repair plan cannot fix the problem. The most urgent comes first.
-const NODE_FILE_PREREQUISITES: &[(&str, AdvisedAction)] = &[
-    (MIXED_OWNERS, AdvisedAction::Configure),
-    (UNSAVED_STATE, AdvisedAction::Configure),
-    (ids::COMPACTION_CUT, AdvisedAction::Restore),
-    (ids::COMPACTION_PASSED_BY, AdvisedAction::Restore),
-    (ids::CLEAN_UP_FORCED, AdvisedAction::Configure),
-    (ids::CLEAN_UP_DISK, AdvisedAction::Configure),
-    (premises::WRITE_LIMIT, AdvisedAction::Configure),
-    (ids::POSITIONS_DISK_WAS_FULL, AdvisedAction::Configure),
-];
-
-/// Pairs the id of each finding about consumers with the action that the operator must take,
-/// because a repair plan cannot fix the problem. The list does not apply to a slave: most findings
-/// concern files in `config/`, which a slave copies from its master.
-const CONSUMER_PREREQUISITES: &[(&str, AdvisedAction)] = &[
-    (timer::DANGLING_SLOTS, AdvisedAction::Restore),
-    (offset_resets::QUEUES_MISSING, AdvisedAction::Restore),
-    (ids::POSITIONS_UNREAD_GOES, AdvisedAction::Configure),
-    (ids::POSITIONS_NONE, AdvisedAction::Restore),
-    (ids::POSITIONS_TOPICS_GONE, AdvisedAction::Restore),
-    (ids::POSITIONS_FILE_DAMAGED, AdvisedAction::Restore),
-    (ids::POSITIONS_OLD, AdvisedAction::Restore),
-    (ids::POSITIONS_DELAYED_TWICE, AdvisedAction::Start),
-    (ids::HAZARD_DELIVERED_AGAIN, AdvisedAction::Restore),
-    (ids::POSITIONS_BACKUP, AdvisedAction::Start),
-    (ids::POSITIONS_BACKUP_UNCOUNTED, AdvisedAction::Start),
-    (ids::DELAY_OFFSET_STUCK, AdvisedAction::Start),
-    (ids::POSITIONS_TOPIC_GONE, AdvisedAction::Start),
-    (ids::POSITIONS_QUEUES_HIDDEN, AdvisedAction::Start),
-    (ids::POSITIONS_UNCONFIRMED, AdvisedAction::Start),
-    (ids::POSITIONS_BEYOND_AGAIN, AdvisedAction::Start),
-    (ids::POSITIONS_BEYOND, AdvisedAction::Start),
-    (ids::POSITIONS_DISPATCH_STOOD_STILL, AdvisedAction::Start),
-    (ids::CLEAN_UP_OLD, AdvisedAction::Start),
-];
 
 /// The [`StartupImpactAnalyzer`] for RocketMQ stores.
 pub(super) struct RocketMqAdvisor;
@@ -101,149 +50,11 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
 
     fn impact(
         &self,
-        trial: &SimulatedStartup<'_>,
+        startup: &SimulatedStartup<'_>,
         visit: &mut dyn FnMut(Loss),
         progress: &mut dyn FnMut(Progress),
     ) -> Result<StartupImpact, ReadError> {
-        let SimulatedStartup {
-            edited, started, ..
-        } = *trial;
-        let options = &RecoveryOptions {
-            at: trial.time_ms,
-            ..trial.asked.clone()
-        };
-        let release = Release::choose_or_newest(options.release.as_deref(), edited, detect_version);
-        let (mut count, mut undecided) = (LossCount::default(), 0u64);
-        let mut log_lacks_messages = false;
-        let visit = &mut |loss: Loss| {
-            count.add(&loss);
-            log_lacks_messages |= !loss.refetched
-                && matches!(
-                    loss.fate,
-                    LossFate::Cut | LossFate::Gone | LossFate::Damaged
-                );
-            if loss.topic == topics::HALF
-                && loss.is_user_message()
-                && loss.fate.is_loss()
-                && !loss.refetched
-            {
-                undecided = undecided.saturating_add(1);
-            }
-            visit(loss);
-        };
-        let defects = visit_annotated_losses(trial.examined, started, options, visit, progress)?;
-        let positions = match edited.is_dir(&layout::config_dir()) {
-            true => consumer_offsets::analyse_offsets(edited, started, options, &release)?,
-            false => ConsumerOffsets::default(),
-        };
-        let clean_up = match options.at {
-            Some(at) => super::analysis::retention::forecast_retention_after_startup(
-                edited, started, options, &release, at,
-            )?,
-            None => RetentionForecast::default(),
-        };
-        let settings = settings_of(edited, options);
-        let replication = replication::replication_role(edited, options, &settings);
-        let is_slave = replication::is_fixed_slave(edited, options, &settings);
-        let outcome = &started.outcome;
-        // Only a master delivers delayed, timer and transactional messages. A follower that fetches
-        // lost messages again also refills its queues, so its consumers are not reset.
-        let delivers =
-            !is_slave && (replication != ReplicationRole::Follower || count.refetched == 0);
-        let truncates =
-            outcome.ledger.cut_readable.bytes > 0 || outcome.ledger.cut_unreadable.bytes > 0;
-        let has_filler = trial
-            .remedies
-            .iter()
-            .any(|remedy| remedy.id == repairs::BRIDGE);
-        // A slave never truncates its log to match the master's, so the two diverge if the master
-        // loses data. The files of an asynchronous master do not show whether it has a slave.
-        let may_have_slaves = matches!(
-            replication,
-            ReplicationRole::Source | ReplicationRole::Elected | ReplicationRole::Unknown
-        );
-        let resets = offset_resets::count_offset_resets(trial, &release, &settings)?;
-        let effects = StartupSideEffects {
-            redelivered: if delivers {
-                consumer_offsets::count_redelivered(trial.found, &positions, started, &release)?
-            } else {
-                0
-            },
-            delivered_early: early_delivery::count_early_deliveries(
-                edited, started, &release, &settings, options.at,
-            )?,
-            transactions_stuck: defects.blocking_transactions,
-            transactions_changed: undecided,
-            offsets_shifted: defects.shifted.saturating_add(resets.offsets),
-            internal_offsets_shifted: defects.internal_shifted,
-            fillers: defects.fillers,
-            deleted_by_retention: clean_up.log_files_deleted(),
-            replicas_diverge: u64::from(
-                may_have_slaves && (truncates || has_filler)
-                    || replication != ReplicationRole::OnlyCopy && log_lacks_messages,
-            ),
-            ..StartupSideEffects::default()
-        };
-        let offset_findings = positions.findings.iter().filter(|_| delivers);
-        let write_limit = premises::write_limit_finding(edited, &clean_up);
-        let findings = outcome
-            .findings
-            .iter()
-            .chain(&write_limit)
-            .chain(&resets.missing)
-            .chain(&clean_up.findings)
-            .chain(offset_findings)
-            .filter(|finding| !config::is_covered_by_backup(finding));
-        let missing = ManualPrerequisite::most_urgent(MISSING_DATA_PREREQUISITES, findings.clone());
-        let is_short = missing.is_some();
-        let missing = missing
-            .filter(|_| replication != ReplicationRole::Follower || count.lost() > count.refetched);
-        let note = match replication {
-            ReplicationRole::Follower if count.refetched > 0 || is_short || truncates => {
-                Some(ids::PLAN_NEEDS_MASTER)
-            }
-            ReplicationRole::Unknown if has_filler => Some(ONLY_WITHOUT_REPLICAS),
-            ReplicationRole::Elected if has_filler && edited.replicas.is_empty() => {
-                Some(ONLY_WITHOUT_REPLICAS)
-            }
-            ReplicationRole::Unknown
-                if truncates && count.lost() > 0 && trial.remedies.is_empty() =>
-            {
-                Some(ids::PLAN_IF_SLAVE)
-            }
-            _ => None,
-        };
-        let hours = clean_up
-            .findings
-            .iter()
-            .find_map(|finding| finding.facts.get("enough"));
-        let hours = hours.filter(|_| effects.deleted_by_retention > 0);
-        Ok(StartupImpact {
-            blocking: defects.blocking,
-            effects,
-            notes: note
-                .map(|id| Finding::new(id, Severity::Warning, None, facts! {}))
-                .into_iter()
-                .chain(resets.note)
-                .collect(),
-            prerequisite: missing
-                .or_else(|| {
-                    ManualPrerequisite::most_urgent(NODE_FILE_PREREQUISITES, findings.clone())
-                })
-                .or_else(|| {
-                    ManualPrerequisite::most_urgent(CONSUMER_PREREQUISITES, findings)
-                        .filter(|_| !is_slave)
-                }),
-            retention: hours
-                .map(|hours| ("fileReservedTime".to_owned(), hours.to_string()))
-                .into_iter()
-                .collect(),
-            // A DLedger node fetches only what follows its log end, and has no repair for earlier
-            // damage.
-            prefers_restore: replication == ReplicationRole::Source
-                || replication == ReplicationRole::Follower && !is_slave,
-            unlisted_damage: Vec::new(),
-        })
+        impact::ImpactAnalysis::of_startup(startup, visit, progress)?.into_impact()
     }
 
     fn premises(
@@ -301,42 +112,47 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
 /// whether another replica will send it again.
 pub(super) fn visit_annotated_losses(
     original: &Store,
-    started: &RecoveryResult,
+    recovery: &RecoveryResult,
     options: &RecoveryOptions,
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<QueueDefects, ReadError> {
     let release =
-        Release::parse(&started.outcome.broker.release).unwrap_or_else(|_| Release::assumed());
+        Release::parse(&recovery.outcome.broker.release).unwrap_or_else(|_| Release::assumed());
     let settings = Settings {
         release: release.known,
         ..settings_of(original, options)
     };
     let tables = ConfigTables::of(&config::load(original, release.known)?, &release);
-    let slowest = LowestCommittedOffsets::new(&tables);
-    let is_follower =
-        replication::replication_role(original, options, &settings) == ReplicationRole::Follower;
-    let follower = RunningBroker::new(started, &release).filter(|_| is_follower);
+    let lowest_committed = LowestCommittedOffsets::new(&tables);
+    let running_follower = match replication::replication_role(original, options, &settings) {
+        ReplicationRole::Follower => RunningBroker::new(recovery, &release),
+        _ => None,
+    };
     let is_slave = replication::is_fixed_slave(original, options, &settings);
-    let annotate = &mut |mut loss: Loss| {
+    let mut annotate = |mut loss: Loss| {
         // A timer message that a slave's timer wheel never delivers is not lost, because the
         // master's wheel delivers it.
         if is_slave && loss.fate == LossFate::Undelivered {
             return;
         }
-        loss.refetched = follower.is_some_and(|running| match loss.physical_offset {
-            Some(offset) => offset >= running.memory.log.max_offset(),
-            None => {
-                loss.slot.offset()
-                    >= running
-                        .offset_range(&loss.topic, loss.slot.queue_number())
-                        .max_offset
-            }
-        });
-        let committed = slowest.get(&loss.topic, loss.slot.queue_number());
+        loss.refetched = running_follower.is_some_and(|follower| will_refetch(follower, &loss));
+        let committed = lowest_committed.get(&loss.topic, loss.slot.queue_number());
         loss.split_at_committed(committed, visit);
     };
-    losses::scan_losses(original, started, &settings, annotate, progress)
+    losses::scan_losses(original, recovery, &settings, &mut annotate, progress)
+}
+
+/// Returns true if the lost message is after the end of the follower's data, which is where the
+/// follower resumes fetching.
+fn will_refetch(follower: RunningBroker<'_>, loss: &Loss) -> bool {
+    match loss.physical_offset {
+        Some(offset) => offset >= follower.memory.log.max_offset(),
+        None => {
+            let queue = follower.offset_range(&loss.topic, loss.slot.queue_number());
+            loss.slot.offset() >= queue.max_offset
+        }
+    }
 }
 
 /// The lowest committed offset of any group on each queue of a user topic.

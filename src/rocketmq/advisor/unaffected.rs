@@ -6,6 +6,7 @@
 use crate::broker::RecoveryResult;
 use crate::decode::Cursor;
 use crate::decode::num::{long_of, pos_of, usize_of};
+use crate::recovery::Outcome;
 use crate::rocketmq::analysis::losses::{self, records};
 use crate::rocketmq::contents::running::BrokerStateAfterStartup;
 use crate::rocketmq::format::consume_queue::{self, UNIT_U64, Unit};
@@ -18,47 +19,61 @@ use std::rc::Rc;
 /// file that startup modifies or that has a message without a queue entry.
 pub(super) fn unaffected_log_files(
     original: &Store,
-    started: &RecoveryResult,
+    recovery: &RecoveryResult,
 ) -> Result<BTreeSet<StorePath>, ReadError> {
     let mut unaffected = BTreeSet::new();
-    let (Some(stage), Some(memory)) = (
-        started.stages.last(),
-        started.memory.downcast_ref::<BrokerStateAfterStartup>(),
-    ) else {
+    let Some(last_stage) = recovery.stages.last() else {
         return Ok(unaffected);
     };
-    let ready = stage.after.to_store();
-    let files = records::commit_log_files(original);
-    let mut queued_bytes: BTreeMap<i64, i64> = files.iter().map(|(start, _)| (*start, 0)).collect();
-    let written = losses::write_position_by_file(&started.outcome);
-    for (path, ..) in losses::queue_files(&ready) {
-        if let (Some(file), Some(written)) = (ready.get(&path), written.get(&path)) {
-            sum_message_sizes_per_file(&**file, *written, &mut queued_bytes)
-                .map_err(|error| error.in_file(path.as_str()))?;
-        }
-    }
-    let first_lost = memory
+    let Some(state) = recovery.memory.downcast_ref::<BrokerStateAfterStartup>() else {
+        return Ok(unaffected);
+    };
+    let recovered = last_stage.after.to_store();
+    let log_files = records::commit_log_files(original);
+    let queued_bytes = queued_bytes_by_log_file(&recovered, &recovery.outcome, &log_files)?;
+    let log_end = state.log.max_offset();
+    let first_lost_offset = state
         .undelivered
         .first()
-        .copied()
-        .unwrap_or(i64::MAX)
-        .min(memory.log.max_offset());
-    for ((start, path), (next, _)) in files.iter().zip(files.iter().skip(1)) {
-        let Some((file, after)) = original.get(path).zip(ready.get(path)) else {
+        .map_or(log_end, |offset| log_end.min(*offset));
+
+    for ((start, path), (next_start, _)) in log_files.iter().zip(log_files.iter().skip(1)) {
+        let (Some(file), Some(recovered_file)) = (original.get(path), recovered.get(path)) else {
             break;
         };
-        let is_contiguous =
-            start.saturating_add(long_of(file.size())) == *next && *next < first_lost;
-        let queued_bytes = pos_of(queued_bytes.get(start).copied().unwrap_or(0));
-        if !is_contiguous
-            || !Rc::ptr_eq(file, after)
-            || !has_blank_at(&**file, queued_bytes).map_err(|error| error.in_file(path.as_str()))?
-        {
+        let is_contiguous = start.saturating_add(long_of(file.size())) == *next_start;
+        let is_unmodified = Rc::ptr_eq(file, recovered_file);
+        if !is_contiguous || !is_unmodified || *next_start >= first_lost_offset {
+            break;
+        }
+        // If every message has a queue entry, their sizes add up to where the blank record starts.
+        let messages_end = pos_of(queued_bytes.get(start).copied().unwrap_or(0));
+        let is_fully_queued = has_blank_at(file.as_ref(), messages_end)
+            .map_err(|error| error.in_file(path.as_str()))?;
+        if !is_fully_queued {
             break;
         }
         unaffected.insert(path.clone());
     }
     Ok(unaffected)
+}
+
+/// Returns, by the start offset of each of `log_files`, the total size of its messages that have a
+/// queue entry in the `recovered` store.
+fn queued_bytes_by_log_file(
+    recovered: &Store,
+    outcome: &Outcome,
+    log_files: &[(i64, StorePath)],
+) -> Result<BTreeMap<i64, i64>, ReadError> {
+    let mut queued_bytes = log_files.iter().map(|(start, _)| (*start, 0)).collect();
+    let write_positions = losses::write_position_by_file(outcome);
+    for (path, ..) in losses::queue_files(recovered) {
+        if let (Some(file), Some(written)) = (recovered.get(&path), write_positions.get(&path)) {
+            sum_message_sizes_per_file(file.as_ref(), *written, &mut queued_bytes)
+                .map_err(|error| error.in_file(path.as_str()))?;
+        }
+    }
+    Ok(queued_bytes)
 }
 
 /// Adds the message size in each entry of a queue file to the total in `queued_bytes` for the

@@ -8,9 +8,10 @@
 //! that the scan moves on to the next file. A file that is missing between others is created and
 //! filled in the same way, because 4.9 may wait forever in such a gap.
 
+use super::create_padded_file;
 use super::filler::{self, Filler};
 use super::neighbours::{CommittedTransactions, LostMessagesWithoutLogOffset};
-use super::record;
+use super::record::{self, QueueFields};
 use crate::decode::num::{long_len, long_of, pos_of, usize_of};
 use crate::recovery::Location;
 use crate::recovery::edit::{self, Edit, HexBytes};
@@ -21,7 +22,7 @@ use crate::rocketmq::analysis::losses::records::{self, Record, RecordDetail, Sca
 use crate::rocketmq::format::message::BLANK_MAGIC;
 use crate::rocketmq::format::{layout, topics};
 use crate::rocketmq::ids;
-use crate::store::{ReadError, ReadWindow, Store, StorePath};
+use crate::store::{ReadError, ReadWindow, Store, StorePath, read_range};
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -38,6 +39,15 @@ struct DamagedRange {
     is_readable: bool,
 }
 
+impl DamagedRange {
+    /// Returns true if `next` continues this range, and one of them is too short for a record.
+    fn must_merge_with(&self, next: &Self) -> bool {
+        let is_short =
+            |range: &Self| range.to.saturating_sub(range.from) < records::MIN_RECORD_SIZE;
+        self.to == next.from && self.file == next.file && (is_short(self) || is_short(next))
+    }
+}
+
 /// The id of a repair that overwrites damage with filler or blank records, so that the recovery
 /// scan can pass it. A repair that only restores records has the id `commit-log-restored`.
 pub(crate) const BRIDGE: &str = ids::REPAIR_BRIDGE;
@@ -47,6 +57,9 @@ const MAX_FILLER_SIZE: i64 = 4 << 20;
 /// The body size of a filler for a destroyed transaction op record. The body always fits, because
 /// the filler omits properties that took at least this much space in the original.
 const OP_BODY_BYTES: i64 = 32;
+
+/// The size of the blank record that ends a file: a length and a magic code.
+const BLANK_RECORD_BYTES: i64 = 8;
 
 /// Builds the repair that lets the recovery scan pass all damage, by restoring records or
 /// overwriting them with fillers. `lost` lists the messages whose bytes are damaged.
@@ -58,35 +71,79 @@ pub(super) fn restore_or_fill_damaged_ranges(
     with_property_crc: bool,
     offsets_per_op: usize,
 ) -> Result<Repair, ReadError> {
-    let located: BTreeMap<i64, &Loss> = lost
-        .iter()
-        .filter_map(|loss| Some((loss.physical_offset?, loss)))
-        .collect();
-    let missing = create_missing_files(store);
-    let id = if missing.is_empty() {
+    let creations = create_missing_files(store);
+    let store = &edit::apply(store, &creations)?;
+    let id = if creations.is_empty() {
         ids::REPAIR_COMMIT_LOG_RESTORED
     } else {
         BRIDGE
     };
-    let store = &edit::apply(store, &missing)?;
-    let mut repair = Repair::new(id, missing);
-    let mut unplaced = LostMessagesWithoutLogOffset::new(lost);
+    let mut repair = Repair::new(id, creations);
+
+    let located: BTreeMap<i64, &Loss> = lost
+        .iter()
+        .filter_map(|loss| Some((loss.physical_offset?, loss)))
+        .collect();
+    let mut survey = survey_log(store, lost, &located, with_property_crc)?;
+    for damage in &survey.damaged_ranges {
+        let Some(file) = store.get(&damage.file) else {
+            continue;
+        };
+        let mut patcher = DamagedRangePatcher {
+            damage,
+            file_end: damage.file_start.saturating_add(long_of(file.size())),
+            window: ReadWindow::for_point_reads(file.as_ref()),
+            with_property_crc,
+            offsets_per_op,
+            unlocated: &mut survey.unlocated,
+            commits: &mut survey.commits,
+            repair: &mut repair,
+        };
+        let losses_in_range = located.range(damage.from..damage.to).map(|(_, loss)| *loss);
+        patcher
+            .patch_range(losses_in_range)
+            .map_err(|error| error.in_file(damage.file.as_str()))?;
+    }
+    let corrections = correct_misplaced_records(store, with_property_crc)?;
+    repair.edits.extend(corrections);
+    Ok(repair)
+}
+
+/// What one scan of the commit log shows about its damage.
+struct LogSurvey<'l> {
+    damaged_ranges: Vec<DamagedRange>,
+    /// Each lost message without a known log offset, with the range in which it must have been.
+    unlocated: Vec<(Range<i64>, &'l Loss)>,
+    commits: CommittedTransactions,
+}
+
+/// Scans the log for damage, and uses the messages around it to narrow down where the `lost` ones
+/// were. `located` has those of them whose log offset is known, by that offset.
+fn survey_log<'l>(
+    store: &Store,
+    lost: &'l [Loss],
+    located: &BTreeMap<i64, &Loss>,
+    with_property_crc: bool,
+) -> Result<LogSurvey<'l>, ReadError> {
+    let mut unlocated = LostMessagesWithoutLogOffset::new(lost);
     let mut commits = CommittedTransactions::default();
     let has_lost_ops = lost.iter().any(|loss| loss.topic == topics::OP);
-    let mut placed = located.iter().peekable();
+    let mut located = located.iter().peekable();
     let damaged_ranges = find_damaged_ranges(store, with_property_crc, &mut |record| {
-        while let Some((offset, loss)) = placed.next_if(|(offset, _)| **offset < record.offset) {
-            unplaced.narrow_by_known_message(
-                loss.topic.as_bytes(),
-                loss.slot.queue_number(),
-                loss.slot.offset(),
+        // Known messages must be passed in log order, so the lost ones before this record go first.
+        while let Some((offset, loss)) = located.next_if(|(offset, _)| **offset < record.offset) {
+            let queue = QueueFields::of_loss(loss);
+            unlocated.narrow_by_known_message(
+                queue.topic.as_bytes(),
+                queue.id,
+                queue.offset,
                 *offset,
             );
         }
         if let Some(topic) = record.topic
             && record.belongs_in_queue()
         {
-            unplaced.narrow_by_known_message(
+            unlocated.narrow_by_known_message(
                 topic,
                 record.stored.queue_id,
                 record.stored.queue_offset,
@@ -97,27 +154,11 @@ pub(super) fn restore_or_fill_damaged_ranges(
             commits.observe(record);
         }
     })?;
-    let mut unplaced = unplaced.into_ranges();
-    for damage in damaged_ranges {
-        if let Some(file) = store.get(&damage.file) {
-            let mut bridge = DamagedRangePatcher {
-                damage: &damage,
-                file_end: damage.file_start.saturating_add(long_of(file.size())),
-                window: ReadWindow::for_point_reads(&**file),
-                with_property_crc,
-                offsets_per_op,
-                unplaced: &mut unplaced,
-                commits: &mut commits,
-                repair: &mut repair,
-            };
-            let built = bridge.build(located.range(damage.from..damage.to).map(|(_, loss)| *loss));
-            built.map_err(|error| error.in_file(damage.file.as_str()))?;
-        }
-    }
-    repair
-        .edits
-        .extend(correct_misplaced_records(store, with_property_crc)?);
-    Ok(repair)
+    Ok(LogSurvey {
+        damaged_ranges,
+        unlocated: unlocated.into_ranges(),
+        commits,
+    })
 }
 
 /// Returns the edits that correct intact messages that store a wrong queue or queue offset. Without
@@ -127,24 +168,27 @@ fn correct_misplaced_records(
     with_property_crc: bool,
 ) -> Result<Vec<Edit>, ReadError> {
     let mut edits = Vec::new();
-    for one in losses::misplaced(store)? {
+    for message in losses::misplaced(store)? {
         let Location {
-            file,
+            file: path,
             offset,
             length,
             ..
-        } = &one.place;
-        let Some(data) = store.get(file) else {
+        } = &message.place;
+        let Some(file) = store.get(path) else {
             continue;
         };
-        let mut bytes = vec![0; usize_of(*length)];
-        data.read_exact_at(*offset, &mut bytes)
-            .map_err(|error| error.in_file(file.as_str()))?;
-        let queue = (one.queue.topic.as_str(), one.queue.id, one.queue_offset);
-        if let Some(restored_bytes) =
-            record::restore_with_queue_fields(&bytes, one.offset, queue, with_property_crc)
-        {
-            edits.extend(Edit::write_over(file, *offset, &bytes, &restored_bytes));
+        let stored = read_range(file.as_ref(), *offset..offset.saturating_add(*length))
+            .map_err(|error| error.in_file(path.as_str()))?;
+        let queue = QueueFields {
+            topic: &message.queue.topic,
+            id: message.queue.id,
+            offset: message.queue_offset,
+        };
+        let corrected =
+            record::restore_with_queue_fields(&stored, message.offset, queue, with_property_crc);
+        if let Some(corrected) = corrected {
+            edits.extend(Edit::write_over(path, *offset, &stored, &corrected));
         }
     }
     Ok(edits)
@@ -156,111 +200,135 @@ fn correct_misplaced_records(
 fn create_missing_files(store: &Store) -> Vec<Edit> {
     const MAX_FILES: usize = 8;
     let files = records::commit_log_files(store);
-    let first = files.first().and_then(|(_, path)| store.get(path));
-    let length = first.map_or(0, |file| file.size());
-    let mut edits = Vec::new();
-    for pair in files.windows(2) {
-        let [(before, _), (after, _)] = pair else {
-            continue;
-        };
-        let mut start = before.saturating_add(long_of(length));
-        while length > 0 && start < *after {
-            if edits.len() >= MAX_FILES.saturating_mul(2) {
+    let first_file = files.first().and_then(|(_, path)| store.get(path));
+    let file_size = first_file.map_or(0, |file| file.size());
+    if file_size == 0 {
+        return Vec::new();
+    }
+    let mut missing = Vec::new();
+    for ((previous_start, _), (next_start, _)) in files.iter().zip(files.iter().skip(1)) {
+        let mut start = previous_start.saturating_add(long_of(file_size));
+        while start < *next_start {
+            if missing.len() == MAX_FILES {
                 return Vec::new();
             }
-            let path = layout::commit_log_dir().join(&layout::file_name(start));
-            edits.push(Edit::Create {
-                path: path.clone(),
-                bytes: HexBytes::default(),
-            });
-            edits.push(Edit::Truncate { path, length });
-            start = start.saturating_add(long_of(length));
+            missing.push(layout::commit_log_dir().join(&layout::file_name(start)));
+            start = start.saturating_add(long_of(file_size));
         }
     }
-    edits
+    missing
+        .into_iter()
+        .flat_map(|path| create_padded_file(path, Vec::new(), file_size))
+        .collect()
 }
 
 /// Returns the damaged ranges that come before the last intact message. Later damage needs no
-/// repair, because the log ends there. `intact` receives every intact or restorable record.
+/// repair, because the log ends there. `visit` receives every intact or restorable record.
 fn find_damaged_ranges(
     store: &Store,
     with_property_crc: bool,
-    intact: &mut dyn FnMut(&Record<'_>),
+    visit: &mut dyn FnMut(&Record<'_>),
 ) -> Result<Vec<DamagedRange>, ReadError> {
-    let files = records::commit_log_files(store);
-    let file_at = |offset: i64| {
-        let after = files.partition_point(|(start, _)| *start <= offset);
-        files.get(after.checked_sub(1)?)
+    let mut collector = DamageCollector {
+        files: records::commit_log_files(store),
+        ..DamageCollector::default()
     };
-    // Only the first `confirmed` ranges need a repair. Each of them is followed by an intact record
-    // or contains a restorable record.
-    let mut damaged_ranges = Vec::<DamagedRange>::new();
-    let mut confirmed = 0;
-    let mut store_timestamp = 0;
     let detail = RecordDetail::BytesForRepair { with_property_crc };
     records::scan_log(store, detail, &mut |item| {
-        let mut is_restorable = false;
-        let mut is_readable = false;
-        let damaged = match item {
+        match item {
             // Treat a record of the schedule, timer or op topic as damaged if its routing
             // properties are zeroed, because the broker's reader of that topic would stop at it. In
             // other topics an application can still use the body.
             ScanItem::Record(record) if has_zeroed_routing_properties(&record) => {
-                record.offset..record.end()
+                collector.add_damage(record.offset..record.end(), Condition::default());
             }
             ScanItem::Record(record)
-                if record.has_valid_lengths
-                    && record.has_intact_body
-                    && !record::is_rejected(&record, with_property_crc) =>
+                if is_readable(&record) && !record::is_rejected(&record, with_property_crc) =>
             {
-                intact(&record);
-                confirmed = damaged_ranges.len();
-                store_timestamp = record.store_timestamp.unwrap_or(store_timestamp);
-                return Ok(());
+                visit(&record);
+                collector.add_intact(&record);
             }
             ScanItem::Record(record) => {
                 let restored =
                     record::restore_record(record.bytes, record.offset, with_property_crc);
-                is_restorable = restored.is_some();
-                if is_restorable {
-                    intact(&record);
+                let condition = Condition {
+                    is_readable: is_readable(&record),
+                    is_restorable: restored.is_some(),
+                };
+                if condition.is_restorable {
+                    visit(&record);
                 }
-                is_readable = record.has_valid_lengths && record.has_intact_body;
-                record.offset..record.end()
+                collector.add_damage(record.offset..record.end(), condition);
             }
-            ScanItem::Corrupt(range) => range,
-        };
-        let Some((file_start, path)) = file_at(damaged.start) else {
-            return Ok(());
-        };
-        // Each damaged record is a separate range. A range that is too short for a record is merged
-        // with its neighbour.
-        let is_short = |from: i64, to: i64| to.saturating_sub(from) < records::MIN_RECORD_SIZE;
-        match damaged_ranges.last_mut() {
-            Some(last)
-                if last.to == damaged.start
-                    && last.file == *path
-                    && (is_short(last.from, last.to) || is_short(damaged.start, damaged.end)) =>
-            {
-                last.to = damaged.end;
-                last.is_readable = false;
-            }
-            _ => damaged_ranges.push(DamagedRange {
-                file: path.clone(),
-                file_start: *file_start,
-                from: damaged.start,
-                to: damaged.end,
-                store_timestamp,
-                is_readable,
-            }),
-        }
-        if is_restorable {
-            confirmed = damaged_ranges.len();
+            ScanItem::Corrupt(range) => collector.add_damage(range, Condition::default()),
         }
         Ok(())
     })?;
-    damaged_ranges.truncate(confirmed);
-    Ok(damaged_ranges)
+    collector.ranges.truncate(collector.confirmed);
+    Ok(collector.ranges)
+}
+
+/// What is left of a damaged record. The default is that nothing is.
+#[derive(Clone, Copy, Default)]
+struct Condition {
+    is_readable: bool,
+    is_restorable: bool,
+}
+
+/// Collects the damaged ranges that a scan of the commit log meets.
+#[derive(Default)]
+struct DamageCollector {
+    /// The log files with their start offsets, in ascending order.
+    files: Vec<(i64, StorePath)>,
+    ranges: Vec<DamagedRange>,
+    /// Only this many of the first ranges need a repair. Each of them is followed by an intact
+    /// record or contains a restorable record.
+    confirmed: usize,
+    /// The store time of the last intact message.
+    store_timestamp: i64,
+}
+
+impl DamageCollector {
+    fn add_intact(&mut self, record: &Record<'_>) {
+        self.confirmed = self.ranges.len();
+        self.store_timestamp = record.store_timestamp.unwrap_or(self.store_timestamp);
+    }
+
+    /// Adds the log offsets of a damaged record as a separate range. A range that is too short for
+    /// a record is merged with its neighbour.
+    fn add_damage(&mut self, offsets: Range<i64>, condition: Condition) {
+        let next_file = self
+            .files
+            .partition_point(|(start, _)| *start <= offsets.start);
+        let Some((file_start, path)) = next_file
+            .checked_sub(1)
+            .and_then(|index| self.files.get(index))
+        else {
+            return;
+        };
+        let range = DamagedRange {
+            file: path.clone(),
+            file_start: *file_start,
+            from: offsets.start,
+            to: offsets.end,
+            store_timestamp: self.store_timestamp,
+            is_readable: condition.is_readable,
+        };
+        match self.ranges.last_mut() {
+            Some(last) if last.must_merge_with(&range) => {
+                last.to = range.to;
+                last.is_readable = false;
+            }
+            _ => self.ranges.push(range),
+        }
+        if condition.is_restorable {
+            self.confirmed = self.ranges.len();
+        }
+    }
+}
+
+fn is_readable(record: &Record<'_>) -> bool {
+    record.has_valid_lengths && record.has_intact_body
 }
 
 fn has_zeroed_routing_properties(record: &Record<'_>) -> bool {
@@ -278,7 +346,7 @@ struct DamagedRangePatcher<'h, 'l> {
     window: ReadWindow<'h>,
     with_property_crc: bool,
     offsets_per_op: usize,
-    unplaced: &'h mut Vec<(Range<i64>, &'l Loss)>,
+    unlocated: &'h mut Vec<(Range<i64>, &'l Loss)>,
     commits: &'h mut CommittedTransactions,
     repair: &'h mut Repair,
 }
@@ -289,38 +357,49 @@ impl DamagedRangePatcher<'_, '_> {
         filler::min_filler_size("", self.with_property_crc)
     }
 
-    fn build<'l>(&mut self, located: impl Iterator<Item = &'l Loss>) -> Result<(), ReadError> {
+    /// Adds the edits for the entire damaged range. `located` yields the lost messages whose log
+    /// offsets are in the range, in ascending order.
+    fn patch_range<'l>(
+        &mut self,
+        located: impl Iterator<Item = &'l Loss>,
+    ) -> Result<(), ReadError> {
         let end = self.damage.to.min(self.file_end);
-        let mut at = self.damage.from;
+        let mut offset = self.damage.from;
+
+        // The range may be a single record that can be restored.
         let mut located = located.peekable();
-        let first = located.peek().copied();
-        let first = first.filter(|loss| loss.physical_offset == Some(at));
-        if self.try_restore_record(at, end.saturating_sub(at), first)? {
+        let loss_at_start = located
+            .peek()
+            .copied()
+            .filter(|loss| loss.physical_offset == Some(offset));
+        if self.try_restore_record(offset, end.saturating_sub(offset), loss_at_start)? {
             return Ok(());
         }
+
         for loss in located {
-            let (Some(start), Some(size)) = (loss.physical_offset, loss.size) else {
+            let (Some(record_start), Some(size)) = (loss.physical_offset, loss.size.map(long_of))
+            else {
                 continue;
             };
-            let after = start.saturating_add(long_of(size));
+            let record_end = record_start.saturating_add(size);
             // The locations come from queue entries, which can contradict each other. Skip a
             // message that would leave a gap too small for a record.
-            if self.is_fillable(at, start)
-                && self.is_fillable(after, end)
-                && long_of(size) >= self.min_filler_size()
-            {
-                self.fill_range(at, start)?;
-                self.restore_or_fill(start, long_of(size), Some(loss))?;
-                at = after;
+            let leaves_fillable_gaps =
+                self.is_fillable(offset, record_start) && self.is_fillable(record_end, end);
+            if leaves_fillable_gaps && size >= self.min_filler_size() {
+                self.fill_range(offset, record_start)?;
+                self.restore_or_fill(record_start, size, Some(loss))?;
+                offset = record_end;
             }
         }
-        if end == self.file_end {
-            // Leave eight bytes for the blank record that ends the file.
-            let at = self.write_fillers_for_unlocated_messages(at, end.saturating_sub(8))?;
-            self.write_blank(at);
-            return Ok(());
+
+        if end < self.file_end {
+            return self.fill_range(offset, end);
         }
-        self.fill_range(at, end)
+        let fillers_limit = end.saturating_sub(BLANK_RECORD_BYTES);
+        let fillers_end = self.write_fillers_for_unlocated_messages(offset, fillers_limit)?;
+        self.write_blank(fillers_end);
+        Ok(())
     }
 
     fn is_fillable(&self, from: i64, to: i64) -> bool {
@@ -335,31 +414,30 @@ impl DamagedRangePatcher<'_, '_> {
         from: i64,
         to: i64,
     ) -> Result<i64, ReadError> {
-        let mut at = from;
-        let mut later = Vec::new();
-        for (range, loss) in std::mem::take(self.unplaced) {
-            let size = filler::min_filler_size(&loss.topic, self.with_property_crc);
-            // An op record needs extra space for the offsets of the half messages that it lists.
-            let wanted = if loss.topic == topics::OP {
-                size.saturating_add(OP_BODY_BYTES)
-            } else {
-                size
-            };
-            let left = to.saturating_sub(at);
-            if range.start <= from && from < range.end && size <= left {
-                let size = if self.is_fillable(at.saturating_add(wanted), to) {
-                    wanted
-                } else {
-                    left
-                };
-                self.write_filler(at, size, Some(loss))?;
-                at = at.saturating_add(size);
-            } else {
-                later.push((range, loss));
+        let mut offset = from;
+        let mut still_unlocated = Vec::new();
+        for (possible_offsets, loss) in std::mem::take(self.unlocated) {
+            let min_size = filler::min_filler_size(&loss.topic, self.with_property_crc);
+            let remaining = to.saturating_sub(offset);
+            if !possible_offsets.contains(&from) || min_size > remaining {
+                still_unlocated.push((possible_offsets, loss));
+                continue;
             }
+            // An op record needs extra space for the offsets of the half messages that it lists.
+            let mut size = if loss.topic == topics::OP {
+                min_size.saturating_add(OP_BODY_BYTES)
+            } else {
+                min_size
+            };
+            // The filler takes the rest of the range if that would be too small for another record.
+            if !self.is_fillable(offset.saturating_add(size), to) {
+                size = remaining;
+            }
+            self.write_filler(offset, size, Some(loss))?;
+            offset = offset.saturating_add(size);
         }
-        *self.unplaced = later;
-        Ok(at)
+        *self.unlocated = still_unlocated;
+        Ok(offset)
     }
 
     /// Covers a damaged range with restored or filler records. No queue entry points into the
@@ -383,7 +461,9 @@ impl DamagedRangePatcher<'_, '_> {
     /// Ends the file with a blank record. None is needed if fewer than eight bytes remain.
     fn write_blank(&mut self, at: i64) {
         let left = self.file_end.saturating_sub(at);
-        if let (8.., Ok(size)) = (left, i32::try_from(left)) {
+        if left >= BLANK_RECORD_BYTES
+            && let Ok(size) = i32::try_from(left)
+        {
             self.repair.id = BRIDGE.to_owned();
             let bytes = [size.to_be_bytes(), BLANK_MAGIC.to_be_bytes()].concat();
             self.write(at, bytes);
@@ -404,79 +484,88 @@ impl DamagedRangePatcher<'_, '_> {
         self.write_filler(at, size, loss)
     }
 
+    /// Restores the record of `size` bytes at the log offset `offset`, and returns true if that was
+    /// possible. `loss` is the message that is known to have been there.
     fn try_restore_record(
         &mut self,
-        at: i64,
+        offset: i64,
         size: i64,
         loss: Option<&Loss>,
     ) -> Result<bool, ReadError> {
-        let file = &self.damage.file;
-        let start = self.damage.file_start;
-        if records::read_record_at(&mut self.window, file, start, at)?
-            .is_some_and(|record| has_zeroed_routing_properties(&record))
-        {
+        let DamagedRange {
+            file, file_start, ..
+        } = self.damage;
+        let parsed = records::read_record_at(&mut self.window, file, *file_start, offset)?;
+        if parsed.is_some_and(|record| has_zeroed_routing_properties(&record)) {
             return Ok(false);
         }
+
         let len = usize_of(pos_of(size.min(MAX_FILLER_SIZE)));
-        let in_file = pos_of(at.saturating_sub(self.damage.file_start));
-        let bytes = self.window.bytes_at(in_file, len)?;
-        let damaged = bytes.get(..len).unwrap_or(bytes);
-        let crc = self.with_property_crc;
-        let queued = loss
+        let file_offset = self.file_offset(offset);
+        let available = self.window.bytes_at(file_offset, len)?;
+        let damaged = available.get(..len).unwrap_or(available);
+        // A queue entry also shows the record's topic, queue id and queue offset.
+        let restored = loss
             .filter(|loss| loss.evidence == LossEvidence::Unit)
-            .and_then(|unit| {
-                let queue = (
-                    unit.topic.as_str(),
-                    unit.slot.queue_number(),
-                    unit.slot.offset(),
-                );
-                record::restore_with_queue_fields(damaged, at, queue, crc)
-            });
-        let Some(restored) = queued.or_else(|| record::restore_record(damaged, at, crc)) else {
+            .map(QueueFields::of_loss)
+            .and_then(|queue| {
+                record::restore_with_queue_fields(damaged, offset, queue, self.with_property_crc)
+            })
+            .or_else(|| record::restore_record(damaged, offset, self.with_property_crc));
+        let Some(restored) = restored else {
             return Ok(false);
         };
-        let writes = Edit::write_over(&self.damage.file, in_file, damaged, &restored);
+
+        let writes = Edit::write_over(file, file_offset, damaged, &restored);
         self.repair.edits.extend(writes);
-        let restores = u64::from(!self.damage.is_readable);
-        self.repair.restores = self.repair.restores.saturating_add(restores);
+        if !self.damage.is_readable {
+            self.repair.restores = self.repair.restores.saturating_add(1);
+        }
         Ok(true)
     }
 
+    /// Overwrites `size` bytes at the log offset `offset` with a filler record. The filler takes
+    /// the place of `message` in its queue, or is in no queue if `message` is `None`.
     fn write_filler(
         &mut self,
-        at: i64,
+        offset: i64,
         size: i64,
         message: Option<&Loss>,
     ) -> Result<(), ReadError> {
+        // A repair with a filler no longer only restores records.
         self.repair.id = BRIDGE.to_owned();
         let decided = if message.is_some_and(|message| message.topic == topics::OP) {
-            self.commits.take_before(at, self.offsets_per_op)
+            self.commits.take_before(offset, self.offsets_per_op)
         } else {
             Vec::new()
         };
         let filler = Filler {
-            offset: at,
+            offset,
             size,
             store_timestamp: self.damage.store_timestamp,
             message,
             decided: &decided,
             with_property_crc: self.with_property_crc,
         };
-        let in_file = pos_of(at.saturating_sub(self.damage.file_start));
-        let patch = filler.patch(self.window.bytes_at(in_file, usize_of(pos_of(size)))?);
-        self.write(at, patch.front);
-        self.write(
-            at.saturating_add(size)
-                .saturating_sub(long_len(patch.back.len())),
-            patch.back,
-        );
+        let file_offset = self.file_offset(offset);
+        let damaged = self.window.bytes_at(file_offset, usize_of(pos_of(size)))?;
+        let patch = filler.patch(damaged);
+        let end = offset.saturating_add(size);
+        let back_offset = end.saturating_sub(long_len(patch.back.len()));
+        self.write(offset, patch.front);
+        self.write(back_offset, patch.back);
         Ok(())
+    }
+
+    /// Converts a log offset to an offset in the damaged file.
+    fn file_offset(&self, log_offset: i64) -> u64 {
+        pos_of(log_offset.saturating_sub(self.damage.file_start))
     }
 
     fn write(&mut self, at: i64, bytes: Vec<u8>) {
         self.repair.edits.push(Edit::Write {
             path: self.damage.file.clone(),
-            offset: pos_of(at.saturating_sub(self.damage.file_start)),
+            offset: self.file_offset(at),
             bytes: HexBytes(bytes),
         });
     }

@@ -97,82 +97,91 @@ impl Filler<'_> {
     /// Returns the bytes to write over `old`, the damaged contents of the range, so that the range
     /// becomes this filler record.
     pub fn patch(&self, old: &[u8]) -> FillerPatch {
-        let fits =
-            |message: &&Loss| self.size >= min_filler_size(&message.topic, self.with_property_crc);
-        let message = self.message.filter(fits);
+        // A filler that is too small for the message's topic belongs to no message.
+        let message = self
+            .message
+            .filter(|message| self.spare_bytes(&message.topic) >= 0);
         let topic = message.map_or("", |message| message.topic.as_str());
-        let spare = self
-            .size
-            .saturating_sub(min_filler_size(topic, self.with_property_crc));
-        let mut properties = required_properties(topic);
-        if message.is_some()
-            && !topics::is_internal(topic)
-            && spare >= long_len(FILLER_PROPERTY.len())
-        {
-            properties.push_str(FILLER_PROPERTY);
-        }
         let crc_len = if self.with_property_crc {
             usize::from(PROPERTY_CRC_LEN)
         } else {
             0
         };
+
+        // Version 2 of the record format has two bytes for the topic length instead of one.
         let (magic, mut back) = match i8::try_from(topic.len()) {
             Ok(len) => (MESSAGE_MAGIC, len.to_be_bytes().to_vec()),
             Err(_) => (MESSAGE_MAGIC_V2, encode_short(topic.len()).to_vec()),
         };
+        let properties = message.map_or_else(String::new, |_| self.properties(topic));
         back.extend(topic.as_bytes());
         back.extend(encode_short(properties.len().saturating_add(crc_len)));
         back.extend(properties.as_bytes());
 
-        let size = usize_of(pos_of(self.size));
-        let body_len = size
+        let body_len = usize_of(pos_of(self.size))
             .saturating_sub(HEADER_LEN)
             .saturating_sub(back.len())
             .saturating_sub(crc_len);
-        let mut body: Vec<u8> = old
+        let body_prefix = match topic {
+            topics::OP => transaction_op_record_body(self.decided, body_len),
+            _ => vec![0xff; OVERWRITTEN_BODY_BYTES.min(body_len)],
+        };
+        // The rest of the old body stays on disk, so the checksums must cover it.
+        let old_body_rest = old.iter().skip(HEADER_LEN).skip(body_prefix.len());
+        let mut body: Vec<u8> = body_prefix
             .iter()
-            .skip(HEADER_LEN)
+            .chain(old_body_rest)
             .take(body_len)
             .copied()
             .collect();
         body.resize(body_len, 0);
-        let new_bytes = match topic {
-            topics::OP => transaction_op_record_body(self.decided, body_len),
-            _ => vec![0xff; OVERWRITTEN_BODY_BYTES.min(body_len)],
-        };
-        body.iter_mut()
-            .zip(&new_bytes)
-            .for_each(|(old, new)| *old = *new);
 
-        let mut front = self.header(magic, message, &body);
+        let mut front = self.encode_header(magic, message, &body);
         if self.with_property_crc {
             let covered = [front.as_slice(), &body, &back].concat();
             back.extend(record::encode_crc_property(rocketmq_crc32(&covered)));
         }
-        front.extend(new_bytes);
+        front.extend(body_prefix);
         FillerPatch { front, back }
+    }
+
+    /// Returns by how many bytes this filler exceeds the shortest one for `topic`.
+    fn spare_bytes(&self, topic: &str) -> i64 {
+        self.size
+            .saturating_sub(min_filler_size(topic, self.with_property_crc))
+    }
+
+    /// Returns the properties of a filler for a message in `topic`, without the checksum property.
+    fn properties(&self, topic: &str) -> String {
+        let mut properties = required_properties(topic);
+        let marker_fits = self.spare_bytes(topic) >= long_len(FILLER_PROPERTY.len());
+        if marker_fits && !topics::is_internal(topic) {
+            properties.push_str(FILLER_PROPERTY);
+        }
+        properties
     }
 
     /// Encodes the fields before the body. The table in [`crate::rocketmq::format::message`] has
     /// the layout.
-    fn header(&self, magic: i32, message: Option<&Loss>, body: &[u8]) -> Vec<u8> {
-        let (queue_id, queue_offset, sys_flag) = match message {
-            Some(message) => (
-                message.slot.queue_number(),
-                message.slot.offset(),
-                FILLER_FLAG,
-            ),
-            None => (0, 0, ROLLED_BACK),
+    fn encode_header(&self, magic: i32, message: Option<&Loss>, body: &[u8]) -> Vec<u8> {
+        let queue_id = message.map_or(0, |message| message.slot.queue_number());
+        let queue_offset = message.map_or(0, |message| message.slot.offset());
+        // The broker does not dispatch a rolled-back record to any queue.
+        let sys_flag = if message.is_some() {
+            FILLER_FLAG
+        } else {
+            ROLLED_BACK
         };
+        // The transaction check discards a half message with a born timestamp of 0.
         let is_half = message.is_some_and(|message| message.topic == topics::HALF);
         let born_timestamp = if is_half { 0 } else { self.store_timestamp };
-        let int = |number: i64| i32::try_from(number).unwrap_or(0).to_be_bytes();
+        let encode_int = |number: i64| i32::try_from(number).unwrap_or(0).to_be_bytes();
         let no_flag = [0; 4];
         let no_host = [0; 8];
         let never_consumed = [0; 4];
         let no_prepared_offset = [0; 8];
         let fields: [&[u8]; 15] = [
-            &int(self.size),
+            &encode_int(self.size),
             &magic.to_be_bytes(),
             &rocketmq_crc32(body).to_be_bytes(),
             &queue_id.to_be_bytes(),
@@ -186,7 +195,7 @@ impl Filler<'_> {
             &no_host,
             &never_consumed,
             &no_prepared_offset,
-            &int(long_len(body.len())),
+            &encode_int(long_len(body.len())),
         ];
         fields.concat()
     }

@@ -2,9 +2,10 @@
 //! `consumequeue/` leaves them out, and another repair recreates them if their files are already
 //! gone.
 
+use super::create_padded_file;
 use crate::decode::java;
 use crate::decode::num::{long_of, pos_of, usize_of};
-use crate::recovery::edit::{Edit, HexBytes};
+use crate::recovery::edit::Edit;
 use crate::recovery::result::plan::Repair;
 use crate::rocketmq::analysis::idle_queues::find_idle_queues;
 use crate::rocketmq::analysis::losses::records::{self, RecordDetail, ScanItem};
@@ -37,32 +38,32 @@ pub(super) fn recreate_idle_queues(
     release: &Release,
     settings: &Settings,
 ) -> Result<Option<Repair>, ReadError> {
-    let ends = find_queues_without_files(store, release)?;
-    let queues = without_messages(store, ends.keys().cloned())?;
+    let end_offsets = find_queues_without_files(store, release)?;
+    let idle = without_messages(store, end_offsets.keys().cloned())?;
     // The broker rounds the file size up to a multiple of the entry size.
-    let size = pos_of(settings.mapped_file_size_consume_queue.into());
-    let file_entries = long_of(size.div_ceil(UNIT_U64));
+    let configured_size = pos_of(settings.mapped_file_size_consume_queue.into());
+    let entries_per_file = long_of(configured_size.div_ceil(UNIT_U64));
     let bytes_of = |entries: i64| entries.saturating_mul(UNIT.into());
-    let (mut edits, mut left) = (Vec::new(), MAX_RECREATED_BYTES);
-    for (queue, end) in ends.iter().filter(|(queue, _)| queues.contains(queue)) {
-        let Some(last) = end.saturating_sub(1).checked_rem(file_entries) else {
+    let file_size = pos_of(bytes_of(entries_per_file));
+
+    let mut edits = Vec::new();
+    let mut budget = MAX_RECREATED_BYTES;
+    for (queue, end_offset) in end_offsets.iter().filter(|(queue, _)| idle.contains(queue)) {
+        let Some(last_index) = end_offset.saturating_sub(1).checked_rem(entries_per_file) else {
             continue;
         };
-        let entries = last.saturating_add(1);
+        let entry_count = last_index.saturating_add(1);
         // A queue that is left out stays in the plan's note about queues that restart.
-        if bytes_of(entries) > left {
+        if bytes_of(entry_count) > budget {
             continue;
         }
-        left = left.saturating_sub(bytes_of(entries));
-        let start = bytes_of(end.saturating_sub(entries));
-        let path = queue.folder().join(&layout::file_name(start));
-        let bytes = EXPIRED_ENTRY.to_bytes().repeat(usize_of(pos_of(entries)));
-        edits.push(Edit::Create {
-            path: path.clone(),
-            bytes: HexBytes(bytes),
-        });
-        let length = pos_of(bytes_of(file_entries));
-        edits.push(Edit::Truncate { path, length });
+        budget = budget.saturating_sub(bytes_of(entry_count));
+        let file_start = bytes_of(end_offset.saturating_sub(entry_count));
+        let path = queue.folder().join(&layout::file_name(file_start));
+        let entries = EXPIRED_ENTRY
+            .to_bytes()
+            .repeat(usize_of(pos_of(entry_count)));
+        edits.extend(create_padded_file(path, entries, file_size));
     }
     Ok((!edits.is_empty()).then(|| Repair::new(ids::REPAIR_IDLE_QUEUES_RECREATED, edits)))
 }
@@ -76,24 +77,27 @@ pub(crate) fn keep_idle_queues(
     repair: &mut Repair,
 ) -> Result<(), ReadError> {
     let root = layout::consume_queue_dir();
-    let deletes_all = Edit::delete(root.clone());
-    let Some(at) = repair.edits.iter().position(|edit| *edit == deletes_all) else {
+    let delete_root = Edit::delete(root.clone());
+    let Some(index) = repair.edits.iter().position(|edit| *edit == delete_root) else {
         return Ok(());
     };
-    let kept = folders_to_keep(store, settings)?;
-    if kept.is_empty() {
+    let idle_folders = folders_to_keep(store, settings)?;
+    if idle_folders.is_empty() {
         return Ok(());
     }
-    let topics: BTreeSet<StorePath> = kept.iter().map(StorePath::parent).collect();
-    let paths =
-        children(store, &root)
-            .into_iter()
-            .flat_map(|topic| match topics.contains(&topic) {
-                true => children(store, &topic),
-                false => vec![topic],
-            });
-    let deletions = paths.filter(|path| !kept.contains(path)).map(Edit::delete);
-    repair.edits.splice(at..=at, deletions);
+
+    let topics_with_idle_queues: BTreeSet<_> = idle_folders.iter().map(StorePath::parent).collect();
+    let mut to_delete = Vec::new();
+    for topic_folder in children(store, &root) {
+        if topics_with_idle_queues.contains(&topic_folder) {
+            to_delete.extend(children(store, &topic_folder));
+        } else {
+            to_delete.push(topic_folder);
+        }
+    }
+    to_delete.retain(|path| !idle_folders.contains(path));
+    let deletions = to_delete.into_iter().map(Edit::delete);
+    repair.edits.splice(index..=index, deletions);
     if repair.id == ids::REPAIR_QUEUES_ANEW {
         ids::REPAIR_QUEUES_EXCEPT_IDLE.clone_into(&mut repair.id);
     }

@@ -58,6 +58,15 @@ fn setting_edit(name: &str, value: impl ToString) -> Edit {
     }
 }
 
+/// Returns the edits that create a file of `length` bytes: `contents`, and zeros after them.
+fn create_padded_file(path: StorePath, contents: Vec<u8>, length: u64) -> [Edit; 2] {
+    let create = Edit::Create {
+        path: path.clone(),
+        bytes: HexBytes(contents),
+    };
+    [create, Edit::Truncate { path, length }]
+}
+
 /// Returns the repairs that may save messages, the least invasive first. `lost` lists the messages
 /// that recovery of this store loses.
 pub fn propose_repairs(
@@ -70,68 +79,76 @@ pub fn propose_repairs(
     if let Some(folder) = layout::dledger_dir(store) {
         return Ok(dledger::optional_repairs(store, &folder));
     }
+    let log_repair = commit_log_repair(store, options, &release, settings, lost)?;
+    let queue_repair =
+        queues::queue_rebuild_repair(store, options, &release, settings, &log_repair.edits, lost)?;
+
     let mut repairs = Vec::new();
+    if !log_repair.edits.is_empty() {
+        repairs.push(log_repair);
+    }
+    repairs.push(toggle_abort_file(store));
+    let checkpoint = layout::checkpoint_file();
+    if store.get(&checkpoint).is_some() {
+        let edits = vec![Edit::delete(checkpoint)];
+        repairs.push(Repair::new(ids::REPAIR_CHECKPOINT_AWAY, edits));
+    }
+    repairs.push(queue_repair);
+
+    // A node that copies from a master needs the exact end of each queue, and a committed offset is
+    // only a lower bound.
+    let may_copy_from_master = replication::is_elected(store, options, settings)
+        || replication::is_fixed_slave(store, options, settings);
+    if !may_copy_from_master
+        && let Some(repair) = idle_queues::recreate_idle_queues(store, &release, settings)?
+    {
+        repairs.push(repair);
+    }
+    Ok(repairs)
+}
+
+/// Returns the repair of the commit log that suits the node's replication role. It has no edits if
+/// there is nothing to repair, or if no repair is safe.
+fn commit_log_repair(
+    store: &Store,
+    options: &RecoveryOptions,
+    release: &Release,
+    settings: &Settings,
+    lost: &[Loss],
+) -> Result<Repair, ReadError> {
+    // Since 5.1.0, one transaction op record can list several half messages.
     let offsets_per_op = if release.is_since("5.1.0") {
         usize::MAX
     } else {
         1
     };
-    let mut bridge = bridge::restore_or_fill_damaged_ranges(
-        store,
-        lost,
-        settings.force_verify_prop_crc,
-        offsets_per_op,
-    )?;
-    match replication::replication_role(store, options, settings) {
-        ReplicationRole::Follower => bridge = refetch::truncate_at_first_damage(store, lost),
-        // Write no filler records on a master. Its slave still has the destroyed messages, and
-        // fillers would hide them permanently. If the slave's store was provided, a plan has
-        // already copied what it has.
-        ReplicationRole::Source if bridge.id == BRIDGE && store.replicas.is_empty() => {
-            bridge.edits.clear()
-        }
-        _ => {}
+    let with_property_crc = settings.force_verify_prop_crc;
+    let repair =
+        bridge::restore_or_fill_damaged_ranges(store, lost, with_property_crc, offsets_per_op)?;
+    Ok(
+        match replication::replication_role(store, options, settings) {
+            ReplicationRole::Follower => refetch::truncate_at_first_damage(store, lost),
+            // Write no filler records on a master. Its slave still has the destroyed messages, and
+            // fillers would hide them permanently. If the slave's store was provided, a plan has
+            // already copied what it has.
+            ReplicationRole::Source if repair.id == BRIDGE && store.replicas.is_empty() => {
+                Repair::new(BRIDGE, Vec::new())
+            }
+            _ => repair,
+        },
+    )
+}
+
+/// Returns the repair that deletes the `abort` file if it exists, and creates it otherwise. The
+/// broker then runs the other kind of recovery.
+fn toggle_abort_file(store: &Store) -> Repair {
+    let path = layout::abort_file();
+    if store.get(&path).is_some() {
+        Repair::new(ids::REPAIR_ABORT_AWAY, vec![Edit::Delete { path }])
+    } else {
+        let bytes = HexBytes::default();
+        Repair::new(ids::REPAIR_ABORT_THERE, vec![Edit::Create { path, bytes }])
     }
-    let queues = queues::queue_rebuild_repair(
-        store,
-        options,
-        release.clone(),
-        settings,
-        &bridge.edits,
-        lost,
-    )?;
-    if !bridge.edits.is_empty() {
-        repairs.push(bridge);
-    }
-    let abort = layout::abort_file();
-    repairs.push(match store.get(&abort) {
-        Some(_) => Repair::new(ids::REPAIR_ABORT_AWAY, vec![Edit::Delete { path: abort }]),
-        None => {
-            let bytes = HexBytes::default();
-            Repair::new(
-                ids::REPAIR_ABORT_THERE,
-                vec![Edit::Create { path: abort, bytes }],
-            )
-        }
-    });
-    let checkpoint = layout::checkpoint_file();
-    if store.get(&checkpoint).is_some() {
-        repairs.push(Repair::new(
-            ids::REPAIR_CHECKPOINT_AWAY,
-            vec![Edit::delete(checkpoint)],
-        ));
-    }
-    repairs.push(queues);
-    // A node that copies from a master needs the exact end of each queue, and a committed offset is
-    // only a lower bound.
-    if !replication::is_elected(store, options, settings)
-        && !replication::is_fixed_slave(store, options, settings)
-    {
-        repairs.extend(idle_queues::recreate_idle_queues(
-            store, &release, settings,
-        )?);
-    }
-    Ok(repairs)
 }
 
 /// Returns the start offsets of the log files that are missing between others. It returns at most

@@ -6,10 +6,11 @@
 //! next startup treats them as messages of a deleted file, and consumers that begin there miss the
 //! rest of the first log file.
 
+use super::{create_padded_file, setting_edit};
 use crate::broker::RecoveryOptions;
 use crate::decode::Cursor;
 use crate::decode::num::usize_of;
-use crate::recovery::edit::{self, Edit, HexBytes};
+use crate::recovery::edit::{self, Edit};
 use crate::recovery::result::losses::{Loss, LossEvidence};
 use crate::recovery::result::plan::Repair;
 use crate::recovery::versions::release::ActiveRules;
@@ -21,70 +22,88 @@ use crate::rocketmq::ids;
 use crate::rocketmq::options::{EXTENSION, Settings};
 use crate::rocketmq::release::Release;
 use crate::rocketmq::rules;
-use crate::store::{ReadAt, ReadError, Store, find};
+use crate::store::{ReadAt, ReadError, Store, find, read_range};
 
 /// The maximum total size of the rebuilt queue files that a repair plan may embed. With embedded
 /// files, the operator need not change `commitLogRecoverMaxNum`.
 const MAX_EMBEDDED_BYTES: u64 = 1 << 20;
 
-/// Builds the repair that rebuilds all queues. `bridges` are the edits that make the log readable
-/// to its end, and `lost` lists the messages whose bytes are damaged.
+/// The setting that limits how many log files recovery scans.
+const SCAN_LIMIT_SETTING: &str = "commitLogRecoverMaxNum";
+
+/// Builds the repair that rebuilds all queues. `log_edits` make the log readable to its end, and
+/// `lost` lists the messages whose bytes are damaged.
+///
+/// Usually the repair only deletes the queues. If the broker would not rebuild them completely, it
+/// also embeds the rebuilt files, or raises the scan limit if those are too large.
 pub(super) fn queue_rebuild_repair(
     store: &Store,
     options: &RecoveryOptions,
-    release: Release,
+    release: &Release,
     settings: &Settings,
-    bridges: &[Edit],
+    log_edits: &[Edit],
     lost: &[Loss],
 ) -> Result<Repair, ReadError> {
     let mut edits = vec![Edit::delete(layout::consume_queue_dir())];
-    let log = records::commit_log_files(store);
-    let files = log.len();
-    let is_fully_scanned =
-        i32::try_from(files).is_ok_and(|files| files <= settings.max_recovery_files());
-    let is_limited = !is_fully_scanned && ActiveRules::of(release.known).has(&rules::START_LIMIT);
-    let is_first = |loss: &Loss| loss.evidence == LossEvidence::Unit && loss.slot.offset() == 0;
-    let lacks_first_message =
-        log.first().is_some_and(|(start, _)| *start == 0) && lost.iter().any(is_first);
-    if !is_limited && !lacks_first_message {
+    let log_files = records::commit_log_files(store);
+    let file_count = log_files.len();
+    let is_within_limit =
+        i32::try_from(file_count).is_ok_and(|count| count <= settings.max_recovery_files());
+    let skips_old_files =
+        !is_within_limit && ActiveRules::of(release.known).has(&rules::START_LIMIT);
+    let has_first_log_file = log_files.first().is_some_and(|(start, _)| *start == 0);
+    let is_first_in_queue =
+        |loss: &Loss| loss.evidence == LossEvidence::Unit && loss.slot.offset() == 0;
+    let lacks_first_message = has_first_log_file && lost.iter().any(is_first_in_queue);
+    if !skips_old_files && !lacks_first_message {
         return Ok(Repair::new(ids::REPAIR_QUEUES_ANEW, edits));
     }
-    let (setting, value) = ("commitLogRecoverMaxNum".to_owned(), files.to_string());
+
     let mut options = options.clone();
+    if skips_old_files {
+        options
+            .settings
+            .insert(SCAN_LIMIT_SETTING.to_owned(), file_count.to_string());
+    }
+    if let Some(creations) = simulate_rebuild(store, options, release, log_edits)? {
+        edits.extend(creations);
+        return Ok(Repair::new(ids::REPAIR_QUEUES_WHOLE, edits));
+    }
+    if skips_old_files {
+        edits.push(setting_edit(SCAN_LIMIT_SETTING, file_count));
+    }
+    Ok(Repair::new(ids::REPAIR_QUEUES_ANEW, edits))
+}
+
+/// Simulates a startup after `log_edits` and without queues, and returns the edits that create the
+/// rebuilt queue files. Returns `None` if the simulation fails or if the files are too large.
+fn simulate_rebuild(
+    store: &Store,
+    mut options: RecoveryOptions,
+    release: &Release,
+    log_edits: &[Edit],
+) -> Result<Option<Vec<Edit>>, ReadError> {
     // Disable `ConsumeQueueExt`: the plan includes no extension files, so the entries must hold
     // tags codes rather than extension addresses. The broker can read both forms.
     options
         .settings
         .insert(EXTENSION.to_owned(), false.to_string());
-    if is_limited {
-        options.settings.insert(setting.clone(), value.clone());
-    }
     // Simulate a clean shutdown, because recovery after a crash would skip the older log files and
     // leave their messages out of the queues.
-    let clean_shutdown = [Edit::delete(layout::abort_file())];
-    let without_queues = edit::apply(store, &[bridges, &edits, &clean_shutdown].concat())?;
-    let started =
-        analysis::simulate_startup(&without_queues, &options, release, false, None, &mut |_| {});
-    let made = match started
-        .ok()
-        .as_ref()
-        .and_then(|started| started.stages.last())
-    {
-        Some(ready) => queue_file_edits(&ready.after.to_store(), store)?,
-        None => None,
-    };
-    Ok(match made {
-        Some(made) => {
-            edits.extend(made);
-            Repair::new(ids::REPAIR_QUEUES_WHOLE, edits)
-        }
-        None => {
-            if is_limited {
-                edits.push(Edit::Set { setting, value });
-            }
-            Repair::new(ids::REPAIR_QUEUES_ANEW, edits)
-        }
-    })
+    let deletions = [layout::consume_queue_dir(), layout::abort_file()].map(Edit::delete);
+    let without_queues = edit::apply(store, &[log_edits, &deletions].concat())?;
+    let recovery = analysis::simulate_startup(
+        &without_queues,
+        &options,
+        release.clone(),
+        false,
+        None,
+        &mut |_| {},
+    );
+    match recovery.as_ref().map(|recovery| recovery.stages.last()) {
+        Ok(Some(last_stage)) => queue_file_edits(&last_stage.after.to_store(), store),
+        Ok(None) | Err(_) => Ok(None),
+    }
 }
 
 /// Returns the edits that create all queue files of `store`, or `None` if the files are too large
@@ -92,28 +111,21 @@ pub(super) fn queue_rebuild_repair(
 /// `original`, which point to the fillers for destroyed messages.
 fn queue_file_edits(store: &Store, original: &Store) -> Result<Option<Vec<Edit>>, ReadError> {
     let mut edits = Vec::new();
-    let mut left = MAX_EMBEDDED_BYTES;
+    let mut embedded_bytes = 0u64;
     for (path, role) in Layout::of(store).files() {
-        let (FileRole::Queue { .. }, Some(data)) = (role, store.get(path)) else {
+        let (FileRole::Queue { .. }, Some(file)) = (role, store.get(path)) else {
             continue;
         };
-        let written = find::end_of_data(&**data, 0)?;
-        let Some(rest) = left.checked_sub(written) else {
+        let data_end = find::end_of_data(file.as_ref(), 0)?;
+        embedded_bytes = embedded_bytes.saturating_add(data_end);
+        if embedded_bytes > MAX_EMBEDDED_BYTES {
             return Ok(None);
-        };
-        left = rest;
-        let mut bytes = vec![0; usize_of(written)];
-        data.read_exact_at(0, &mut bytes)?;
-        if let Some(original_file) = original.get(path) {
-            replace_leading_blanks(&mut bytes, &**original_file)?;
         }
-        let (path, length) = (path.clone(), data.size());
-        let bytes = HexBytes(bytes);
-        edits.push(Edit::Create {
-            path: path.clone(),
-            bytes,
-        });
-        edits.push(Edit::Truncate { path, length });
+        let mut entries = read_range(file.as_ref(), 0..data_end)?;
+        if let Some(original_file) = original.get(path) {
+            replace_leading_blanks(&mut entries, original_file.as_ref())?;
+        }
+        edits.extend(create_padded_file(path.clone(), entries, file.size()));
     }
     Ok(Some(edits))
 }

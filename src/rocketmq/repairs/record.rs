@@ -5,6 +5,7 @@
 use crate::decode::Cursor;
 use crate::decode::crc::rocketmq_crc32;
 use crate::decode::num::{long_len, pos_of, usize_of};
+use crate::recovery::result::losses::Loss;
 use crate::rocketmq::analysis::losses::records::{Record, checksums_nearly_match};
 use crate::rocketmq::format::message::{self, MESSAGE_MAGIC, MESSAGE_MAGIC_V2, is_port, is_topic};
 use crate::rocketmq::startup::record::check_message::{
@@ -48,75 +49,136 @@ pub(super) fn restore_record(
     offset: i64,
     with_property_crc: bool,
 ) -> Option<Vec<u8>> {
-    let sys_flag = i32::from_be_bytes(read_field(bytes, usize_of(message::SYS_FLAG_AT))?);
-    let born_host = usize::try_from(message::born_host_len(sys_flag)).ok()?;
-    let hosts = usize::try_from(message::store_host_len(sys_flag))
-        .ok()?
-        .saturating_add(born_host);
-    let body_len_at = hosts.saturating_add(68);
-    let body_at = body_len_at.saturating_add(4);
-    let after_header = bytes.get(body_at..)?;
-    let crc = u32::from_be_bytes(read_field(bytes, BODY_CRC_AT)?);
+    let header = HeaderOffsets::of(bytes)?;
+    let stored_crc = u32::from_be_bytes(read_field(bytes, BODY_CRC_AT)?);
     let is_body = |body: &[u8]| match body {
         // An empty body has the checksum 0, like zeroed bytes, so the record must also store its
         // real offset.
-        [] => crc == 0 && read_field(bytes, PHYSICAL_OFFSET_AT) == Some(offset.to_be_bytes()),
-        _ => checksum_confirms_body(crc, rocketmq_crc32(body)),
+        [] => {
+            stored_crc == 0 && read_field(bytes, PHYSICAL_OFFSET_AT) == Some(offset.to_be_bytes())
+        }
+        _ => checksum_confirms_body(stored_crc, rocketmq_crc32(body)),
     };
-    let body_len = pos_of(i64::from(i32::from_be_bytes(read_field(
-        bytes,
-        body_len_at,
-    )?)));
-    let (body, topic) = find_body_and_topic(after_header, usize_of(body_len), is_body)?;
+    let stored_body_len = i32::from_be_bytes(read_field(bytes, header.body_len)?);
+    let stored_body_len = usize_of(pos_of(stored_body_len.into()));
+    let (body, topic) = find_body_and_topic(bytes.get(header.body..)?, stored_body_len, is_body)?;
 
     let mut record = bytes.to_vec();
-    let mut put = |at: usize, bytes: &[u8]| overwrite(&mut record, at, bytes);
-    put(0, &i32::try_from(bytes.len()).ok()?.to_be_bytes());
-    put(4, &topic.magic().to_be_bytes());
-    put(BODY_CRC_AT, &rocketmq_crc32(body).to_be_bytes());
-    put(PHYSICAL_OFFSET_AT, &offset.to_be_bytes());
-    for port_at in [born_host.saturating_add(44), hosts.saturating_add(52)] {
-        // The original port is unknown, so write 0.
-        if !is_port(i32::from_be_bytes(read_field(bytes, port_at)?)) {
-            put(port_at, &[0; 4]);
-        }
-    }
-    put(body_len_at, &i32::try_from(body.len()).ok()?.to_be_bytes());
-    let topic_at = body_at.saturating_add(body.len());
-    put(topic_at, &topic.encode_length()?);
-    let properties_at = topic_at
+    restore_header(&mut record, &header, offset, topic.magic(), body)?;
+    let topic_len_at = header.body.saturating_add(body.len());
+    overwrite(&mut record, topic_len_at, &topic.encode_length()?);
+    let properties_len_at = topic_len_at
         .saturating_add(topic.width)
         .saturating_add(topic.len);
-    let properties_len = bytes.len().checked_sub(properties_at)?.checked_sub(2)?;
-    put(
-        properties_at,
-        &i16::try_from(properties_len).ok()?.to_be_bytes(),
-    );
-    if let Some(properties) = record.get_mut(properties_at.saturating_add(2)..) {
-        // A delayed message is in the queue whose id is its level minus one.
-        let level = i32::from_be_bytes(read_field(bytes, QUEUE_ID_AT)?).saturating_add(1);
-        let queue_offset =
-            i64::from_be_bytes(read_field(bytes, usize_of(message::QUEUE_OFFSET_AT))?);
-        repair_numeric_property(properties, b"DELAY\x01", i64::from(level), i32::MAX.into());
-        repair_numeric_property(properties, b"INNER_BASE\x01", queue_offset, i64::MAX);
-        repair_numeric_property(properties, b"INNER_NUM\x01", 1, i16::MAX.into());
-    }
+    let properties_len = restore_properties(&mut record, properties_len_at)?;
     if with_property_crc {
-        let covered = record.len().checked_sub(usize::from(PROPERTY_CRC_LEN))?;
-        record.truncate(covered);
-        if let Some(last) = record.last_mut()
-            && properties_len > usize::from(PROPERTY_CRC_LEN)
-        {
-            // Terminate the last property, which may be torn.
-            *last = 2;
-        }
-        record.extend(encode_crc_property(rocketmq_crc32(&record)));
+        restore_property_crc(&mut record, properties_len)?;
     }
-    matches!(
-        check_record(&record, with_property_crc),
-        Some(RecordCheckResult::Message(_))
-    )
-    .then_some(record)
+
+    match check_record(&record, with_property_crc)? {
+        RecordCheckResult::Message(_) => Some(record),
+        _ => None,
+    }
+}
+
+/// The offsets within a record that depend on whether its hosts are IPv4 or IPv6 addresses.
+struct HeaderOffsets {
+    born_port: usize,
+    store_port: usize,
+    body_len: usize,
+    body: usize,
+}
+
+impl HeaderOffsets {
+    fn of(record: &[u8]) -> Option<Self> {
+        let sys_flag = i32::from_be_bytes(read_field(record, usize_of(message::SYS_FLAG_AT))?);
+        let born_host = usize::try_from(message::born_host_len(sys_flag)).ok()?;
+        let store_host = usize::try_from(message::store_host_len(sys_flag)).ok()?;
+        let both_hosts = born_host.saturating_add(store_host);
+        // Each number is the field's offset in the table of `message`, less eight bytes for each
+        // IPv4 host up to and including the field.
+        Some(Self {
+            born_port: born_host.saturating_add(44),
+            store_port: both_hosts.saturating_add(52),
+            body_len: both_hosts.saturating_add(68),
+            body: both_hosts.saturating_add(72),
+        })
+    }
+}
+
+/// Rewrites the header fields that follow from the record's size, log offset and body.
+fn restore_header(
+    record: &mut [u8],
+    header: &HeaderOffsets,
+    log_offset: i64,
+    magic: i32,
+    body: &[u8],
+) -> Option<()> {
+    let total_size = i32::try_from(record.len()).ok()?;
+    let body_len = i32::try_from(body.len()).ok()?;
+    overwrite(record, 0, &total_size.to_be_bytes());
+    overwrite(record, usize_of(message::MAGIC_AT), &magic.to_be_bytes());
+    overwrite(record, BODY_CRC_AT, &rocketmq_crc32(body).to_be_bytes());
+    overwrite(record, PHYSICAL_OFFSET_AT, &log_offset.to_be_bytes());
+    overwrite(record, header.body_len, &body_len.to_be_bytes());
+    for port_at in [header.born_port, header.store_port] {
+        // The original port is unknown, so write 0.
+        if !is_port(i32::from_be_bytes(read_field(record, port_at)?)) {
+            overwrite(record, port_at, &0i32.to_be_bytes());
+        }
+    }
+    Some(())
+}
+
+/// Makes the properties fill the rest of the record after their length field at `length_at`, and
+/// repairs the numeric ones that recovery parses. Returns their length.
+fn restore_properties(record: &mut [u8], length_at: usize) -> Option<usize> {
+    // A delayed message is in the queue whose id is its level minus one.
+    let delay_level = i32::from_be_bytes(read_field(record, QUEUE_ID_AT)?).saturating_add(1);
+    let queue_offset = i64::from_be_bytes(read_field(record, usize_of(message::QUEUE_OFFSET_AT))?);
+    let (length, properties) = record.get_mut(length_at..)?.split_first_chunk_mut()?;
+    *length = i16::try_from(properties.len()).ok()?.to_be_bytes();
+    repair_numeric_property(
+        properties,
+        b"DELAY\x01",
+        delay_level.into(),
+        i32::MAX.into(),
+    );
+    repair_numeric_property(properties, b"INNER_BASE\x01", queue_offset, i64::MAX);
+    repair_numeric_property(properties, b"INNER_NUM\x01", 1, i16::MAX.into());
+    Some(properties.len())
+}
+
+/// Replaces the end of the record with the property that holds the checksum of the rest.
+fn restore_property_crc(record: &mut Vec<u8>, properties_len: usize) -> Option<()> {
+    let crc_len = usize::from(PROPERTY_CRC_LEN);
+    record.truncate(record.len().checked_sub(crc_len)?);
+    if properties_len > crc_len
+        && let Some(last) = record.last_mut()
+    {
+        // Terminate the last property, which may be torn.
+        *last = PROPERTY_SEPARATOR;
+    }
+    record.extend(encode_crc_property(rocketmq_crc32(record)));
+    Some(())
+}
+
+/// The fields that place a record in a consume queue.
+#[derive(Clone, Copy)]
+pub(super) struct QueueFields<'t> {
+    pub topic: &'t str,
+    pub id: i32,
+    pub offset: i64,
+}
+
+impl<'t> QueueFields<'t> {
+    pub fn of_loss(loss: &'t Loss) -> Self {
+        Self {
+            topic: &loss.topic,
+            id: loss.slot.queue_number(),
+            offset: loss.slot.offset(),
+        }
+    }
 }
 
 /// Restores a record and sets its topic, queue id and queue offset. The record's bytes cannot
@@ -125,26 +187,38 @@ pub(super) fn restore_record(
 pub(super) fn restore_with_queue_fields(
     record: &[u8],
     offset: i64,
-    (topic, queue_id, queue_offset): (&str, i32, i64),
+    queue: QueueFields<'_>,
     with_property_crc: bool,
 ) -> Option<Vec<u8>> {
     let mut record = record.to_vec();
-    if let Some(RecordCheckResult::Message(request)) = check_record(&record, with_property_crc)
-        && request.topic.len() == topic.len()
+    if let Some(RecordCheckResult::Message(parsed)) = check_record(&record, with_property_crc)
+        && parsed.topic.len() == queue.topic.len()
     {
-        overwrite(&mut record, request.topic.start, topic.as_bytes());
+        overwrite(&mut record, parsed.topic.start, queue.topic.as_bytes());
     }
     let mut record = restore_record(&record, offset, with_property_crc)?;
-    let Some(RecordCheckResult::Message(request)) = check_record(&record, with_property_crc) else {
+    let Some(RecordCheckResult::Message(parsed)) = check_record(&record, with_property_crc) else {
         return None;
     };
-    if request.topic(&record) != topic {
+    if parsed.topic(&record) != queue.topic {
         return None;
     }
     let queue_offset_at = usize_of(message::QUEUE_OFFSET_AT);
-    overwrite(&mut record, QUEUE_ID_AT, &queue_id.to_be_bytes());
-    overwrite(&mut record, queue_offset_at, &queue_offset.to_be_bytes());
+    overwrite(&mut record, QUEUE_ID_AT, &queue.id.to_be_bytes());
+    overwrite(&mut record, queue_offset_at, &queue.offset.to_be_bytes());
     restore_record(&record, offset, with_property_crc)
+}
+
+/// Returns the record with another queue offset, and with its checksums updated.
+pub(super) fn with_queue_offset(
+    record: &Record<'_>,
+    queue_offset: i64,
+    with_property_crc: bool,
+) -> Option<Vec<u8>> {
+    let mut bytes = record.bytes.to_vec();
+    let queue_offset_at = usize_of(message::QUEUE_OFFSET_AT);
+    overwrite(&mut bytes, queue_offset_at, &queue_offset.to_be_bytes());
+    restore_record(&bytes, record.offset, with_property_crc)
 }
 
 fn overwrite(record: &mut [u8], at: usize, bytes: &[u8]) {
@@ -155,6 +229,7 @@ fn overwrite(record: &mut [u8], at: usize, bytes: &[u8]) {
 
 /// The length of the property that holds a record's own checksum (`CommitLog.CRC32_RESERVED_LEN`).
 pub(super) const PROPERTY_CRC_LEN: u8 = 20;
+const PROPERTY_SEPARATOR: u8 = 2;
 const BODY_CRC_AT: usize = 8;
 const QUEUE_ID_AT: usize = 12;
 const PHYSICAL_OFFSET_AT: usize = 28;
@@ -258,7 +333,7 @@ impl TopicField {
 /// Replaces a property value that is not a number or exceeds `max` with `number`, padded to the
 /// same width. Does nothing if `number` is too wide.
 fn repair_numeric_property(properties: &mut [u8], name: &[u8], number: i64, max: i64) {
-    let mut pairs = properties.split_mut(|byte| *byte == 2);
+    let mut pairs = properties.split_mut(|byte| *byte == PROPERTY_SEPARATOR);
     let value = pairs.find_map(|pair| {
         let has_name = pair.starts_with(name);
         has_name.then(|| pair.get_mut(name.len()..)).flatten()

@@ -1,0 +1,345 @@
+//! Derives the side effects of a RocketMQ startup, and what the operator must do before it.
+
+use super::{premises, visit_annotated_losses};
+use crate::broker::RecoveryOptions;
+use crate::broker::advisor::{SimulatedStartup, StartupImpact};
+use crate::contents::consumer_offsets::ConsumerOffsets;
+use crate::facts;
+use crate::recovery::finding::{MIXED_OWNERS, UNSAVED_STATE};
+use crate::recovery::result::advice::AdvisedAction;
+use crate::recovery::result::effects::{ReplicationRole, StartupSideEffects};
+use crate::recovery::result::losses::{Loss, LossCount, LossFate};
+use crate::recovery::result::plan::{ManualPrerequisite, ONLY_WITHOUT_REPLICAS};
+use crate::recovery::retention::RetentionForecast;
+use crate::recovery::{Finding, Progress, Severity};
+use crate::rocketmq::analysis::losses::QueueDefects;
+use crate::rocketmq::analysis::retention::forecast_retention_after_startup;
+use crate::rocketmq::contents::inspect::settings_of;
+use crate::rocketmq::format::{layout, topics};
+use crate::rocketmq::offset_resets::{self, OffsetResets};
+use crate::rocketmq::open::detect_version::detect_version;
+use crate::rocketmq::open::replication;
+use crate::rocketmq::options::Settings;
+use crate::rocketmq::release::Release;
+use crate::rocketmq::startup::metadata::config;
+use crate::rocketmq::{consumer_offsets, early_delivery, ids, repairs, timer};
+use crate::store::ReadError;
+
+/// Pairs the id of each finding about missing log data with the action to take before startup. A
+/// follower needs no action, because it fetches the data again from another replica.
+const MISSING_DATA_PREREQUISITES: &[(&str, AdvisedAction)] = &[
+    (ids::HAZARD_QUEUES_DESTROYED, AdvisedAction::Restore),
+    (ids::LOG_HOLE, AdvisedAction::Restore),
+    (ids::DLEDGER_SHORT, AdvisedAction::Restore),
+];
+
+/// Pairs the id of each finding about the node's own files with the action that the operator must
+/// take, because a repair plan cannot fix the problem. The most urgent comes first.
+const NODE_FILE_PREREQUISITES: &[(&str, AdvisedAction)] = &[
+    (MIXED_OWNERS, AdvisedAction::Configure),
+    (UNSAVED_STATE, AdvisedAction::Configure),
+    (ids::COMPACTION_CUT, AdvisedAction::Restore),
+    (ids::COMPACTION_PASSED_BY, AdvisedAction::Restore),
+    (ids::CLEAN_UP_FORCED, AdvisedAction::Configure),
+    (ids::CLEAN_UP_DISK, AdvisedAction::Configure),
+    (premises::WRITE_LIMIT, AdvisedAction::Configure),
+    (ids::POSITIONS_DISK_WAS_FULL, AdvisedAction::Configure),
+];
+
+/// Pairs the id of each finding about consumers with the action that the operator must take,
+/// because a repair plan cannot fix the problem. The list does not apply to a slave: most findings
+/// concern files in `config/`, which a slave copies from its master.
+const CONSUMER_PREREQUISITES: &[(&str, AdvisedAction)] = &[
+    (timer::DANGLING_SLOTS, AdvisedAction::Restore),
+    (offset_resets::QUEUES_MISSING, AdvisedAction::Restore),
+    (ids::POSITIONS_UNREAD_GOES, AdvisedAction::Configure),
+    (ids::POSITIONS_NONE, AdvisedAction::Restore),
+    (ids::POSITIONS_TOPICS_GONE, AdvisedAction::Restore),
+    (ids::POSITIONS_FILE_DAMAGED, AdvisedAction::Restore),
+    (ids::POSITIONS_OLD, AdvisedAction::Restore),
+    (ids::POSITIONS_DELAYED_TWICE, AdvisedAction::Start),
+    (ids::HAZARD_DELIVERED_AGAIN, AdvisedAction::Restore),
+    (ids::POSITIONS_BACKUP, AdvisedAction::Start),
+    (ids::POSITIONS_BACKUP_UNCOUNTED, AdvisedAction::Start),
+    (ids::DELAY_OFFSET_STUCK, AdvisedAction::Start),
+    (ids::POSITIONS_TOPIC_GONE, AdvisedAction::Start),
+    (ids::POSITIONS_QUEUES_HIDDEN, AdvisedAction::Start),
+    (ids::POSITIONS_UNCONFIRMED, AdvisedAction::Start),
+    (ids::POSITIONS_BEYOND_AGAIN, AdvisedAction::Start),
+    (ids::POSITIONS_BEYOND, AdvisedAction::Start),
+    (ids::POSITIONS_DISPATCH_STOOD_STILL, AdvisedAction::Start),
+    (ids::CLEAN_UP_OLD, AdvisedAction::Start),
+];
+
+/// Totals over the messages that a startup loses.
+#[derive(Default)]
+struct LossTotals {
+    count: LossCount,
+    /// The number of lost half messages, whose transactions will never be decided.
+    undecided_transactions: u64,
+    /// True if the commit log loses a message that no replica sends again.
+    log_lacks_messages: bool,
+}
+
+impl LossTotals {
+    fn add(&mut self, loss: &Loss) {
+        self.count.add(loss);
+        if loss.refetched {
+            return;
+        }
+        if matches!(
+            loss.fate,
+            LossFate::Cut | LossFate::Gone | LossFate::Damaged
+        ) {
+            self.log_lacks_messages = true;
+        }
+        if loss.topic == topics::HALF && loss.is_user_message() && loss.fate.is_loss() {
+            self.undecided_transactions = self.undecided_transactions.saturating_add(1);
+        }
+    }
+}
+
+/// The results of the analyses from which the impact of one startup is derived.
+pub(super) struct ImpactAnalysis<'s> {
+    startup: &'s SimulatedStartup<'s>,
+    release: Release,
+    settings: Settings,
+    role: ReplicationRole,
+    /// True if the node is a slave by configuration, and not by election.
+    is_slave: bool,
+    losses: LossTotals,
+    defects: QueueDefects,
+    offsets: ConsumerOffsets,
+    retention: RetentionForecast,
+    resets: OffsetResets,
+}
+
+impl<'s> ImpactAnalysis<'s> {
+    /// Analyses the losses, consumer offsets, retention and replication of a startup. `visit`
+    /// receives each lost message.
+    pub fn of_startup(
+        startup: &'s SimulatedStartup<'s>,
+        visit: &mut dyn FnMut(Loss),
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Self, ReadError> {
+        let store = startup.edited;
+        let recovery = startup.started;
+        let options = &RecoveryOptions {
+            at: startup.time_ms,
+            ..startup.asked.clone()
+        };
+        let release = Release::choose_or_newest(options.release.as_deref(), store, detect_version);
+
+        let mut losses = LossTotals::default();
+        let count_and_visit = &mut |loss: Loss| {
+            losses.add(&loss);
+            visit(loss);
+        };
+        let defects = visit_annotated_losses(
+            startup.examined,
+            recovery,
+            options,
+            count_and_visit,
+            progress,
+        )?;
+        let offsets = if store.is_dir(&layout::config_dir()) {
+            consumer_offsets::analyse_offsets(store, recovery, options, &release)?
+        } else {
+            ConsumerOffsets::default()
+        };
+        let retention = match startup.time_ms {
+            Some(time_ms) => {
+                forecast_retention_after_startup(store, recovery, options, &release, time_ms)?
+            }
+            None => RetentionForecast::default(),
+        };
+        let settings = settings_of(store, options);
+        let role = replication::replication_role(store, options, &settings);
+        let is_slave = replication::is_fixed_slave(store, options, &settings);
+        let resets = offset_resets::count_offset_resets(startup, &release, &settings)?;
+        Ok(Self {
+            startup,
+            release,
+            settings,
+            role,
+            is_slave,
+            losses,
+            defects,
+            offsets,
+            retention,
+            resets,
+        })
+    }
+
+    /// Counts the side effects, and derives the notes and the prerequisite for the plan.
+    pub fn into_impact(self) -> Result<StartupImpact, ReadError> {
+        let effects = self.count_side_effects()?;
+        let write_limit = premises::write_limit_finding(self.startup.edited, &self.retention);
+        let findings = self.findings(write_limit.as_ref());
+        let missing_data =
+            ManualPrerequisite::most_urgent(MISSING_DATA_PREREQUISITES, findings.clone());
+        let replication_note = self
+            .replication_note_id(missing_data.is_some())
+            .map(|id| Finding::new(id, Severity::Warning, None, facts! {}));
+        Ok(StartupImpact {
+            blocking: self.defects.blocking,
+            effects,
+            prerequisite: self.prerequisite(missing_data, findings),
+            retention: self.retention_setting().into_iter().collect(),
+            prefers_restore: self.prefers_restore(),
+            notes: replication_note
+                .into_iter()
+                .chain(self.resets.note)
+                .collect(),
+            unlisted_damage: Vec::new(),
+        })
+    }
+
+    /// Counts the effects of the startup on applications and replicas, apart from lost messages.
+    fn count_side_effects(&self) -> Result<StartupSideEffects, ReadError> {
+        let Self {
+            startup,
+            release,
+            defects,
+            ..
+        } = self;
+        let redelivered = if self.delivers() {
+            consumer_offsets::count_redelivered(
+                startup.found,
+                &self.offsets,
+                startup.started,
+                release,
+            )?
+        } else {
+            0
+        };
+        let delivered_early = early_delivery::count_early_deliveries(
+            startup.edited,
+            startup.started,
+            release,
+            &self.settings,
+            startup.time_ms,
+        )?;
+        Ok(StartupSideEffects {
+            redelivered,
+            delivered_early,
+            transactions_stuck: defects.blocking_transactions,
+            transactions_changed: self.losses.undecided_transactions,
+            offsets_shifted: defects.shifted.saturating_add(self.resets.offsets),
+            internal_offsets_shifted: defects.internal_shifted,
+            fillers: defects.fillers,
+            deleted_by_retention: self.retention.log_files_deleted(),
+            replicas_diverge: u64::from(self.replicas_diverge()),
+            ..StartupSideEffects::default()
+        })
+    }
+
+    /// Returns true if the node's consumer offsets affect what is delivered. Only a master delivers
+    /// delayed, timer and transactional messages. A follower that fetches lost messages again also
+    /// refills its queues, so its consumers are not reset.
+    fn delivers(&self) -> bool {
+        let refills_queues =
+            self.role == ReplicationRole::Follower && self.losses.count.refetched > 0;
+        !self.is_slave && !refills_queues
+    }
+
+    fn truncates(&self) -> bool {
+        let ledger = &self.startup.started.outcome.ledger;
+        ledger.cut_readable.bytes > 0 || ledger.cut_unreadable.bytes > 0
+    }
+
+    fn writes_fillers(&self) -> bool {
+        self.startup
+            .remedies
+            .iter()
+            .any(|repair| repair.id == repairs::BRIDGE)
+    }
+
+    /// Returns true if the node's commit log may differ from that of a replica after the startup.
+    fn replicas_diverge(&self) -> bool {
+        // A slave never truncates its log to match the master's, so the two diverge if the master
+        // loses data. The files of an asynchronous master do not show whether it has a slave.
+        let may_have_slaves = matches!(
+            self.role,
+            ReplicationRole::Source | ReplicationRole::Elected | ReplicationRole::Unknown
+        );
+        let changes_log = self.truncates() || self.writes_fillers();
+        let may_have_replicas = self.role != ReplicationRole::OnlyCopy;
+        (may_have_slaves && changes_log) || (may_have_replicas && self.losses.log_lacks_messages)
+    }
+
+    /// Yields the findings that can require an action before the startup.
+    fn findings<'f>(
+        &'f self,
+        write_limit: Option<&'f Finding>,
+    ) -> impl Iterator<Item = &'f Finding> + Clone {
+        let offset_findings = if self.delivers() {
+            self.offsets.findings.as_slice()
+        } else {
+            &[]
+        };
+        let recovery_findings = self.startup.started.outcome.findings.iter();
+        recovery_findings
+            .chain(write_limit)
+            .chain(&self.resets.missing)
+            .chain(&self.retention.findings)
+            .chain(offset_findings)
+            .filter(|finding| !config::is_covered_by_backup(finding))
+    }
+
+    /// Returns the most urgent action that `findings` require. `missing_data` comes first, unless
+    /// the node is a follower that fetches all lost messages again.
+    fn prerequisite<'f>(
+        &self,
+        missing_data: Option<ManualPrerequisite>,
+        findings: impl Iterator<Item = &'f Finding> + Clone,
+    ) -> Option<ManualPrerequisite> {
+        let count = self.losses.count;
+        let refetches_all =
+            self.role == ReplicationRole::Follower && count.lost() <= count.refetched;
+        if missing_data.is_some() && !refetches_all {
+            return missing_data;
+        }
+        let node_files = ManualPrerequisite::most_urgent(NODE_FILE_PREREQUISITES, findings.clone());
+        if node_files.is_some() || self.is_slave {
+            return node_files;
+        }
+        ManualPrerequisite::most_urgent(CONSUMER_PREREQUISITES, findings)
+    }
+
+    /// Returns the id of the note about what the plan assumes of the other replicas, if anything.
+    fn replication_note_id(&self, lacks_log_data: bool) -> Option<&'static str> {
+        let count = self.losses.count;
+        let must_fetch = count.refetched > 0 || lacks_log_data || self.truncates();
+        let loses_without_repair =
+            self.truncates() && count.lost() > 0 && self.startup.remedies.is_empty();
+        let has_replica_files = !self.startup.edited.replicas.is_empty();
+        match self.role {
+            ReplicationRole::Follower if must_fetch => Some(ids::PLAN_NEEDS_MASTER),
+            ReplicationRole::Unknown if self.writes_fillers() => Some(ONLY_WITHOUT_REPLICAS),
+            ReplicationRole::Elected if self.writes_fillers() && !has_replica_files => {
+                Some(ONLY_WITHOUT_REPLICAS)
+            }
+            ReplicationRole::Unknown if loses_without_repair => Some(ids::PLAN_IF_SLAVE),
+            _ => None,
+        }
+    }
+
+    /// Returns the setting that keeps retention from deleting log files soon after the startup.
+    fn retention_setting(&self) -> Option<(String, String)> {
+        if self.retention.log_files_deleted() == 0 {
+            return None;
+        }
+        let mut findings = self.retention.findings.iter();
+        let hours = findings.find_map(|finding| finding.facts.get("enough"))?;
+        Some(("fileReservedTime".to_owned(), hours.to_string()))
+    }
+
+    /// Returns true if restoring files from a replica is better than a local repair.
+    fn prefers_restore(&self) -> bool {
+        // A DLedger node fetches only what follows its log end, and has no repair for earlier
+        // damage.
+        let is_elected_follower = self.role == ReplicationRole::Follower && !self.is_slave;
+        self.role == ReplicationRole::Source || is_elected_follower
+    }
+}
