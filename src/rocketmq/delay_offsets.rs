@@ -18,6 +18,7 @@ use super::release::{Release, SupportedRelease};
 use super::startup::metadata::config;
 use super::startup::record::delay_levels::DelayLevels;
 use crate::broker::RecoveryResult;
+use crate::contents::consumer_offsets::LogEnds;
 use crate::decode::num::pos_of;
 use crate::facts;
 use crate::recovery::edit::{Edit, HexBytes};
@@ -35,76 +36,122 @@ const TOLERANCE_MS: i64 = 60_000;
 /// is wrong.
 pub(super) fn add_wrong_delay_offset_findings(
     original: &Store,
-    started: &mut RecoveryResult,
+    recovery: &mut RecoveryResult,
     release: &Release,
     settings: &Settings,
 ) -> Result<(), ReadError> {
-    let running = RunningBroker::new(started, release).filter(|running| running.serves);
-    let Some(running) = running.filter(|_| layout::has_config(original)) else {
+    let Some(running) = RunningBroker::new(recovery, release) else {
         return Ok(());
     };
-    let outcome = &started.outcome;
-    let stored = config::read_delay_queue_offsets(original, release.known)?;
-    let offset = |queue: i32| stored.get(&queue).copied().unwrap_or(0);
-    let last_write = outcome.map.clock.last().map(|(_, time)| *time);
-    // Truncation removes delivered messages and shortens queues, so `delayOffset.json` cannot be
-    // checked until the log is repaired.
-    let is_truncated =
-        outcome.ledger.cut_readable.bytes > 0 || outcome.counts.queue_entries_cut > 0;
-    let queues = running
-        .queues()
-        .filter(|queue| queue.topic == topics::SCHEDULE);
-    let is_file_lost = outcome
-        .hazards()
-        .any(|hazard| hazard.id == ids::HAZARD_DELIVERED_AGAIN);
-    let levels = DelayLevels::parse_until_error(&settings.message_delay_level);
-    let mut correct_offsets = BTreeMap::new();
-    for queue in queues.map(|queue| queue.id).filter(|_| !is_truncated) {
-        if is_file_lost
-            || is_delay_offset_implausible(&running, &levels, queue, offset(queue), last_write)?
-        {
-            correct_offsets.insert(queue, None);
-        }
+    if !running.serves || !layout::has_config(original) {
+        return Ok(());
     }
+    let stored_offsets = config::read_delay_queue_offsets(original, release.known)?;
+    let suspects = suspect_delay_queues(&running, &recovery.outcome, settings, &stored_offsets)?;
+    let mut correct_offsets: BTreeMap<i32, Option<i64>> = suspects
+        .into_iter()
+        .map(|queue_id| (queue_id, None))
+        .collect();
     if !correct_offsets.is_empty() {
         derive_delay_offsets_from_log(original, &mut correct_offsets)?;
     }
-    let path = layout::delay_offset_file();
-    let mut findings = Vec::new();
-    let unchecked = stored
+
+    let other_queues = stored_offsets
         .keys()
-        .filter(|queue| !correct_offsets.contains_key(queue));
-    for queue in correct_offsets.keys().chain(unchecked).copied() {
-        let (offset, ends) = (offset(queue), running.offset_range(topics::SCHEDULE, queue));
-        let right = correct_offsets
-            .get(&queue)
-            .map(|right| right.unwrap_or(ends.max_offset));
-        let resumes_at = offset.min(ends.max_offset).max(ends.min_offset);
-        let (id, severity) = match right {
-            _ if offset > ends.max_offset && !release.is_since("4.9.2") => {
+        .filter(|queue_id| !correct_offsets.contains_key(queue_id));
+    let mut findings = Vec::new();
+    for &queue_id in correct_offsets.keys().chain(other_queues) {
+        let range = running.offset_range(topics::SCHEDULE, queue_id);
+        let offsets = DelayQueueOffsets {
+            queue_id,
+            stored: stored_offsets.get(&queue_id).copied().unwrap_or(0),
+            correct: correct_offsets
+                .get(&queue_id)
+                .map(|offset| offset.unwrap_or(range.max_offset)),
+            range,
+        };
+        findings.extend(offsets.finding(original, release));
+    }
+    recovery.outcome.findings.extend(findings);
+    Ok(())
+}
+
+/// Returns the ids of the delay queues whose stored offset must be checked against the log.
+fn suspect_delay_queues(
+    running: &RunningBroker<'_>,
+    outcome: &Outcome,
+    settings: &Settings,
+    stored_offsets: &BTreeMap<i32, i64>,
+) -> Result<Vec<i32>, ReadError> {
+    // Truncation removes delivered messages and shortens queues, so `delayOffset.json` cannot be
+    // checked until the log is repaired.
+    if outcome.ledger.cut_readable.bytes > 0 || outcome.counts.queue_entries_cut > 0 {
+        return Ok(Vec::new());
+    }
+    let is_file_lost = outcome
+        .hazards()
+        .any(|hazard| hazard.id == ids::HAZARD_DELIVERED_AGAIN);
+    let last_write = outcome.map.clock.last().map(|(_, time)| *time);
+    let levels = DelayLevels::parse_until_error(&settings.message_delay_level);
+    let mut suspects = Vec::new();
+    for queue in running
+        .queues()
+        .filter(|queue| queue.topic == topics::SCHEDULE)
+    {
+        let offset = stored_offsets.get(&queue.id).copied().unwrap_or(0);
+        if is_file_lost
+            || is_delay_offset_implausible(running, &levels, queue.id, offset, last_write)?
+        {
+            suspects.push(queue.id);
+        }
+    }
+    Ok(suspects)
+}
+
+/// The delivery progress of one delay queue.
+struct DelayQueueOffsets {
+    queue_id: i32,
+    /// The offset in `delayOffset.json`.
+    stored: i64,
+    /// The offset that the log shows, if the queue was checked against it.
+    correct: Option<i64>,
+    range: LogEnds,
+}
+
+impl DelayQueueOffsets {
+    /// Returns a finding if the stored offset makes the broker stall, skip messages or repeat them.
+    fn finding(&self, original: &Store, release: &Release) -> Option<Finding> {
+        let Self { stored, range, .. } = self;
+        let resume_offset = range.max_offset.min(*stored).max(range.min_offset);
+        let (id, severity) = match self.correct {
+            _ if *stored > range.max_offset && !release.is_since("4.9.2") => {
                 (ids::DELAY_OFFSET_STUCK, Severity::Warning)
             }
-            Some(right) if right < resumes_at => (ids::DELAY_OFFSET_AHEAD, Severity::Warning),
+            Some(correct) if correct < resume_offset => {
+                (ids::DELAY_OFFSET_AHEAD, Severity::Warning)
+            }
             // This is only a note, because another finding warns about the messages that are
             // delivered twice.
-            Some(right) if right > resumes_at && right > offset => {
+            Some(correct) if correct > resume_offset && correct > *stored => {
                 (ids::DELAY_OFFSET_BEHIND, Severity::Info)
             }
-            _ => continue,
+            _ => return None,
         };
+        let path = layout::delay_offset_file();
+        let skipped = resume_offset.saturating_sub(self.correct.unwrap_or(resume_offset));
         let mut facts = facts! {
             path = &path,
-            level = queue.saturating_add(1),
-            offset = offset,
-            end = ends.max_offset,
-            messages = pos_of(resumes_at.saturating_sub(right.unwrap_or(resumes_at))),
+            level = self.queue_id.saturating_add(1),
+            offset = *stored,
+            end = range.max_offset,
+            messages = pos_of(skipped),
         };
-        facts.extend(right.into_iter().flat_map(|right| facts! { right = right }));
-        let place = Location::whole(&path, original.get(&path).map_or(0, |file| file.size()));
-        findings.push(Finding::new(id, severity, Some(place), facts));
+        if let Some(correct) = self.correct {
+            facts.extend(facts! { right = correct });
+        }
+        let location = Location::whole(&path, original.get(&path).map_or(0, |file| file.size()));
+        Some(Finding::new(id, severity, Some(location), facts))
     }
-    started.outcome.findings.extend(findings);
-    Ok(())
 }
 
 /// Returns true if a stored delay offset cannot be right: it is after the end of its queue, it
@@ -161,28 +208,40 @@ pub(super) fn delay_offset_file_repair(
     outcome: &Outcome,
     release: SupportedRelease,
 ) -> Option<Repair> {
-    let findings = outcome.findings.iter();
-    let findings = findings.filter(|finding| finding.id.starts_with("delay-offset-"));
-    let corrections = findings.filter_map(|finding| {
-        let [level, offset, right] = ["level", "offset", "right"]
-            .map(|name| finding.facts.get(name).and_then(Fact::as_number));
-        level.zip(right).filter(|_| right != offset)
-    });
-    let corrections: Vec<(i64, i64)> = corrections.collect();
-    corrections.first()?;
-    let stored = config::read_delay_queue_offsets(store, release)
-        .ok()?
-        .into_iter();
-    let stored = stored.map(|(queue, offset)| (i64::from(queue).saturating_add(1), offset));
-    let levels: BTreeMap<i64, i64> = stored.chain(corrections).collect();
-    let entries: Vec<String> = levels
+    let corrections: Vec<(i64, i64)> = outcome
+        .findings
+        .iter()
+        .filter_map(corrected_level_and_offset)
+        .collect();
+    if corrections.is_empty() {
+        return None;
+    }
+    let stored_offsets = config::read_delay_queue_offsets(store, release).ok()?;
+    // The file is keyed by delay level, which is one more than the queue id.
+    let mut offsets_by_level: BTreeMap<i64, i64> = stored_offsets
+        .into_iter()
+        .map(|(queue_id, offset)| (i64::from(queue_id).saturating_add(1), offset))
+        .collect();
+    offsets_by_level.extend(corrections);
+    let entries: Vec<String> = offsets_by_level
         .iter()
         .map(|(level, offset)| format!("{level}:{offset}"))
         .collect();
-    let text = format!("{{\n\t\"offsetTable\":{{{}\n\t}}\n}}", entries.join(","));
+    let json = format!("{{\n\t\"offsetTable\":{{{}\n\t}}\n}}", entries.join(","));
     let edit = Edit::Create {
         path: layout::delay_offset_file(),
-        bytes: HexBytes(text.into_bytes()),
+        bytes: HexBytes(json.into_bytes()),
     };
     Some(Repair::new(ids::REPAIR_DELAY_OFFSETS_CORRECTED, vec![edit]))
+}
+
+/// Returns the delay level and its correct offset, if `finding` says that the stored one differs.
+fn corrected_level_and_offset(finding: &Finding) -> Option<(i64, i64)> {
+    if !finding.id.starts_with("delay-offset-") {
+        return None;
+    }
+    let number = |name| finding.facts.get(name).and_then(Fact::as_number);
+    let level = number("level")?;
+    let correct = number("right")?;
+    (number("offset") != Some(correct)).then_some((level, correct))
 }

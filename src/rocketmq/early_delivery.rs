@@ -16,9 +16,10 @@ use super::startup::metadata::config;
 use super::startup::record::delay_levels::DelayLevels;
 use crate::broker::RecoveryResult;
 use crate::decode::num::pos_of;
-use crate::recovery::{Fact, Finding};
+use crate::recovery::{Fact, Finding, Outcome};
 use crate::rocketmq::ids;
 use crate::store::{ReadError, Store};
+use std::ops::RangeInclusive;
 
 const DUE_TIME_LOST: &str = ids::HAZARD_DELIVERY_TIME;
 
@@ -26,55 +27,91 @@ const DUE_TIME_LOST: &str = ids::HAZARD_DELIVERY_TIME;
 /// than that one.
 const TOLERANCE_MS: i64 = 60_000;
 
-/// Returns the number of messages that are delivered early if the broker starts at `at`. Without a
-/// time, the broker is assumed to start right after its last write, which gives the highest number.
+/// Returns the number of messages that are delivered early if the broker starts at `startup_time`.
+/// Without a time, the broker is assumed to start right after its last write, which gives the
+/// highest number.
 pub(super) fn count_early_deliveries(
     store: &Store,
-    started: &RecoveryResult,
+    recovery: &RecoveryResult,
     release: &Release,
     settings: &Settings,
-    at: Option<i64>,
+    startup_time: Option<i64>,
 ) -> Result<u64, ReadError> {
-    let outcome = &started.outcome;
-    let hazard = outcome.hazards().find(|hazard| hazard.id == DUE_TIME_LOST);
-    let offset = |name| hazard?.facts.get(name).and_then(Fact::as_number);
-    let running = RunningBroker::new(started, release);
-    let (Some(first), Some(last), Some(running)) = (offset("first"), offset("last"), running)
-    else {
+    let outcome = &recovery.outcome;
+    let Some(rebuilt) = log_range_without_due_times(outcome) else {
+        return Ok(0);
+    };
+    let Some(running) = RunningBroker::new(recovery, release) else {
         return Ok(0);
     };
     let last_write = outcome.map.clock.last().map_or(0, |(_, time)| *time);
-    let now = at.unwrap_or(last_write);
-    let levels = DelayLevels::parse_until_error(&settings.message_delay_level);
-    let delivered = config::read_delay_queue_offsets(store, release.known)?;
-    let mut early = 0u64;
+    let counter = EarlyDeliveryCounter {
+        running,
+        levels: DelayLevels::parse_until_error(&settings.message_delay_level),
+        rebuilt,
+        now: startup_time.unwrap_or(last_write),
+    };
+    let delay_offsets = config::read_delay_queue_offsets(store, release.known)?;
+    let mut total = 0u64;
     for queue in running.queues().filter(|queue| queue.topic == SCHEDULE) {
-        let (id, ends) = (queue.id, running.offset_range(SCHEDULE, queue.id));
-        let search = |range, is_reached: &dyn Fn(Unit) -> bool| {
-            running.first_offset_where(range, |offset| {
-                Ok(running.unit(SCHEDULE, id, offset)?.is_some_and(is_reached))
+        let stored_offset = delay_offsets.get(&queue.id).copied().unwrap_or(0);
+        total = total.saturating_add(counter.count_in_queue(queue.id, stored_offset)?);
+    }
+    Ok(total)
+}
+
+/// Returns the log offsets of the first and the last message whose entry lost its due time.
+fn log_range_without_due_times(outcome: &Outcome) -> Option<RangeInclusive<i64>> {
+    let hazard = outcome
+        .hazards()
+        .find(|hazard| hazard.id == DUE_TIME_LOST)?;
+    let offset = |name| hazard.facts.get(name).and_then(Fact::as_number);
+    Some(offset("first")?..=offset("last")?)
+}
+
+struct EarlyDeliveryCounter<'r> {
+    running: RunningBroker<'r>,
+    levels: DelayLevels,
+    /// The log offsets of the messages whose entries recovery rebuilt without a due time.
+    rebuilt: RangeInclusive<i64>,
+    now: i64,
+}
+
+impl EarlyDeliveryCounter<'_> {
+    /// Counts the early messages of one delay queue. `stored_offset` is its offset in
+    /// `delayOffset.json`.
+    fn count_in_queue(&self, queue_id: i32, stored_offset: i64) -> Result<u64, ReadError> {
+        let running = &self.running;
+        let range = running.offset_range(SCHEDULE, queue_id);
+        let first_entry_where = |offsets, predicate: &dyn Fn(Unit) -> bool| {
+            running.first_offset_where(offsets, |offset| {
+                let entry = running.unit(SCHEDULE, queue_id, offset)?;
+                Ok(entry.is_some_and(predicate))
             })
         };
-        let next = delivered.get(&id).copied().unwrap_or(0);
-        let next = next.max(ends.min_offset).min(ends.max_offset);
+        let next = stored_offset.max(range.min_offset).min(range.max_offset);
         // The pending entries in `from..to` are the ones that recovery rebuilt.
-        let to = search((next, ends.max_offset), &|entry| entry.offset > last)?;
-        let from = search((next, to), &|entry| {
-            entry.offset >= first && !has_due_time(entry)
+        let to = first_entry_where((next, range.max_offset), &|entry| {
+            entry.offset > *self.rebuilt.end()
         })?;
-        let waits_until = match from > next {
-            true => due_time(&running, &levels, id, from.saturating_sub(1))?,
-            false => None,
-        };
-        let on_time_until = waits_until
-            .filter(|time| *time > now)
-            .map_or(now, |time| time.saturating_add(TOLERANCE_MS));
+        let from = first_entry_where((next, to), &|entry| {
+            entry.offset >= *self.rebuilt.start() && !has_due_time(entry)
+        })?;
+
+        // They are delivered at once, or as soon as the pending entry before them is due.
+        let due_time_at = |offset| due_time(running, &self.levels, queue_id, offset);
+        let mut on_time_until = self.now;
+        if from > next
+            && let Some(previous_due_time) = due_time_at(from.saturating_sub(1))?
+            && previous_due_time > self.now
+        {
+            on_time_until = previous_due_time.saturating_add(TOLERANCE_MS);
+        }
         let first_early = running.first_offset_where((from, to), |offset| {
-            Ok(due_time(&running, &levels, id, offset)?.is_some_and(|due| due > on_time_until))
+            Ok(due_time_at(offset)?.is_some_and(|time| time > on_time_until))
         })?;
-        early = early.saturating_add(pos_of(to.saturating_sub(first_early)));
+        Ok(pos_of(to.saturating_sub(first_early)))
     }
-    Ok(early)
 }
 
 /// Narrows the finding about lost due times to the `early` messages that it harms, and removes it

@@ -13,8 +13,16 @@ use crate::recovery::server_log::catalog::{KnownLine, LogCatalog, OTHER, UNKNOWN
 const CONF: &[&str] = &["broker.conf"];
 const LOG: &[&str] = &["commitlog", "consumequeue", "checkpoint", "abort"];
 
+/// Returns the catalog with which a RocketMQ log is recognised and its lines are explained.
 pub(super) fn catalog() -> LogCatalog {
-    let groups = [host(), settings(), loading(), records(), queues(), rest()];
+    let groups = [
+        host_lines(),
+        setting_lines(),
+        load_lines(),
+        record_lines(),
+        queue_lines(),
+        other_lines(),
+    ];
     let simulated = lines::ALL.iter().flat_map(|(_, line)| line.templates());
     LogCatalog {
         signatures: &[
@@ -72,8 +80,8 @@ fn path_in_store(path: &str) -> Option<&str> {
     path.get(start..)?.strip_prefix('/')
 }
 
-/// Permissions, locks, ports and disk space.
-fn host() -> Vec<KnownLine> {
+/// Returns the known lines about permissions, locks, ports and disk space.
+fn host_lines() -> Vec<KnownLine> {
     vec![
         KnownLine::new(MIXED_OWNERS, Fails)
             .text("permission")
@@ -109,7 +117,8 @@ fn host() -> Vec<KnownLine> {
     ]
 }
 
-fn settings() -> Vec<KnownLine> {
+/// Returns the known lines about settings that the broker rejects.
+fn setting_lines() -> Vec<KnownLine> {
     vec![
         KnownLine::new(recovery::ids::SETTING_ESCAPE, Fails)
             .text("setting-escape")
@@ -158,8 +167,8 @@ fn settings() -> Vec<KnownLine> {
     ]
 }
 
-/// Files that the store cannot open.
-fn loading() -> Vec<KnownLine> {
+/// Returns the known lines about files that the store cannot open.
+fn load_lines() -> Vec<KnownLine> {
     let wrong_length = |rule, folder| {
         KnownLine::of_rule(rule, Fails)
             .text("file-length")
@@ -224,8 +233,8 @@ fn loading() -> Vec<KnownLine> {
     ]
 }
 
-/// Invalid records, and the end of the commit log.
-fn records() -> Vec<KnownLine> {
+/// Returns the known lines about invalid records and the end of the commit log.
+fn record_lines() -> Vec<KnownLine> {
     let invalid = |rule, line| {
         KnownLine::of_rule(rule, Harms)
             .simulated(line)
@@ -282,8 +291,8 @@ fn records() -> Vec<KnownLine> {
     ]
 }
 
-/// The kind of shutdown, and the rebuilding of queues.
-fn queues() -> Vec<KnownLine> {
+/// Returns the known lines about the kind of shutdown and the rebuilding of queues.
+fn queue_lines() -> Vec<KnownLine> {
     vec![
         KnownLine::of_rule(&rules::ABORT_PRESENT, Harmless)
             .simulated(&lines::EXITED_ABNORMALLY)
@@ -320,8 +329,8 @@ fn queues() -> Vec<KnownLine> {
     ]
 }
 
-/// Lines that do not show a cause.
-fn rest() -> Vec<KnownLine> {
+/// Returns the known lines that do not show a cause.
+fn other_lines() -> Vec<KnownLine> {
     vec![
         KnownLine::new(UNKNOWN, Symptom)
             .text("load-failed")

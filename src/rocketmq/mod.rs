@@ -201,6 +201,34 @@ impl broker::StoreDetector for RocketMq {
     }
 }
 
+/// Adds to `recovery` what happens to timer, delayed and transactional messages after startup.
+/// Read errors are ignored, so that the result of the startup is still reported.
+fn analyse_deferred_delivery(
+    store: &Store,
+    recovery: &mut RecoveryResult,
+    options: &RecoveryOptions,
+    release: &Release,
+) {
+    let _ = timer::simulate_recovery(store, recovery, options, release);
+    let _ = redelivery::add_duplicate_delivery_findings(store, recovery, release);
+    let settings = settings_of(store, options);
+    let is_slave = open::replication::is_fixed_slave(store, options, &settings);
+    if !is_slave {
+        let _ = delay_offsets::add_wrong_delay_offset_findings(store, recovery, release, &settings);
+    }
+    // Without a startup time, or if the count fails, the finding keeps its upper bound.
+    if options.at.is_some()
+        && let Ok(early_count) =
+            early_delivery::count_early_deliveries(store, recovery, release, &settings, options.at)
+    {
+        early_delivery::narrow_finding(&mut recovery.outcome.findings, early_count);
+    }
+    if is_slave {
+        let findings = &mut recovery.outcome.findings;
+        findings.retain(|finding| !redelivery::MASTER_ONLY_FINDINGS.contains(&finding.id.as_str()));
+    }
+}
+
 impl broker::StartupSimulator for RocketMq {
     fn simulate_startup(
         &self,
@@ -209,50 +237,27 @@ impl broker::StartupSimulator for RocketMq {
         with_state: bool,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<RecoveryResult, BadRequest> {
-        let (release, signs) = Release::choose(options.release.as_deref(), store, detect_version)?;
+        let (release, version_findings) =
+            Release::choose(options.release.as_deref(), store, detect_version)?;
         let options = &*options::file::with_detected_release(options, &release);
-        let mut recovered = analysis::simulate_startup(
+        let without_rule = None;
+        let mut recovery = analysis::simulate_startup(
             store,
             options,
             release.clone(),
             with_state,
-            None,
+            without_rule,
             progress,
         )?;
-        // Ignore read errors in these additional analyses, so that the result of the startup is
-        // still reported.
-        let _ = timer::simulate_recovery(store, &mut recovered, options, &release);
-        let _ = redelivery::add_duplicate_delivery_findings(store, &mut recovered, &release);
-        let settings = settings_of(store, options);
-        let is_slave = open::replication::is_fixed_slave(store, options, &settings);
-        if !is_slave {
-            let _ = delay_offsets::add_wrong_delay_offset_findings(
-                store,
-                &mut recovered,
-                &release,
-                &settings,
-            );
-        }
-        // Without a startup time, or if the count fails, the finding keeps its upper bound.
-        if options.at.is_some()
-            && let Ok(early) = early_delivery::count_early_deliveries(
-                store, &recovered, &release, &settings, options.at,
-            )
-        {
-            early_delivery::narrow_finding(&mut recovered.outcome.findings, early);
-        }
-        let findings = &mut recovered.outcome.findings;
-        if is_slave {
-            findings
-                .retain(|finding| !redelivery::MASTER_ONLY_FINDINGS.contains(&finding.id.as_str()));
-        }
-        if open::parts::paths_omitted_from_input(store)
-            .contains(&format::layout::consume_queue_dir())
-        {
+        analyse_deferred_delivery(store, &mut recovery, options, &release);
+
+        let findings = &mut recovery.outcome.findings;
+        let omitted_paths = open::parts::paths_omitted_from_input(store);
+        if omitted_paths.contains(&format::layout::consume_queue_dir()) {
             findings.retain(open::parts::finding_applies_without_queues);
         }
-        findings.splice(0..0, signs);
-        Ok(recovered)
+        findings.splice(0..0, version_findings);
+        Ok(recovery)
     }
 
     fn steps_before_log_scan(
@@ -384,6 +389,8 @@ impl broker::StoreAnalyzer for RocketMq {
 }
 
 impl broker::RepairProposer for RocketMq {
+    /// Returns the first repair that applies: of the store, of the timer wheel, or of
+    /// `delayOffset.json`. Nothing is proposed if a file cannot be read.
     fn required_repair(
         &self,
         store: &Store,
@@ -391,23 +398,23 @@ impl broker::RepairProposer for RocketMq {
         outcome: &Outcome,
     ) -> Option<Repair> {
         let settings = settings_of(store, options);
-        let needed = repairs::required_repair(store, outcome, &settings).ok()?;
-        let needed = match needed {
-            None => timer::dangling_slot_repair(store, outcome, &settings).ok()?,
-            needed => needed,
-        };
+        let mut store_repair = repairs::required_repair(store, outcome, &settings).ok()?;
+        if store_repair.is_none() {
+            store_repair = timer::dangling_slot_repair(store, outcome, &settings).ok()?;
+        }
         let release = Release::parse(&outcome.broker.release).ok()?;
-        let mut remedy = needed
+        let mut repair = store_repair
             .or_else(|| delay_offsets::delay_offset_file_repair(store, outcome, release.known))?;
-        repairs::keep_idle_queues(store, &settings, &mut remedy).ok()?;
-        for edit in &mut remedy.edits {
+        repairs::keep_idle_queues(store, &settings, &mut repair).ok()?;
+        // Old releases know some settings only under a misspelled name.
+        for edit in &mut repair.edits {
             if let Edit::Set { setting, .. } = edit
-                && let Some(old) = options::file::legacy_setting_name(setting, &release)
+                && let Some(legacy_name) = options::file::legacy_setting_name(setting, &release)
             {
-                old.clone_into(setting);
+                legacy_name.clone_into(setting);
             }
         }
-        Some(remedy)
+        Some(repair)
     }
 
     fn repairs_that_shorten_startup(

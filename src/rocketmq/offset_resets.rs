@@ -35,7 +35,8 @@ pub(super) struct OffsetResets {
     pub missing: Option<Finding>,
 }
 
-/// Compares the ends of the idle queues in the input with those after the startup.
+/// Finds the queues that had messages but restart at offset 0 in a trial startup: idle queues, and
+/// queues that have committed offsets but no files.
 pub(super) fn count_offset_resets(
     trial: &SimulatedStartup<'_>,
     release: &Release,
@@ -50,23 +51,22 @@ pub(super) fn count_offset_resets(
             input.insert(path, entries);
         }
     }
-    let is_empty = |queue: &QueueKey| running.offset_range(&queue.topic, queue.id).max_offset == 0;
-    let mut restarted = find_idle_queues(&input, is_empty)?;
+    let is_empty_after_startup =
+        |queue: &QueueKey| running.offset_range(&queue.topic, queue.id).max_offset == 0;
+    let mut restarted = find_idle_queues(&input, is_empty_after_startup)?;
     let mut missing = None;
     // A slave takes each queue offset from the master's messages, and never assigns one.
     if !replication::is_fixed_slave(trial.edited, trial.asked, settings) {
         let mut without_files = find_queues_without_files(trial.found, release)?;
-        without_files.retain(|queue, _| is_empty(queue));
-        let longest = without_files.iter().max_by_key(|(_, end)| **end);
-        let has_peers = replication::is_elected(trial.edited, trial.asked, settings);
-        missing = longest.filter(|_| has_peers).map(|(queue, _)| {
-            let facts = facts! { queues = without_files.len(), path = &queue.folder() };
-            Finding::new(QUEUES_MISSING, Severity::Warning, None, facts)
-        });
+        without_files.retain(|queue, _| is_empty_after_startup(queue));
+        if replication::is_elected(trial.edited, trial.asked, settings) {
+            missing = missing_queues_finding(&without_files);
+        }
         restarted.append(&mut without_files);
     }
-    let ends = restarted.values().map(|end| pos_of(*end));
-    let offsets = ends.fold(0, u64::saturating_add);
+    let offsets = restarted
+        .values()
+        .fold(0u64, |sum, end| sum.saturating_add(pos_of(*end)));
     let note = restarted.keys().next().map(|first| {
         let queue = Fact::queue(first.label());
         let facts = facts! { queues = restarted.len(), queue = queue, messages = offsets };
@@ -79,6 +79,14 @@ pub(super) fn count_offset_resets(
     })
 }
 
+/// Returns the finding that asks for the files of these queues from another node. It names the
+/// queue with the highest end offset.
+fn missing_queues_finding(end_offsets: &BTreeMap<QueueKey, i64>) -> Option<Finding> {
+    let (longest, _) = end_offsets.iter().max_by_key(|(_, end)| **end)?;
+    let facts = facts! { queues = end_offsets.len(), path = &longest.folder() };
+    Some(Finding::new(QUEUES_MISSING, Severity::Warning, None, facts))
+}
+
 /// Returns the queues of applications that have committed offsets but no files, each with its
 /// highest committed offset. The result is empty unless retention has run, because the log can
 /// rebuild every queue until then.
@@ -86,15 +94,14 @@ pub(super) fn find_queues_without_files(
     store: &Store,
     release: &Release,
 ) -> Result<BTreeMap<QueueKey, i64>, ReadError> {
-    let mut queues = BTreeMap::new();
-    let log = records::commit_log_files(store);
-    if log.first().is_none_or(|(start, _)| *start == 0)
-        || layout::queues_are_in_rocksdb(&Layout::of(store))
-    {
-        return Ok(queues);
+    let mut highest_offsets = BTreeMap::new();
+    if records::log_start(store) == 0 || layout::queues_are_in_rocksdb(&Layout::of(store)) {
+        return Ok(highest_offsets);
     }
-    let files = losses::queue_files(store).into_iter();
-    let with_files: BTreeSet<QueueKey> = files.map(|(_, queue, _)| queue).collect();
+    let queues_with_files: BTreeSet<QueueKey> = losses::queue_files(store)
+        .into_iter()
+        .map(|(_, queue, _)| queue)
+        .collect();
     let tables = ConfigTables::of(&config::load(store, release.known)?, release);
     for ((_, topic), offsets) in &tables.positions {
         let has_batch_queues = store.is_dir(&StorePath::new("batchconsumequeue").join(topic));
@@ -107,11 +114,11 @@ pub(super) fn find_queues_without_files(
         for (&id, &offset) in offsets {
             let topic = topic.clone();
             let queue = QueueKey { topic, id };
-            if offset > 0 && (0..counts.read).contains(&id) && !with_files.contains(&queue) {
-                let end = queues.entry(queue).or_insert(offset);
-                *end = offset.max(*end);
+            if offset > 0 && (0..counts.read).contains(&id) && !queues_with_files.contains(&queue) {
+                let highest = highest_offsets.entry(queue).or_insert(offset);
+                *highest = offset.max(*highest);
             }
         }
     }
-    Ok(queues)
+    Ok(highest_offsets)
 }

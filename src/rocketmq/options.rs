@@ -5,9 +5,9 @@
 
 pub(crate) mod file;
 
+use super::format::auxiliary::AuxiliaryStore;
 use super::format::layout::{self, EPOCHS, FileRole, IDENTITY, Layout};
-use super::format::{auxiliary, index_geometry};
-use super::format::{consume_queue, index_file};
+use super::format::{consume_queue, index_file, index_geometry};
 use super::release::{ConfirmOffset, SupportedRelease};
 use super::rules;
 pub use crate::broker::BadSetting;
@@ -158,7 +158,9 @@ pub struct TimerOptions {
 /// The default of `messageDelayLevel`.
 const DELAY_LEVELS: &str = "1s 5s 10s 30s 1m 2m 3m 4m 5m 6m 7m 8m 9m 10m 20m 30m 1h 2h";
 const DEFAULT_LOG_DIR: &str = "commitlog";
-const STORE_TYPES: [&str; 2] = ["default", "defaultRocksDB"];
+const FILE_STORE_TYPE: &str = "default";
+const ROCKSDB_STORE_TYPE: &str = "defaultRocksDB";
+const STORE_TYPES: [&str; 2] = [FILE_STORE_TYPE, ROCKSDB_STORE_TYPE];
 
 impl Default for Settings {
     /// The broker's own defaults, which all releases share.
@@ -178,7 +180,7 @@ impl Default for Settings {
             commit_log_recover_max_num: 10,
             check_commit_log_offset_on_recover: false,
             store_path_commit_log: DEFAULT_LOG_DIR.to_owned(),
-            store_type: STORE_TYPES[0].to_owned(),
+            store_type: FILE_STORE_TYPE.to_owned(),
             consume_queue_ext: false,
             mapped_file_size_consume_queue_ext: 48 << 20,
             double_write: DoubleWriteOptions {
@@ -323,7 +325,7 @@ impl Settings {
     /// Returns true if consume queues are stored in RocksDB instead of files
     /// (`isEnableRocksDBStore`).
     pub fn has_rocksdb_queues(&self) -> bool {
-        self.store_type.eq_ignore_ascii_case(STORE_TYPES[1])
+        self.store_type.eq_ignore_ascii_case(ROCKSDB_STORE_TYPE)
     }
 
     /// Returns true if queues are written both to files and to RocksDB. The setting has no effect
@@ -388,34 +390,36 @@ impl Settings {
         i64::from(40i32.wrapping_add(slots).wrapping_add(entries))
     }
 
+    /// Applies one setting by the broker's name for it. Returns false if the key is unknown.
     fn set(&mut self, key: &str, value: &str) -> Result<bool, BadSetting> {
-        let bad = |takes| BadSetting {
+        let invalid = |takes| BadSetting {
             key: key.to_owned(),
             value: value.to_owned(),
             takes,
         };
-        let size = || {
+        let integer = |takes| java::parse_int(value.trim()).ok_or_else(|| invalid(takes));
+        let positive = || {
             java::parse_int(value.trim())
-                .filter(|size| *size > 0)
-                .ok_or_else(|| bad("a whole number from 1 to 2147483647"))
+                .filter(|positive| *positive > 0)
+                .ok_or_else(|| invalid("a whole number from 1 to 2147483647"))
         };
         let flag = || match value.trim().to_ascii_lowercase().as_str() {
             "true" => Ok(true),
             "false" => Ok(false),
-            _ => Err(bad("true or false")),
+            _ => Err(invalid("true or false")),
         };
-        let names = |kind: &str| {
+        let lists_store_type = |store_type: &str| {
             value
                 .split(';')
-                .any(|named| named.trim().eq_ignore_ascii_case(kind))
+                .any(|listed| listed.trim().eq_ignore_ascii_case(store_type))
         };
         match key {
-            "mappedFileSizeCommitLog" => self.mapped_file_size_commit_log = size()?,
+            "mappedFileSizeCommitLog" => self.mapped_file_size_commit_log = positive()?,
             "mappedFileSizeConsumeQueue" => {
-                self.mapped_file_size_consume_queue = round_up_to_entry_size(size()?)
+                self.mapped_file_size_consume_queue = round_up_to_entry_size(positive()?)
             }
-            "maxHashSlotNum" => self.max_hash_slot_num = size()?,
-            "maxIndexNum" => self.max_index_num = size()?,
+            "maxHashSlotNum" => self.max_hash_slot_num = positive()?,
+            "maxIndexNum" => self.max_index_num = positive()?,
             "messageIndexEnable" => self.message_index_enable = flag()?,
             "messageIndexSafe" => self.message_index_safe = flag()?,
             "checkCRCOnRecover" => self.check_crc_on_recover = flag()?,
@@ -424,8 +428,7 @@ impl Settings {
             "enabledAppendPropCRC" => self.enabled_append_prop_crc = flag()?,
             "forceVerifyPropCRC" => self.force_verify_prop_crc = flag()?,
             "commitLogRecoverMaxNum" => {
-                self.commit_log_recover_max_num =
-                    java::parse_int(value.trim()).ok_or_else(|| bad("a whole number"))?;
+                self.commit_log_recover_max_num = integer("a whole number")?
             }
             "checkCommitLogOffsetOnRecover" => {
                 self.check_commit_log_offset_on_recover = flag()?;
@@ -433,39 +436,40 @@ impl Settings {
             LOG_FOLDERS => value.clone_into(&mut self.store_path_commit_log),
             "storeType" => value.trim().clone_into(&mut self.store_type),
             EXTENSION => self.consume_queue_ext = flag()?,
-            EXTENSION_SIZE => self.mapped_file_size_consume_queue_ext = size()?,
+            EXTENSION_SIZE => self.mapped_file_size_consume_queue_ext = positive()?,
             DOUBLE_WRITE => self.double_write.enable = Some(flag()?),
-            PREFERRED_QUEUES => self.double_write.prefers_rocksdb = names(STORE_TYPES[1]),
+            PREFERRED_QUEUES => {
+                self.double_write.prefers_rocksdb = lists_store_type(ROCKSDB_STORE_TYPE)
+            }
             "combineCQMaxExtraSearchCommitLogFiles" => {
-                self.double_write.extra_files =
-                    java::parse_int(value.trim()).ok_or_else(|| bad("a whole number"))?;
+                self.double_write.extra_files = integer("a whole number")?
             }
             "combineCQLoadingCQTypes" => {
-                self.double_write.is_no_copy |= !STORE_TYPES.into_iter().all(names);
+                self.double_write.is_no_copy |= !STORE_TYPES.into_iter().all(lists_store_type);
             }
-            "combineAssignOffsetCQType" => self.double_write.is_no_copy |= !names(STORE_TYPES[0]),
+            "combineAssignOffsetCQType" => {
+                self.double_write.is_no_copy |= !lists_store_type(FILE_STORE_TYPE)
+            }
             "combineCQUseRocksdbForLmq" | "rocksdbCQSelectiveDoubleWriteEnable" => {
                 self.double_write.is_no_copy |= flag()?;
             }
             "enableDLegerCommitLog" => self.dledger_commit_log = flag()?,
-            "mappedFileSizeForEntryIndex" => self.dledger_index_file_size = size()?,
+            "mappedFileSizeForEntryIndex" => self.dledger_index_file_size = positive()?,
             "enableCompaction" => self.compaction.enable = flag()?,
-            "compactionMappedFileSize" => self.compaction.mapped_file_size = size()?,
-            "compactionCqMappedFileSize" => self.compaction.cq_mapped_file_size = size()?,
+            "compactionMappedFileSize" => self.compaction.mapped_file_size = positive()?,
+            "compactionCqMappedFileSize" => self.compaction.cq_mapped_file_size = positive()?,
             "enableControllerMode" => self.controller_mode = flag()?,
             "transientStorePoolEnable" => self.transient_store_pool = flag()?,
-            "fileReservedTime" => {
-                self.file_reserved_time =
-                    java::parse_int(value.trim()).ok_or_else(|| bad("a number of hours"))?;
-            }
+            "fileReservedTime" => self.file_reserved_time = integer("a number of hours")?,
             "deleteWhen" => value.clone_into(&mut self.delete_when),
-            "diskMaxUsedSpaceRatio" => self.disk_max_used_space_ratio = size()?,
-            "diskSpaceCleanForciblyRatio" => self.disk_space_clean_forcibly_ratio = size()?,
+            "diskMaxUsedSpaceRatio" => self.disk_max_used_space_ratio = positive()?,
+            "diskSpaceCleanForciblyRatio" => self.disk_space_clean_forcibly_ratio = positive()?,
             "cleanFileForciblyEnable" => self.clean_file_forcibly_enable = flag()?,
             "timerWheelEnable" => self.timer.wheel_enable = flag()?,
-            "timerPrecisionMs" => self.timer.precision_ms = round_timer_precision(size()?),
-            "timerRollWindowSlot" => self.timer.roll_window_slot = i64::from(size()?),
-            "mappedFileSizeTimerLog" => self.timer.mapped_file_size_timer_log = size()?,
+            "timerPrecisionMs" => self.timer.precision_ms = round_timer_precision(positive()?),
+            "timerRollWindowSlot" => self.timer.roll_window_slot = i64::from(positive()?),
+            "mappedFileSizeTimerLog" => self.timer.mapped_file_size_timer_log = positive()?,
+            // These settings are known, but other code reads them.
             _ => {
                 return Ok(PORTS.contains(&key)
                     || ROLE.contains(&key)
@@ -552,60 +556,105 @@ pub fn resolve_options(
     layout: &Layout,
 ) -> Result<ResolvedOptions, BadSetting> {
     let mut settings = Settings::default();
-    let mut assumed: BTreeMap<String, SettingSource> = SETTINGS
-        .iter()
-        .chain(&STORAGE_MODE_SETTINGS)
-        .map(|key| ((*key).to_owned(), SettingSource::Default))
+    let mut inferred_keys = infer_storage_modes(&mut settings, options, store, layout);
+    inferred_keys.extend(infer_file_sizes(&mut settings, store, layout));
+    // The source of each displayed setting that the user has not given.
+    let displayed_keys = || SETTINGS.into_iter().chain(STORAGE_MODE_SETTINGS);
+    let mut assumed: BTreeMap<String, SettingSource> = displayed_keys()
+        .map(|key| (key.to_owned(), SettingSource::Default))
         .collect();
-    let is_extension =
-        |role: &FileRole| *role == FileRole::Beside(auxiliary::AuxiliaryStore::QueueExtension);
+    for key in inferred_keys {
+        assumed.insert(key.to_owned(), SettingSource::Files);
+    }
+
+    let mut ignored = Vec::new();
+    let effective = file::resolve_effective_settings(options, &settings);
+    for (key, value) in &effective.settings {
+        let is_known = settings.set(key, value)?;
+        if is_known {
+            let is_displayed = assumed.remove(key).is_some();
+            if is_displayed && effective.defaulted.contains(&key.as_str()) {
+                assumed.insert(key.clone(), SettingSource::Default);
+            }
+        } else if !UNSIMULATED_SETTINGS.contains(&key.as_str()) || value.trim() == "true" {
+            // An unsimulated feature matters only if it is enabled.
+            ignored.push(key.clone());
+        }
+    }
+    let used = OptionsUsed {
+        settings: displayed_keys()
+            .map(|key| (key.to_owned(), settings.display_value(key)))
+            .collect(),
+        assumed,
+        at: None,
+    };
+    Ok(ResolvedOptions {
+        options: settings,
+        used,
+        ignored,
+        findings: effective.findings,
+    })
+}
+
+/// Enables the storage modes that the store has files for. Returns the keys of the displayed
+/// settings that it has set.
+fn infer_storage_modes(
+    settings: &mut Settings,
+    options: &RecoveryOptions,
+    store: &Store,
+    layout: &Layout,
+) -> Vec<&'static str> {
+    let mut keys = Vec::new();
+    let is_extension = |role: &FileRole| *role == FileRole::Beside(AuxiliaryStore::QueueExtension);
     if let Some(size) = most_common_file_size(store, layout, is_extension) {
         settings.consume_queue_ext = true;
         settings.mapped_file_size_consume_queue_ext = size;
-        assumed.insert(EXTENSION.to_owned(), SettingSource::Files);
+        keys.push(EXTENSION);
     }
     // A RocksDB database without queue files implies `storeType=defaultRocksDB`, unless double
     // write is enabled. In that case the queue files were lost.
-    let twice = options.settings.get(DOUBLE_WRITE);
-    if layout::queues_are_in_rocksdb(layout)
-        && twice.is_none_or(|on| !on.trim().eq_ignore_ascii_case("true"))
-    {
-        "defaultRocksDB".clone_into(&mut settings.store_type);
-        assumed.insert("storeType".to_owned(), SettingSource::Files);
+    let double_write = options.settings.get(DOUBLE_WRITE);
+    let writes_twice = double_write.is_some_and(|value| value.trim().eq_ignore_ascii_case("true"));
+    if layout::queues_are_in_rocksdb(layout) && !writes_twice {
+        ROCKSDB_STORE_TYPE.clone_into(&mut settings.store_type);
+        keys.push("storeType");
     }
     if let Some(compaction) = CompactionOptions::infer_from_files(store) {
         settings.compaction = compaction;
     }
     if layout::dledger_dir(store).is_some() || layout::dledger_has_entries(store, layout) {
         settings.dledger_commit_log = true;
-        assumed.insert("enableDLegerCommitLog".to_owned(), SettingSource::Files);
+        keys.push("enableDLegerCommitLog");
     }
     let mut controller_files = EPOCHS.iter().chain(&IDENTITY);
     if controller_files.any(|name| store.get(&StorePath::new(name)).is_some()) {
         settings.controller_mode = true;
-        assumed.insert("enableControllerMode".to_owned(), SettingSource::Files);
+        keys.push("enableControllerMode");
     }
+    keys
+}
+
+/// Sets the file sizes and the index geometry that the store's files have. Returns the keys of the
+/// displayed settings that it has set.
+fn infer_file_sizes(settings: &mut Settings, store: &Store, layout: &Layout) -> Vec<&'static str> {
+    let mut keys = Vec::new();
     let is_log = |role: &FileRole| matches!(role, FileRole::CommitLog { .. });
-    let is_only_file = layout.files().filter(|(_, role)| is_log(role)).count() == 1;
+    let has_one_log_file = layout.files().filter(|(_, role)| is_log(role)).count() == 1;
     // The size of a commit log file is a multiple of the page size. If the only file has another
     // size, it was copied incompletely, and the setting cannot be inferred from it.
-    let shows_setting = |size: &i32| !is_only_file || size.checked_rem(PAGE_SIZE) == Some(0);
-    if let Some(size) = most_common_file_size(store, layout, is_log).filter(shows_setting) {
-        settings.mapped_file_size_commit_log = size;
-        assumed.insert("mappedFileSizeCommitLog".to_owned(), SettingSource::Files);
-    }
-    if let Some(size) =
-        most_common_file_size(store, layout, |role| matches!(role, FileRole::Queue { .. }))
+    if let Some(size) = most_common_file_size(store, layout, is_log)
+        && (!has_one_log_file || size.checked_rem(PAGE_SIZE) == Some(0))
     {
-        settings.mapped_file_size_consume_queue = round_up_to_entry_size(size);
-        assumed.insert(
-            "mappedFileSizeConsumeQueue".to_owned(),
-            SettingSource::Files,
-        );
+        settings.mapped_file_size_commit_log = size;
+        keys.push("mappedFileSizeCommitLog");
     }
-    let timer_log =
-        |role: &FileRole| *role == FileRole::Beside(auxiliary::AuxiliaryStore::TimerLog);
-    if let Some(size) = most_common_file_size(store, layout, timer_log) {
+    let is_queue = |role: &FileRole| matches!(role, FileRole::Queue { .. });
+    if let Some(size) = most_common_file_size(store, layout, is_queue) {
+        settings.mapped_file_size_consume_queue = round_up_to_entry_size(size);
+        keys.push("mappedFileSizeConsumeQueue");
+    }
+    let is_timer_log = |role: &FileRole| *role == FileRole::Beside(AuxiliaryStore::TimerLog);
+    if let Some(size) = most_common_file_size(store, layout, is_timer_log) {
         settings.timer.mapped_file_size_timer_log = size;
     }
     let default_size = index_size(settings.max_hash_slot_num, settings.max_index_num);
@@ -614,35 +663,9 @@ pub fn resolve_options(
     {
         settings.max_hash_slot_num = slots;
         settings.max_index_num = entries;
-        assumed.insert("maxHashSlotNum".to_owned(), SettingSource::Files);
-        assumed.insert("maxIndexNum".to_owned(), SettingSource::Files);
+        keys.extend(["maxHashSlotNum", "maxIndexNum"]);
     }
-    let mut ignored = Vec::new();
-    let resolved = file::resolve_effective_settings(options, &settings);
-    for (key, value) in &resolved.settings {
-        if settings.set(key, value)? {
-            if assumed.remove(key).is_some() && resolved.defaulted.contains(&key.as_str()) {
-                assumed.insert(key.clone(), SettingSource::Default);
-            }
-        } else if !UNSIMULATED_SETTINGS.contains(&key.as_str()) || value.trim() == "true" {
-            ignored.push(key.clone());
-        }
-    }
-    let shown = SETTINGS
-        .iter()
-        .chain(&STORAGE_MODE_SETTINGS)
-        .map(|key| ((*key).to_owned(), settings.display_value(key)))
-        .collect();
-    Ok(ResolvedOptions {
-        options: settings,
-        used: OptionsUsed {
-            settings: shown,
-            assumed,
-            at: None,
-        },
-        ignored,
-        findings: resolved.findings,
-    })
+    keys
 }
 
 const PAGE_SIZE: i32 = 4096;

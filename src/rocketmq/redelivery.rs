@@ -42,44 +42,48 @@ pub(crate) const MASTER_ONLY_FINDINGS: [&str; 6] = [
 /// crash the broker reprocesses only the last few seconds of messages.
 const MAX_STAGED_MESSAGES: i64 = 200_000;
 
+/// The id of the only queue of the half topic and of the op topic.
+const TRANSACTION_QUEUE: i32 = 0;
+
 /// Adds a finding to the outcome for each kind of message that will be delivered twice. Without
 /// `config/` the progress of the broker is unknown, so nothing is claimed.
 pub(crate) fn add_duplicate_delivery_findings(
     original: &Store,
-    started: &mut RecoveryResult,
+    recovery: &mut RecoveryResult,
     release: &Release,
 ) -> Result<(), ReadError> {
-    let running = RunningBroker::new(started, release).filter(|running| running.serves);
-    if !layout::has_config(original) {
-        return Ok(());
-    }
-    let Some(running) = running else {
+    let Some(running) = RunningBroker::new(recovery, release) else {
         return Ok(());
     };
+    if !running.serves || !layout::has_config(original) {
+        return Ok(());
+    }
     let mut reader = QueueReader {
         running,
         window: LastUsedFileReadBuffer::default(),
     };
-    let outcome = &started.outcome;
+    let outcome = &recovery.outcome;
     let mut findings = Vec::new();
     // If `delayOffset.json` is unreadable, all delayed messages are delivered again, which another
     // finding already reports.
-    if outcome
+    let are_delay_offsets_lost = outcome
         .hazards()
-        .all(|hazard| hazard.id != ids::HAZARD_DELIVERED_AGAIN)
-    {
+        .any(|hazard| hazard.id == ids::HAZARD_DELIVERED_AGAIN);
+    if !are_delay_offsets_lost {
         let last_write = outcome.map.clock.last().map_or(0, |(_, time)| *time);
-        let staged = reader.due_delayed_messages(
-            &config::read_delay_queue_offsets(original, release.known)?,
-            last_write,
-        )?;
+        let delay_offsets = config::read_delay_queue_offsets(original, release.known)?;
+        let staged = reader.due_delayed_messages(&delay_offsets, last_write)?;
         findings.extend(reader.find_duplicates(DELAYED_TWICE, staged)?);
     }
-    if running.offset_range(topics::HALF, 0).max_offset > 0 {
+    if running
+        .offset_range(topics::HALF, TRANSACTION_QUEUE)
+        .max_offset
+        > 0
+    {
         let staged = reader.undecided_half_messages(original, release)?;
         findings.extend(reader.find_duplicates(COMMITTED_TWICE, staged)?);
     }
-    started.outcome.findings.extend(findings);
+    recovery.outcome.findings.extend(findings);
     Ok(())
 }
 
@@ -146,7 +150,7 @@ impl QueueReader<'_> {
     /// not show as delivered.
     fn due_delayed_messages(
         &mut self,
-        delivered: &BTreeMap<i32, i64>,
+        delay_offsets: &BTreeMap<i32, i64>,
         last_write: i64,
     ) -> Result<Vec<DelayedOrHalfMessage>, ReadError> {
         let running = self.running;
@@ -155,22 +159,19 @@ impl QueueReader<'_> {
             .queues()
             .filter(|queue| queue.topic == topics::SCHEDULE)
         {
-            for offset in self.offsets_to_read(
-                topics::SCHEDULE,
-                queue.id,
-                delivered.get(&queue.id).copied(),
-            ) {
-                // In this topic an entry holds the due time in place of the tag's hash.
-                let due = running
-                    .unit(topics::SCHEDULE, queue.id, offset)?
-                    .map(|unit| unit.tags_code);
-                let Some(due) = due.filter(|due| *due <= last_write) else {
+            let stored_offset = delay_offsets.get(&queue.id).copied();
+            for offset in self.offsets_to_read(topics::SCHEDULE, queue.id, stored_offset) {
+                let Some(entry) = running.unit(topics::SCHEDULE, queue.id, offset)? else {
                     break;
                 };
-                let record = self.read(topics::SCHEDULE, queue.id, offset)?;
-                staged.extend(
-                    record.and_then(|record| DelayedOrHalfMessage::from_record(&record, due)),
-                );
+                // In this topic an entry holds the due time in place of the tag's hash.
+                let due_time = entry.tags_code;
+                if due_time > last_write {
+                    break;
+                }
+                if let Some(record) = self.read(topics::SCHEDULE, queue.id, offset)? {
+                    staged.extend(DelayedOrHalfMessage::from_record(&record, due_time));
+                }
             }
         }
         Ok(staged)
@@ -182,34 +183,35 @@ impl QueueReader<'_> {
         original: &Store,
         release: &Release,
     ) -> Result<Vec<DelayedOrHalfMessage>, ReadError> {
-        let loaded = config::load(original, release.known)?;
-        let file = loaded
+        let committed_offsets = config::load(original, release.known)?
             .iter()
-            .find(|file| file.name == layout::CONSUMER_OFFSETS);
-        let committed = file
+            .find(|file| file.name == layout::CONSUMER_OFFSETS)
             .map(|file| tables::parse_committed_offsets(&file.said))
             .unwrap_or_default();
-        let stored = |topic: &str| {
-            committed
-                .get(&(topics::TRANSACTION_GROUP.to_owned(), topic.to_owned()))?
-                .get(&0)
-                .copied()
+        let unchecked_offsets = |topic: &str| {
+            let key = (topics::TRANSACTION_GROUP.to_owned(), topic.to_owned());
+            let committed = committed_offsets
+                .get(&key)
+                .and_then(|queues| queues.get(&TRANSACTION_QUEUE));
+            self.offsets_to_read(topic, TRANSACTION_QUEUE, committed.copied())
         };
+        let op_offsets = unchecked_offsets(topics::OP);
+        let half_offsets = unchecked_offsets(topics::HALF);
+
         let mut decided = BTreeSet::new();
-        for offset in self.offsets_to_read(topics::OP, 0, stored(topics::OP)) {
-            if let Some(op) = self.read(topics::OP, 0, offset)? {
-                decided.extend(topics::parse_resolved_half_offsets(op.body()));
+        for offset in op_offsets {
+            if let Some(record) = self.read(topics::OP, TRANSACTION_QUEUE, offset)? {
+                decided.extend(topics::parse_resolved_half_offsets(record.body()));
             }
         }
-        let mut staged = Vec::new();
-        for offset in self
-            .offsets_to_read(topics::HALF, 0, stored(topics::HALF))
-            .filter(|offset| !decided.contains(offset))
-        {
-            let record = self.read(topics::HALF, 0, offset)?;
-            staged.extend(record.and_then(|record| DelayedOrHalfMessage::from_record(&record, 0)));
+        let mut undecided = Vec::new();
+        for offset in half_offsets.filter(|offset| !decided.contains(offset)) {
+            if let Some(record) = self.read(topics::HALF, TRANSACTION_QUEUE, offset)? {
+                // A half message has no due time.
+                undecided.extend(DelayedOrHalfMessage::from_record(&record, 0));
+            }
         }
-        Ok(staged)
+        Ok(undecided)
     }
 
     /// Returns a finding that counts the delayed or half messages in `staged` that will be
@@ -217,38 +219,38 @@ impl QueueReader<'_> {
     /// `staged` contains it more than once.
     fn find_duplicates(
         &mut self,
-        id: &str,
+        finding_id: &str,
         staged: Vec<DelayedOrHalfMessage>,
     ) -> Result<Option<Finding>, ReadError> {
         let mut by_queue: BTreeMap<&(String, i32), Vec<&DelayedOrHalfMessage>> = BTreeMap::new();
         for message in &staged {
             by_queue.entry(&message.queue).or_default().push(message);
         }
-        let mut twice: Vec<&DelayedOrHalfMessage> = Vec::new();
+        let mut duplicates: Vec<&DelayedOrHalfMessage> = Vec::new();
         for ((topic, queue_id), messages) in by_queue {
-            let since = messages
-                .iter()
-                .map(|message| message.not_before)
-                .min()
-                .unwrap_or(0);
-            let wanted: BTreeSet<&[u8]> = messages
-                .iter()
-                .map(|message| message.key.as_slice())
-                .collect();
-            let mut stored = self.find_keys_stored_since(topic, *queue_id, since, &wanted)?;
-            twice.extend(
-                messages
-                    .into_iter()
-                    .filter(|message| !stored.insert(message.key.clone())),
-            );
+            let earliest_time = messages.iter().map(|message| message.not_before).min();
+            let keys: BTreeSet<&[u8]> = messages.iter().map(|message| &*message.key).collect();
+            let mut delivered_keys =
+                self.find_keys_stored_since(topic, *queue_id, earliest_time.unwrap_or(0), &keys)?;
+            for message in messages {
+                if !delivered_keys.insert(message.key.clone()) {
+                    duplicates.push(message);
+                }
+            }
         }
-        let Some(first) = twice.first() else {
+        let Some(first) = duplicates.first() else {
             return Ok(None);
         };
-        let facts = facts! { messages = twice.len(), topic = Fact::topic(first.queue.0.as_str()) };
-        let mut finding = Finding::new(id, Severity::Warning, Some(first.place.clone()), facts);
+        let (topic, _) = &first.queue;
+        let facts = facts! { messages = duplicates.len(), topic = Fact::topic(topic.as_str()) };
+        let mut finding = Finding::new(
+            finding_id,
+            Severity::Warning,
+            Some(first.place.clone()),
+            facts,
+        );
         finding.hazard = Some(Hazard {
-            messages: u64::try_from(twice.len()).ok(),
+            messages: u64::try_from(duplicates.len()).ok(),
             ..Hazard::default()
         });
         Ok(Some(finding))
@@ -259,21 +261,22 @@ impl QueueReader<'_> {
     fn find_keys_stored_since(
         &mut self,
         topic: &str,
-        id: i32,
+        queue_id: i32,
         since: i64,
         wanted: &BTreeSet<&[u8]>,
     ) -> Result<BTreeSet<Vec<u8>>, ReadError> {
         let running = self.running;
-        let ends = running.offset_range(topic, id);
-        let is_later = |offset| {
+        let range = running.offset_range(topic, queue_id);
+        let is_recent = |offset| {
             Ok(running
-                .store_time(topic, id, offset)?
+                .store_time(topic, queue_id, offset)?
                 .is_none_or(|time| time >= since))
         };
-        let first = running.first_offset_where((ends.min_offset, ends.max_offset), is_later)?;
+        let first_recent =
+            running.first_offset_where((range.min_offset, range.max_offset), is_recent)?;
         let mut keys = BTreeSet::new();
-        for offset in self.offsets_to_read(topic, id, Some(first)) {
-            let record = self.read(topic, id, offset)?;
+        for offset in self.offsets_to_read(topic, queue_id, Some(first_recent)) {
+            let record = self.read(topic, queue_id, offset)?;
             let key = record.and_then(|record| property_value(record.properties, "UNIQ_KEY"));
             keys.extend(key.filter(|key| wanted.contains(key)).map(<[u8]>::to_vec));
             if keys.len() == wanted.len() {

@@ -9,8 +9,26 @@ use crate::rocketmq::format::consume_queue::UNIT_U64;
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::startup::StartupContext;
 use crate::rocketmq::startup::common::mapped_file_queue::MappedFile;
+use crate::store::StorePath;
 use crate::store::overlay::FileNo;
 use std::collections::BTreeMap;
+
+/// Where the data of a loaded file ends after recovery.
+#[derive(Clone, Copy)]
+struct WritePosition {
+    position: u64,
+    /// True if the input may have data after this position, which recovery has discarded.
+    discards_data: bool,
+}
+
+impl WritePosition {
+    fn of(file: &MappedFile, discards_data: bool) -> Self {
+        Self {
+            position: pos_of(i64::from(file.wrote)),
+            discards_data,
+        }
+    }
+}
 
 impl StartupContext<'_> {
     /// Returns true if the input queue file has non-zero bytes at the recovered write position.
@@ -33,90 +51,132 @@ impl StartupContext<'_> {
         end: &StartupEnd,
         dirty: &[(i64, i64)],
     ) -> Vec<FileFate> {
-        let refused = match (&end.kind, end.facts.get("path")) {
-            (EndKind::Refused, Some(path)) => path.as_text(),
-            _ => None,
-        };
-        // Trailing zeros were never written, so a file counts as truncated only if it has data
-        // after its new end.
-        let is_cut = |file: &MappedFile| {
-            let (from, end) = (file.from, file.from.saturating_add(i64::from(file.wrote)));
-            let size = long_of(self.disk.size(file.file));
-            dirty
-                .iter()
-                .any(|(low, high)| *high > end && *low < from.saturating_add(size))
-        };
-        let mut written: BTreeMap<FileNo, (i32, bool)> = BTreeMap::new();
-        for file in &self.log.files {
-            written.insert(file.file, (file.wrote, is_cut(file)));
-        }
-        for queue in self.queues.iter() {
-            for file in &queue.files.files {
-                let is_cut = queue.cut > 0 || self.has_data_after_write_position(file);
-                written.insert(file.file, (file.wrote, is_cut));
-            }
-            for file in queue.extension.iter().flat_map(|of| &of.files.files) {
-                written.insert(
-                    file.file,
-                    (file.wrote, self.has_data_after_write_position(file)),
-                );
-            }
-        }
-        for file in self.dledger.iter().flat_map(|own| &own.index.files.files) {
-            written.insert(file.file, (file.wrote, false));
-        }
-        let indexed: Vec<FileNo> = self.index.files.iter().map(|file| file.file).collect();
+        let write_positions = self.write_positions(dirty);
         self.disk
             .numbers()
-            .map(|no| {
-                let path = self.disk.path(no);
+            .map(|file| {
+                let path = self.disk.path(file);
                 let role = layout.role(&path);
-                let before = self.disk.size_before(no);
-                let present = self.disk.is_present(no);
-                let after = present.then(|| self.disk.size(no));
-                let written = written.get(&no);
-                let wrote = written.map(|(wrote, _)| pos_of(i64::from(*wrote)));
-                let is_cut = written.is_some_and(|(_, is_cut)| *is_cut);
-                let is_dledgers = self.dledger.is_some() && role == FileRole::Beside(AuxiliaryStore::DLedger);
-                let is_read = match role {
-                    FileRole::CommitLog { .. } | FileRole::Queue { .. } => wrote.is_some() || !present,
-                    FileRole::Beside(AuxiliaryStore::QueueExtension) => wrote.is_some(),
-                    FileRole::Index => indexed.contains(&no) || !present,
-                    FileRole::Checkpoint | FileRole::Abort | FileRole::Lock => true,
-                    FileRole::Config => path == layout::delay_offset_file(),
-                    FileRole::Beside(_) | FileRole::Other => is_dledgers,
-                };
-                let fate = if refused == Some(path.as_str()) {
-                    Fate::Refused
-                } else if !present {
-                    Fate::Deleted
-                } else if before.is_none() {
-                    Fate::Created
-                } else if end.kind == EndKind::Refused && !end.after_load {
-                    Fate::Kept
-                } else if matches!(role, FileRole::Beside(kind) if kind != AuxiliaryStore::QueueExtension && !is_dledgers)
-                    || (end.kind == EndKind::Unreadable && end.rule.is_some())
-                {
-                    Fate::NotFollowed
-                } else if !is_read {
-                    Fate::Ignored
-                } else if is_cut && wrote.zip(after).is_some_and(|(wrote, after)| wrote < after) {
-                    Fate::Cut
-                } else if self.disk.is_written(no) {
-                    Fate::Changed
-                } else {
-                    Fate::Kept
-                };
+                let write_position = write_positions.get(&file).copied();
                 FileFate {
                     role: role.id().to_owned(),
-                    before,
-                    after,
-                    written: wrote,
-                    fate,
+                    before: self.disk.size_before(file),
+                    after: self.disk.is_present(file).then(|| self.disk.size(file)),
+                    written: write_position.map(|write| write.position),
+                    fate: self.fate_of_file(file, &path, &role, write_position, end),
                     goes: None,
                     path,
                 }
             })
             .collect()
+    }
+
+    /// Returns the write position of each log and queue file that the broker has loaded.
+    fn write_positions(&self, dirty: &[(i64, i64)]) -> BTreeMap<FileNo, WritePosition> {
+        let mut positions = BTreeMap::new();
+        let mut insert = |file: &MappedFile, discards_data| {
+            positions.insert(file.file, WritePosition::of(file, discards_data));
+        };
+        for file in &self.log.files {
+            insert(file, self.has_dirty_tail(file, dirty));
+        }
+        for queue in self.queues.iter() {
+            for file in &queue.files.files {
+                insert(
+                    file,
+                    queue.cut > 0 || self.has_data_after_write_position(file),
+                );
+            }
+            for file in queue
+                .extension
+                .iter()
+                .flat_map(|extension| &extension.files.files)
+            {
+                insert(file, self.has_data_after_write_position(file));
+            }
+        }
+        for file in self
+            .dledger
+            .iter()
+            .flat_map(|dledger| &dledger.index.files.files)
+        {
+            insert(file, false);
+        }
+        positions
+    }
+
+    /// Returns true if a log file has data after its new end. Trailing zeros were never written, so
+    /// only such a file counts as truncated.
+    fn has_dirty_tail(&self, file: &MappedFile, dirty: &[(i64, i64)]) -> bool {
+        let data_end = file.from.saturating_add(i64::from(file.wrote));
+        let file_end = file.from.saturating_add(long_of(self.disk.size(file.file)));
+        dirty
+            .iter()
+            .any(|(low, high)| *high > data_end && *low < file_end)
+    }
+
+    /// Decides what recovery does to one file. The first condition that applies wins.
+    fn fate_of_file(
+        &self,
+        file: FileNo,
+        path: &StorePath,
+        role: &FileRole,
+        write_position: Option<WritePosition>,
+        end: &StartupEnd,
+    ) -> Fate {
+        let is_refused = end.kind == EndKind::Refused;
+        let blamed_path = end.facts.get("path").and_then(|fact| fact.as_text());
+        let is_unsimulated_startup = end.kind == EndKind::Unreadable && end.rule.is_some();
+        let is_truncated =
+            |write: WritePosition| write.discards_data && write.position < self.disk.size(file);
+        if is_refused && blamed_path == Some(path.as_str()) {
+            Fate::Refused
+        } else if !self.disk.is_present(file) {
+            Fate::Deleted
+        } else if self.disk.size_before(file).is_none() {
+            Fate::Created
+        } else if is_refused && !end.after_load {
+            Fate::Kept
+        } else if self.is_in_unsimulated_store(role) || is_unsimulated_startup {
+            Fate::NotFollowed
+        } else if !self.is_read_at_startup(file, path, role, write_position.is_some()) {
+            Fate::Ignored
+        } else if write_position.is_some_and(is_truncated) {
+            Fate::Cut
+        } else if self.disk.is_written(file) {
+            Fate::Changed
+        } else {
+            Fate::Kept
+        }
+    }
+
+    /// Returns true for the files of an auxiliary store whose recovery is not simulated.
+    fn is_in_unsimulated_store(&self, role: &FileRole) -> bool {
+        match role {
+            FileRole::Beside(AuxiliaryStore::QueueExtension) => false,
+            FileRole::Beside(AuxiliaryStore::DLedger) => self.dledger.is_none(),
+            FileRole::Beside(_) => true,
+            _ => false,
+        }
+    }
+
+    /// Returns true if the simulated startup reads a file that still exists afterwards.
+    fn is_read_at_startup(
+        &self,
+        file: FileNo,
+        path: &StorePath,
+        role: &FileRole,
+        is_loaded: bool,
+    ) -> bool {
+        match role {
+            FileRole::CommitLog { .. }
+            | FileRole::Queue { .. }
+            | FileRole::Beside(AuxiliaryStore::QueueExtension) => is_loaded,
+            FileRole::Index => self.index.files.iter().any(|index| index.file == file),
+            FileRole::Checkpoint | FileRole::Abort | FileRole::Lock => true,
+            FileRole::Config => *path == layout::delay_offset_file(),
+            FileRole::Beside(AuxiliaryStore::DLedger) => self.dledger.is_some(),
+            FileRole::Beside(_) | FileRole::Other => false,
+        }
     }
 }

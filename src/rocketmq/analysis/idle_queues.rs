@@ -18,31 +18,33 @@ pub(crate) fn find_idle_queues(
     store: &Store,
     is_wanted: impl Fn(&QueueKey) -> bool,
 ) -> Result<BTreeMap<QueueKey, i64>, ReadError> {
-    let mut idle = BTreeMap::new();
-    let log = records::commit_log_files(store);
-    let Some((log_start, _)) = log.first().filter(|(start, _)| *start > 0) else {
-        return Ok(idle);
-    };
+    let mut end_offsets = BTreeMap::new();
+    let log_start = records::log_start(store);
+    if log_start <= 0 {
+        return Ok(end_offsets);
+    }
+    // The files are visited from the newest, so the first one with entries has its queue's end.
     let mut examined = BTreeSet::new();
-    for (path, queue, start) in losses::queue_files(store).into_iter().rev() {
-        let is_open = is_wanted(&queue) && !examined.contains(&queue);
-        if !is_open {
+    for (path, queue, file_start) in losses::queue_files(store).into_iter().rev() {
+        if !is_wanted(&queue) || examined.contains(&queue) {
             continue;
         }
         let Some(file) = store.get(&path) else {
             continue;
         };
-        let last = last_entry(&**file).map_err(|error| error.in_file(path.as_str()))?;
-        let Some((entries, last)) = last else {
+        let Some((entry_count, entry)) =
+            last_entry(&**file).map_err(|error| error.in_file(path.as_str()))?
+        else {
             continue;
         };
-        if last.offset < *log_start {
-            let first = start.checked_div(UNIT.into()).unwrap_or(0);
-            idle.insert(queue.clone(), first.saturating_add(long_of(entries)));
+        if entry.offset < log_start {
+            let first_queue_offset = file_start.checked_div(UNIT.into()).unwrap_or(0);
+            let end_offset = first_queue_offset.saturating_add(long_of(entry_count));
+            end_offsets.insert(queue.clone(), end_offset);
         }
         examined.insert(queue);
     }
-    Ok(idle)
+    Ok(end_offsets)
 }
 
 /// Returns the number of entries in a queue file and the last of them. A binary search avoids

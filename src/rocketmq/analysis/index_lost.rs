@@ -16,6 +16,8 @@ use std::rc::Rc;
 /// memory use, because one file can have twenty million entries.
 const BATCH_SIZE: usize = 1 << 20;
 
+const SECOND_MS: i64 = 1000;
+
 /// The number of lost index entries, and the time range of their messages.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct LostIndexEntries {
@@ -28,34 +30,37 @@ pub(crate) struct LostIndexEntries {
 pub(crate) fn count_lost_entries(
     broker: &StartupContext<'_>,
 ) -> Result<LostIndexEntries, ReadError> {
-    let destroyed = broker.index.deleted_files();
+    let destroyed_files = broker.index.deleted_files();
     let mut lost = LostIndexEntries::default();
-    if destroyed.is_empty() {
+    if destroyed_files.is_empty() {
         return Ok(lost);
     }
-    let files = broker.index.files.iter().enumerate();
-    let present: Vec<RemainingIndexFile> = files
-        .map(|(at, index)| RemainingIndexFile::new(broker, at, index))
+    let remaining_files: Vec<RemainingIndexFile> = broker
+        .index
+        .files
+        .iter()
+        .enumerate()
+        .map(|(number, file)| RemainingIndexFile::new(broker, number, file))
         .collect::<Result<_, _>>()?;
     let mut batch = DeletedIndexEntryBatch::default();
-    for file in destroyed {
-        let bytes = broker.disk.reader(file.file);
-        let entries = written_entry_count(bytes, broker.index.slots(), file.entries)?;
-        for_each_index_entry(bytes, broker.index.slots(), entries, &mut |entry| {
+    for file in destroyed_files {
+        let reader = broker.disk.reader(file.file);
+        let entry_count = written_entry_count(reader, broker.index.slots(), file.entries)?;
+        for_each_index_entry(reader, broker.index.slots(), entry_count, &mut |entry| {
             if broker.log.is_written_at(entry.phy_offset) {
                 let seconds = i64::from(entry.time_diff);
-                let time = file
+                let store_time = file
                     .begin_timestamp
-                    .saturating_add(seconds.saturating_mul(1000));
-                batch.add((entry.key_hash, entry.phy_offset), time);
+                    .saturating_add(seconds.saturating_mul(SECOND_MS));
+                batch.add((entry.key_hash, entry.phy_offset), store_time);
             }
             if batch.entries.len() >= BATCH_SIZE {
-                batch.count_missing(&present, &mut lost)?;
+                batch.count_missing(&remaining_files, &mut lost)?;
             }
             Ok(())
         })?;
     }
-    batch.count_missing(&present, &mut lost)?;
+    batch.count_missing(&remaining_files, &mut lost)?;
     Ok(lost)
 }
 
@@ -129,30 +134,35 @@ impl DeletedIndexEntryBatch {
     /// Adds the entries that no remaining file has to `lost`, and empties the batch.
     fn count_missing(
         &mut self,
-        present: &[RemainingIndexFile],
+        remaining_files: &[RemainingIndexFile],
         lost: &mut LostIndexEntries,
     ) -> Result<(), ReadError> {
         let offsets = || self.entries.keys().map(|(_, offset)| *offset);
-        let (Some(min), Some(max)) = (offsets().min(), offsets().max()) else {
+        let (Some(min_offset), Some(max_offset)) = (offsets().min(), offsets().max()) else {
             return Ok(());
         };
-        for file in present {
-            if *file.offsets.start() <= max && min <= *file.offsets.end() {
+        for file in remaining_files {
+            let overlaps_batch =
+                *file.offsets.start() <= max_offset && min_offset <= *file.offsets.end();
+            if overlaps_batch {
                 file.for_each_original_entry(&mut |hash, offset| {
                     self.entries.remove(&(hash, offset));
                 })?;
             }
             if let Some(rebuilt) = &file.rebuilt {
-                rebuilt.for_each_added_entry(&(min..=max), &mut |hash, offset, _| {
-                    self.entries.remove(&(hash, offset));
-                    Ok(())
-                })?;
+                rebuilt.for_each_added_entry(
+                    &(min_offset..=max_offset),
+                    &mut |hash, offset, _| {
+                        self.entries.remove(&(hash, offset));
+                        Ok(())
+                    },
+                )?;
             }
         }
-        for (count, time) in self.entries.drain().map(|(_, found)| found) {
+        for (_, (count, store_time)) in self.entries.drain() {
             lost.entries = lost.entries.saturating_add(count);
-            let (first, last) = lost.stored.unwrap_or((time, time));
-            lost.stored = Some((first.min(time), last.max(time)));
+            let (first, last) = lost.stored.unwrap_or((store_time, store_time));
+            lost.stored = Some((first.min(store_time), last.max(store_time)));
         }
         Ok(())
     }

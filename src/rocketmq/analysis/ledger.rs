@@ -2,8 +2,8 @@
 //! recovery scan. The truncated part is read again here, because a truncated message may still be
 //! intact.
 
-use crate::decode::Cursor;
 use crate::decode::num::{distance, long_of, pos_of};
+use crate::decode::{Cursor, java};
 use crate::recovery::Location;
 use crate::recovery::result::outcome::{Amount, Ledger};
 use crate::rocketmq::format::message;
@@ -11,7 +11,9 @@ use crate::rocketmq::format::{dledger, layout};
 use crate::rocketmq::startup::StartupContext;
 use crate::rocketmq::startup::record::check_message::RecordCheckResult;
 use crate::rocketmq::startup::record::log_scanner::read_and_check;
-use crate::rocketmq::startup::record::summary::{RecordSummaries, integrity_options};
+use crate::rocketmq::startup::record::summary::{
+    RecordSummaries, RecordSummary, integrity_options,
+};
 use crate::rocketmq::startup::recover::ScannedFile;
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
@@ -51,14 +53,15 @@ pub(crate) fn classify_log(
             continue;
         };
         log.ledger.total.bytes = log.ledger.total.bytes.saturating_add(file.size());
-        let start = crate::decode::java::parse_long(&entry.name).unwrap_or(0);
+        let file_start = java::parse_long(&entry.name).unwrap_or(0);
         let scanned = broker.scan.files.iter().find(|file| file.path == path);
-        let is_after_end = log_end.is_some_and(|end| start >= end);
+        let is_after_end = log_end.is_some_and(|end| file_start >= end);
+        // Recovery deletes the files after the end of the log without scanning them.
         let tail = match scanned {
             Some(scanned) if !load_failed => {
-                log.add_scanned_file(&**file, scanned, start, log_end)?
+                log.add_scanned_file(&**file, scanned, file_start, log_end)?
             }
-            None if is_after_end && !load_failed => classify_tail(&**file, &path, start, 0)?,
+            None if is_after_end && !load_failed => classify_tail(&**file, &path, file_start, 0)?,
             _ => {
                 log.ledger.unread.bytes = log.ledger.unread.bytes.saturating_add(file.size());
                 continue;
@@ -77,41 +80,43 @@ impl ClassifiedLog {
         &mut self,
         file: &dyn ReadAt,
         scanned: &ScannedFile,
-        start: i64,
+        file_start: i64,
         log_end: Option<i64>,
     ) -> Result<TruncatedTailTotals, ReadError> {
-        let kept = scanned.kept_bytes(log_end);
-        if kept < scanned.good {
+        let kept_bytes = scanned.kept_bytes(log_end);
+        if kept_bytes < scanned.good {
             // In controller mode the broker truncated the log again on becoming master. The scan
             // counted the removed messages too, so recount.
-            self.keep(kept, count_intact_before(file, start, kept)?);
-            return classify_tail(file, &scanned.path, start, kept);
+            self.keep(
+                kept_bytes,
+                count_intact_before(file, file_start, kept_bytes)?,
+            );
+            return classify_tail(file, &scanned.path, file_start, kept_bytes);
         }
-        self.keep(kept, scanned.messages);
+        self.keep(kept_bytes, scanned.messages);
         if !scanned.blank {
-            return classify_tail(file, &scanned.path, start, kept);
+            return classify_tail(file, &scanned.path, file_start, kept_bytes);
         }
         // The bytes after a blank record are padding, except for intact messages that store their
         // real offset. Recovery skips those messages but leaves them in the file.
-        let after_blank = scan_position_after_blank(file, start, kept)?;
-        let skipped = classify_tail(file, &scanned.path, start, after_blank)?;
+        let after_blank = scan_position_after_blank(file, file_start, kept_bytes)?;
+        let skipped = classify_tail(file, &scanned.path, file_start, after_blank)?;
         self.keep(skipped.readable, skipped.messages);
         if let Some((from, to)) = skipped.data_range
             && skipped.messages > 0
         {
-            let place = Location::before(&scanned.path, kept, pos_of(to.saturating_sub(from)));
+            let location =
+                Location::before(&scanned.path, kept_bytes, pos_of(to.saturating_sub(from)));
             self.skipped.push(SkippedMessages {
                 messages: skipped.messages,
                 from,
                 to,
-                place,
+                place: location,
             });
         }
+        let bytes_from_blank = file.size().saturating_sub(kept_bytes);
         Ok(TruncatedTailTotals {
-            blank: file
-                .size()
-                .saturating_sub(kept)
-                .saturating_sub(skipped.readable),
+            blank: bytes_from_blank.saturating_sub(skipped.readable),
             ..TruncatedTailTotals::default()
         })
     }
@@ -189,6 +194,19 @@ impl TruncatedTailTotals {
         ledger.update_total_message_count();
     }
 
+    fn add_message(&mut self, len: u64) {
+        self.readable = self.readable.saturating_add(len);
+        self.messages = self.messages.saturating_add(1);
+    }
+
+    /// Counts an unreadable range that begins with a record of the given class.
+    fn count_unreadable_range(&mut self, class: &RecordClass) {
+        match class {
+            RecordClass::Broken => self.broken = self.broken.saturating_add(1),
+            _ => self.unknown = self.unknown.saturating_add(1),
+        }
+    }
+
     fn add(&mut self, more: &TruncatedTailTotals) {
         for (sum, more) in [
             (&mut self.readable, more.readable),
@@ -204,87 +222,73 @@ impl TruncatedTailTotals {
     }
 }
 
-/// Classifies the bytes of a file from the position `from`. A message is intact if it passes the
-/// check and stores its real offset.
+/// Classifies the bytes of a log file from the position `from`. `file_start` is the file's log
+/// offset. A message is intact if it passes the check and stores its real offset.
 fn classify_tail(
     file: &dyn ReadAt,
     path: &StorePath,
-    start: i64,
+    file_start: i64,
     from: u64,
 ) -> Result<TruncatedTailTotals, ReadError> {
-    let mut sums = TruncatedTailTotals::default();
     let size = file.size();
+    let log_offset = |position| file_start.wrapping_add(long_of(position));
     let written_end = end_of_data(file, from)?;
-    sums.unwritten = size.saturating_sub(written_end);
+    let mut totals = TruncatedTailTotals::default();
     let mut window = ReadWindow::scan(file);
-    let mut at = from;
-    let mut in_unreadable = false;
-    let mut data_end = from;
     let mut summaries = RecordSummaries::of(file, from..written_end);
-    let check = integrity_options();
-    while at < written_end {
-        let here = start.wrapping_add(long_of(at));
-        let fields = summaries
-            .at(at)
-            .map(|summary| summary.accepted_under(&check));
-        let found = match fields
-            .flatten()
-            .filter(|fields| fields.commit_log_offset == here)
+    let mut position = from;
+    let mut in_unreadable_range = false;
+    while position < written_end {
+        let offset = log_offset(position);
+        let class = match summaries
+            .at(position)
+            .and_then(|summary| intact_len(summary, offset))
         {
-            Some(fields) => RecordClass::Intact {
-                len: pos_of(fields.msg_size.into()),
-            },
-            None => classify_with_dledger_header(&mut window, at, size, here)
+            Some(len) => RecordClass::Intact { len },
+            None => classify_with_dledger_header(&mut window, position, size, offset)
                 .map_err(|error| error.in_file(path.as_str()))?,
         };
-        match found {
+        match class {
             RecordClass::Intact { len } => {
-                sums.readable = sums.readable.saturating_add(len);
-                sums.messages = sums.messages.saturating_add(1);
-                at = at.saturating_add(len);
-                in_unreadable = false;
-                data_end = at;
+                totals.add_message(len);
+                position = position.saturating_add(len);
+                in_unreadable_range = false;
             }
-            RecordClass::Blank if !in_unreadable => {
-                sums.blank = sums.blank.saturating_add(distance(at, size));
-                sums.unwritten = 0;
+            RecordClass::Blank if !in_unreadable_range => {
+                totals.blank = distance(position, size);
                 break;
             }
-            other => {
-                if !in_unreadable {
-                    match other {
-                        RecordClass::Broken => sums.broken = sums.broken.saturating_add(1),
-                        _ => sums.unknown = sums.unknown.saturating_add(1),
-                    }
+            _ => {
+                if !in_unreadable_range {
+                    totals.count_unreadable_range(&class);
                 }
-                in_unreadable = true;
-                let next = message::find_next_record(
-                    &mut window,
-                    at.saturating_add(1),
-                    written_end,
-                    start,
-                )?;
-                sums.unreadable = sums.unreadable.saturating_add(distance(at, next));
-                at = next;
-                data_end = at;
+                in_unreadable_range = true;
+                let search_from = position.saturating_add(1);
+                let next =
+                    message::find_next_record(&mut window, search_from, written_end, file_start)?;
+                totals.unreadable = totals.unreadable.saturating_add(distance(position, next));
+                position = next;
             }
         }
     }
-    if at > written_end {
-        // The last message extends past the last non-zero byte. This happens if it has no
-        // properties, because it then ends in zeros.
-        sums.unwritten = size.saturating_sub(at);
+    if totals.blank == 0 {
+        // The last message may end after the last non-zero byte, if it has no properties.
+        totals.unwritten = size.saturating_sub(position.max(written_end));
     }
     debug_assert_eq!(
-        sums.readable.saturating_add(sums.unreadable),
-        distance(from, data_end),
+        totals.readable.saturating_add(totals.unreadable),
+        distance(from, position),
         "every byte of data is either readable or unreadable"
     );
-    sums.data_range = (data_end > from).then(|| {
-        let offset = |at| start.wrapping_add(long_of(at));
-        (offset(from), offset(data_end))
-    });
-    Ok(sums)
+    totals.data_range = (position > from).then(|| (log_offset(from), log_offset(position)));
+    Ok(totals)
+}
+
+/// Returns the length of a summarised record if it passes the check and stores `log_offset` as its
+/// own.
+fn intact_len(summary: RecordSummary<'_>, log_offset: i64) -> Option<u64> {
+    let request = summary.accepted_under(&integrity_options())?;
+    (request.commit_log_offset == log_offset).then(|| pos_of(request.msg_size.into()))
 }
 
 enum RecordClass {
@@ -321,17 +325,20 @@ fn classify_with_dledger_header(
     })
 }
 
-/// Classifies the record at the position `at`. It is intact only if it stores `log_offset` as its
-/// own.
+/// Classifies the record at `position`. It is intact only if it stores `log_offset` as its own.
 fn classify_record(
     window: &mut ReadWindow<'_>,
-    at: u64,
-    size: u64,
+    position: u64,
+    file_size: u64,
     log_offset: i64,
 ) -> Result<RecordClass, ReadError> {
-    let (checked, bytes) =
-        read_and_check(window, at, size.saturating_sub(at), &integrity_options())?;
-    Ok(match checked {
+    let (result, bytes) = read_and_check(
+        window,
+        position,
+        file_size.saturating_sub(position),
+        &integrity_options(),
+    )?;
+    Ok(match result {
         RecordCheckResult::Message(request) if request.commit_log_offset == log_offset => {
             RecordClass::Intact {
                 len: pos_of(i64::from(request.msg_size)),

@@ -37,37 +37,34 @@ pub(crate) fn epoch_and_identity_findings(
 /// Reports an epoch file that is invalid, has no epochs, is ahead of the log, or is replaced by
 /// its backup.
 fn epoch_finding(broker: &StartupContext<'_>) -> Result<Option<Finding>, ReadError> {
-    let [path, _] = EPOCHS.map(StorePath::new);
-    let (epochs, from) = match read_epochs(broker.store)? {
+    let [path, _backup] = EPOCHS.map(StorePath::new);
+    let (epochs, loaded_path) = match read_epochs(broker.store)? {
         EpochLoadResult::Taken { epochs, from } => (epochs, from),
-        EpochLoadResult::Thrown(place) => return Ok(Some(invalid_epoch_file_finding(place))),
+        EpochLoadResult::Thrown(location) => return Ok(Some(invalid_epoch_file_finding(location))),
     };
-    let end = broker.log.max_offset();
+    let log_end = broker.log.max_offset();
     let warning = |id, facts| {
-        Finding::new(
-            id,
-            Severity::Warning,
-            Some(Location::whole(&path, 0)),
-            facts,
-        )
+        let location = Location::whole(&path, 0);
+        Finding::new(id, Severity::Warning, Some(location), facts)
     };
-    let Some((epoch, start)) = epochs.last() else {
-        let finding = (end > 0).then(|| warning(ids::MEMBER_EPOCHS_NONE, facts! {}));
-        return Ok(finding);
+    let Some((epoch, epoch_start)) = epochs.last() else {
+        return Ok((log_end > 0).then(|| warning(ids::MEMBER_EPOCHS_NONE, facts! {})));
     };
     // The last epoch may begin at or after the end of the log. No warning is needed if messages are
     // waiting for dispatch, because the broker then removes that epoch itself.
-    let waited = broker.observations.waited_from;
-    let waits = waited.is_some_and(|(from, end)| from < end);
-    if start >= end && !waits {
-        let facts = facts! { epoch = epoch, start = start, end = end };
+    let waiting_range = broker.observations.waited_from;
+    let has_waiting_messages = waiting_range.is_some_and(|(from, to)| from < to);
+    if epoch_start >= log_end && !has_waiting_messages {
+        let facts = facts! { epoch = epoch, start = epoch_start, end = log_end };
         return Ok(Some(warning(ids::MEMBER_EPOCH_UNWRITTEN, facts)));
     }
-    let is_backup = from.filter(|from| *from != path);
-    Ok(is_backup.map(|from| {
-        let facts = facts! { path = &path, taken = &from, epoch = epoch };
-        warning(ids::MEMBER_EPOCHS_BACKUP, facts)
-    }))
+    if let Some(loaded_path) = loaded_path
+        && loaded_path != path
+    {
+        let facts = facts! { path = &path, taken = &loaded_path, epoch = epoch };
+        return Ok(Some(warning(ids::MEMBER_EPOCHS_BACKUP, facts)));
+    }
+    Ok(None)
 }
 
 /// Builds the finding for an epoch file that stops the broker from starting, although the store

@@ -44,6 +44,8 @@ use crate::recovery::result::preview::StartupPreview;
 use crate::recovery::{Fact, Finding, Location, Progress, Severity};
 use crate::rocketmq::ids;
 use crate::store::{Store, StorePath};
+use index_lost::LostIndexEntries;
+use ledger::ClassifiedLog;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
@@ -60,95 +62,37 @@ pub fn simulate_startup(
     progress: &mut dyn FnMut(Progress),
 ) -> Result<RecoveryResult, BadSetting> {
     let layout = Layout::of(store);
-    let mut chosen = options::resolve_options(options, store, &layout)?;
-    chosen.options.release = release.known;
-    chosen.options.without_rule = without_rule.map(str::to_owned);
-    let mut broker = StartupContext::new(store, &chosen.options, &layout, progress);
+    let mut resolved = options::resolve_options(options, store, &layout)?;
+    resolved.options.release = release.known;
+    resolved.options.without_rule = without_rule.map(str::to_owned);
+    let mut broker = StartupContext::new(store, &resolved.options, &layout, progress);
     broker.observations.with_state = with_state;
     broker.index.counts_only = options.is_trial;
-    broker.store_log = SimulatedBrokerLog::new(chosen.options.release, with_state);
+    broker.store_log = SimulatedBrokerLog::new(resolved.options.release, with_state);
+    let run = broker.run_startup(options);
 
-    let mut stages = Vec::new();
-    let (after_load, ended) = broker.load_and_start(&mut stages);
-    let without_peers = if chosen.options.dledger_commit_log {
-        preflight::missing_dledger_peers_finding(store, options)
-    } else {
-        None
-    };
-    let end = match (&without_peers, ended) {
-        (Some(finding), _) => StartupEnd::refused_by(finding),
-        (None, None) => StartupEnd::started(),
-        (None, Some(ended)) => ended.into_startup_end(after_load),
-    };
-    let (classified, end) = match ledger::classify_log(&broker, !after_load) {
-        Ok(classified) => (classified, end),
-        Err(error) => (
-            Default::default(),
-            StartupError::Unreadable(error).into_startup_end(after_load),
-        ),
-    };
-    // Ignore a read error in the index files, so that the result of the startup is still reported.
-    let index_lost = index_lost::count_lost_entries(&broker).unwrap_or_default();
-    let counts = broker.entry_counts(index_lost.entries);
-    let mut findings = ignored_setting_and_file_findings(store, &layout, &chosen.ignored);
-    findings.append(&mut chosen.findings);
-    findings.extend(auxiliary::findings(store, &layout, &chosen.options));
+    let mut findings = ignored_setting_and_file_findings(store, &layout, &resolved.ignored);
+    findings.append(&mut resolved.findings);
+    findings.extend(auxiliary::findings(store, &layout, &resolved.options));
     findings.extend(preflight::findings(store, options, &release));
-    findings.extend(without_peers);
-    broker.adjust_findings_for_dledger(&release, &mut findings);
-    findings.append(&mut broker.observations.findings);
-    if after_load {
-        let hazards = hazards::find_hazards(
-            &broker,
-            &end,
-            &classified.skipped,
-            index_lost,
-            &mut findings,
-        );
-        findings.extend(hazards.unwrap_or_default());
-        findings.extend(membership::epoch_and_identity_findings(&broker).unwrap_or_default());
-    }
-    findings.extend(partial::missing_older_file_findings(&broker));
-    let files = broker.file_fates(&layout, &end, &classified.dirty);
-    let state = with_state.then(|| broker.state_tree(&end));
-    let map = broker.take_store_map();
-    let dispatched_bytes = broker.bytes_dispatched_after_load();
-    let marks = broker.observations.marks();
-    broker
-        .recorder
-        .append_log_to_last_step(broker.store_log.take());
-    let (trace, rules) = broker.recorder.finish();
-    let memory = BrokerStateAfterStartup {
-        dispatched_bytes,
-        reput_from: broker.observations.reput_from,
-        timer_queue: broker.observations.timer_queue,
-        undelivered: BTreeSet::new(),
-        waited_from: broker.observations.waited_from,
-        log: broker.log,
-        queues: broker.queues,
-        in_rocksdb: broker.rocksdb.is_some(),
-    };
-    Ok(RecoveryResult {
-        outcome: Outcome {
-            options: chosen.used,
-            end,
-            marks,
-            ledger: classified.ledger,
-            counts,
-            files: files.into(),
-            findings,
-            map: StoreMap {
-                dirty: classified.dirty,
-                ..map
-            },
-            trace,
-            rules,
-            state,
-            ..Outcome::of(BrokerUsed::of(&BROKER_INFO, &release))
-        },
-        stages,
-        memory: Rc::new(memory),
-    })
+    broker.add_startup_findings(&run, &release, &mut findings);
+
+    let mut result = broker.into_result(run, &layout, &release);
+    result.outcome.options = resolved.used;
+    result.outcome.findings = findings;
+    Ok(result)
+}
+
+/// How a simulated startup ended, and what it did to the log and the index.
+struct StartupRun {
+    end: StartupEnd,
+    stages: Vec<Stage>,
+    /// True if there is a recovered store.
+    is_loaded: bool,
+    /// The finding that refuses the startup because the DLedger peers are not configured.
+    missing_peers: Option<Finding>,
+    log: ClassifiedLog,
+    lost_index_entries: LostIndexEntries,
 }
 
 /// Previews a startup by running it up to the point where it would scan the log.
@@ -271,6 +215,113 @@ fn may_be_empty_in_rocksdb(path: &StorePath) -> bool {
 }
 
 impl StartupContext<'_> {
+    /// Runs the startup, and measures what it does to the log and the index.
+    fn run_startup(&mut self, options: &RecoveryOptions) -> StartupRun {
+        let mut stages = Vec::new();
+        let (is_loaded, error) = self.load_and_start(&mut stages);
+        let missing_peers = if self.settings.dledger_commit_log {
+            preflight::missing_dledger_peers_finding(self.store, options)
+        } else {
+            None
+        };
+        let mut end = match (&missing_peers, error) {
+            (Some(finding), _) => StartupEnd::refused_by(finding),
+            (None, None) => StartupEnd::started(),
+            (None, Some(error)) => error.into_startup_end(is_loaded),
+        };
+        let log = match ledger::classify_log(self, !is_loaded) {
+            Ok(log) => log,
+            Err(error) => {
+                end = StartupError::Unreadable(error).into_startup_end(is_loaded);
+                ClassifiedLog::default()
+            }
+        };
+        // Ignore a read error in the index files, so that the result of the startup is still
+        // reported.
+        let lost_index_entries = index_lost::count_lost_entries(self).unwrap_or_default();
+        StartupRun {
+            end,
+            stages,
+            is_loaded,
+            missing_peers,
+            log,
+            lost_index_entries,
+        }
+    }
+
+    /// Adds the findings about the startup to `findings`, which has those about the input.
+    fn add_startup_findings(
+        &mut self,
+        run: &StartupRun,
+        release: &Release,
+        findings: &mut Vec<Finding>,
+    ) {
+        findings.extend(run.missing_peers.clone());
+        self.adjust_findings_for_dledger(release, findings);
+        findings.append(&mut self.observations.findings);
+        if run.is_loaded {
+            let hazards = hazards::find_hazards(
+                self,
+                &run.end,
+                &run.log.skipped,
+                run.lost_index_entries,
+                findings,
+            );
+            findings.extend(hazards.unwrap_or_default());
+            findings.extend(membership::epoch_and_identity_findings(self).unwrap_or_default());
+        }
+        findings.extend(partial::missing_older_file_findings(self));
+    }
+
+    /// Turns the broker into the result of its startup. The caller adds the options and findings.
+    fn into_result(
+        mut self,
+        run: StartupRun,
+        layout: &Layout,
+        release: &Release,
+    ) -> RecoveryResult {
+        let counts = self.entry_counts(run.lost_index_entries.entries);
+        let files = self.file_fates(layout, &run.end, &run.log.dirty);
+        let state = self
+            .observations
+            .with_state
+            .then(|| self.state_tree(&run.end));
+        let map = StoreMap {
+            dirty: run.log.dirty,
+            ..self.take_store_map()
+        };
+        let dispatched_bytes = self.bytes_dispatched_after_load();
+        let marks = self.observations.marks();
+        self.recorder.append_log_to_last_step(self.store_log.take());
+        let (trace, rules) = self.recorder.finish();
+        let memory = BrokerStateAfterStartup {
+            dispatched_bytes,
+            reput_from: self.observations.reput_from,
+            timer_queue: self.observations.timer_queue,
+            undelivered: BTreeSet::new(),
+            waited_from: self.observations.waited_from,
+            log: self.log,
+            queues: self.queues,
+            in_rocksdb: self.rocksdb.is_some(),
+        };
+        RecoveryResult {
+            outcome: Outcome {
+                end: run.end,
+                marks,
+                ledger: run.log.ledger,
+                counts,
+                files: files.into(),
+                map,
+                trace,
+                rules,
+                state,
+                ..Outcome::of(BrokerUsed::of(&BROKER_INFO, release))
+            },
+            stages: run.stages,
+            memory: Rc::new(memory),
+        }
+    }
+
     /// Runs `load()` and `start()`. Returns whether there is a recovered store, and the error that
     /// ended startup.
     fn load_and_start(&mut self, stages: &mut Vec<Stage>) -> (bool, Option<StartupError>) {

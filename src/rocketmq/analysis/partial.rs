@@ -18,6 +18,9 @@ use crate::rocketmq::startup::recover::RecoveryMode;
 use crate::rocketmq::startup::{LOG_LANE, StartupContext};
 use crate::store::StorePath;
 
+/// The number of files that a scan from the third last file reads.
+const FILES_IN_CLEAN_SCAN: i64 = 3;
+
 /// Returns the findings about older log and queue files that were not provided.
 pub(crate) fn missing_older_file_findings(broker: &StartupContext<'_>) -> Vec<Finding> {
     let Some(log) = ProvidedLogFiles::new(broker) else {
@@ -59,23 +62,24 @@ impl<'b, 's> ProvidedLogFiles<'b, 's> {
     /// Reports the older commit log files that are not in the input, and whether startup would read
     /// them.
     fn older_log_file_findings(&self) -> Vec<Finding> {
-        let all = self.count_missing_files_from(0);
-        if all == 0 {
+        let missing_count = self.count_missing_files_from(0);
+        if missing_count == 0 {
             return Vec::new();
         }
-        let read = [
+        let files_read = [
             self.missing_files_in_scan(),
             (ids::PARTIAL_DISPATCHED, self.missing_files_in_dispatch()),
         ];
-        let read = read.into_iter().filter(|(_, files)| *files > 0);
-        let mut findings: Vec<_> = read
-            .map(|(id, files)| self.missing_files_finding(id, files.min(all)))
+        let mut findings: Vec<_> = files_read
+            .into_iter()
+            .filter(|(_, count)| *count > 0)
+            .map(|(id, count)| self.missing_files_finding(id, count.min(missing_count)))
             .collect();
         if findings.is_empty() {
-            return vec![self.missing_files_finding(ids::PARTIAL_UNREAD, all)];
+            return vec![self.missing_files_finding(ids::PARTIAL_UNREAD, missing_count)];
         }
         let cause = self.cause_of_missing_files();
-        let mut limit = cause.limit(&self.dir);
+        let mut limiting_finding = cause.limit(&self.dir);
         // A `lock` file suggests that the user provided the entire store. If retention explains the
         // missing files, there is nothing to ask for. Otherwise the broker probably stopped during
         // retention, before it deleted the matching queue files.
@@ -83,9 +87,9 @@ impl<'b, 's> ProvidedLogFiles<'b, 's> {
             if cause == MissingLogFilesCause::Unexplained {
                 return findings;
             }
-            limit.severity = Severity::Info;
+            limiting_finding.severity = Severity::Info;
         }
-        findings.insert(0, limit);
+        findings.insert(0, limiting_finding);
         findings
     }
 
@@ -95,14 +99,15 @@ impl<'b, 's> ProvidedLogFiles<'b, 's> {
     fn missing_files_in_scan(&self) -> (&'static str, i64) {
         let StartupContext { scan, settings, .. } = self.broker;
         let normal_start = settings.release.policy().normal_start;
-        let to_queues = self.count_missing_files_from(self.broker.observations.queues_max);
+        let files_after_queue_end =
+            self.count_missing_files_from(self.broker.observations.queues_max);
         let exactly = |files| (ids::PARTIAL_SCANNED, files);
         let at_most = |files| (ids::PARTIAL_SEARCHED, files);
         // After a clean shutdown the broker starts its scan at the oldest file without testing that
         // file. If older files existed, the broker would test it. Work out whether it would pass,
         // because the older files would then not be read.
-        let first_would_match = scan.mode == Some(RecoveryMode::Normal)
-            && to_queues == 0
+        let first_file_would_match = scan.mode == Some(RecoveryMode::Normal)
+            && files_after_queue_end == 0
             && scan.files.first().is_some_and(|file| file.messages > 0)
             && !settings.message_index_safe
             && !settings.writes_twice();
@@ -112,15 +117,15 @@ impl<'b, 's> ProvidedLogFiles<'b, 's> {
             // prevent startup.
             _ if self.broker.dledger.is_some() => at_most(i64::MAX),
             (Some(RecoveryMode::Normal), CleanShutdownScanStart::ThirdLastFile) => {
-                exactly(3i64.saturating_sub(self.files))
+                exactly(FILES_IN_CLEAN_SCAN.saturating_sub(self.files))
             }
             (Some(RecoveryMode::Normal), CleanShutdownScanStart::FileAtQueues) => {
-                exactly(to_queues)
+                exactly(files_after_queue_end)
             }
             (_, CleanShutdownScanStart::ThirdLastFile | CleanShutdownScanStart::FileAtQueues) => {
                 at_most(i64::MAX)
             }
-            _ if first_would_match => exactly(0),
+            _ if first_file_would_match => exactly(0),
             _ => at_most(i64::from(settings.max_recovery_files()).saturating_sub(self.files)),
         }
     }

@@ -32,6 +32,7 @@ use crate::rocketmq::options::{Settings, is_hour_list};
 use crate::rocketmq::release::Release;
 use crate::store::{DiskUsage, ReadAt, ReadError, Store};
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 const HOUR: i64 = 3_600_000;
 
@@ -39,6 +40,12 @@ const HOUR: i64 = 3_600_000;
 const CHECKS_IN_FIRST_HOUR: usize = 355;
 /// The maximum number of files that one retention check deletes.
 const MAX_FILES_PER_CHECK: usize = 10;
+
+/// How far in the future a modification time must be to get a warning.
+const FUTURE_TOLERANCE_MS: i64 = 24 * HOUR;
+const WEEK_HOURS: i64 = 7 * 24;
+/// The default of `deleteWhen`.
+pub(crate) const DEFAULT_DELETE_WHEN: &str = "04";
 
 /// Works out the ages of the commit log files. Files are identified by their position in the log.
 pub(crate) struct LogFileAges<'r> {
@@ -77,6 +84,13 @@ impl<'r> LogFileAges<'r> {
         };
         self.written.insert(file, written);
         Ok(written)
+    }
+
+    /// Returns the retention time, in hours, that keeps a file for one more week after `now`.
+    pub fn hours_to_keep_another_week(&mut self, file: usize, now: i64) -> Result<i64, ReadError> {
+        let write_time = self.last_write_time(file)?.unwrap_or(now);
+        let age_hours = now.saturating_sub(write_time) / HOUR;
+        Ok(age_hours.saturating_add(WEEK_HOURS))
     }
 
     fn modification_time(&self, file: usize) -> Option<i64> {
@@ -128,7 +142,7 @@ impl<'r> LogFileAges<'r> {
 /// Simulates retention in the first hour after a startup at the time `at`.
 pub(crate) fn forecast_retention_after_startup(
     original: &Store,
-    started: &RecoveryResult,
+    recovery: &RecoveryResult,
     options: &RecoveryOptions,
     release: &Release,
     at: i64,
@@ -139,11 +153,11 @@ pub(crate) fn forecast_retention_after_startup(
     };
     // A broker that never becomes ready deletes nothing. DLedger has its own retention, which is
     // not simulated.
-    match RunningBroker::new(started, release)
+    match RunningBroker::new(recovery, release)
         .filter(|running| running.serves && !settings.dledger_commit_log)
         .filter(|_| is_hour_list(&settings.delete_when))
     {
-        Some(running) => simulate_retention(original, started, running, &settings, at),
+        Some(running) => simulate_retention(original, recovery, running, &settings, at),
         None => Ok(RetentionForecast::default()),
     }
 }
@@ -152,77 +166,42 @@ pub(crate) fn forecast_retention_after_startup(
 /// `running` the broker after its startup.
 fn simulate_retention(
     original: &Store,
-    started: &RecoveryResult,
+    recovery: &RecoveryResult,
     running: RunningBroker<'_>,
     settings: &Settings,
-    at: i64,
+    startup_time: i64,
 ) -> Result<RetentionForecast, ReadError> {
     let mut simulation = RetentionSimulation {
         running,
         settings,
-        at,
+        at: startup_time,
         ages: LogFileAges::new(original, running, settings),
         forecast: RetentionForecast::default(),
     };
-    let expired = simulation.ages.count_expired(at)?;
-    let (max_used, forcibly) = settings.disk_usage_thresholds();
-    let above = |threshold| {
-        original.disk().map_or(0, |disk| {
-            simulation.files_deleted_for_space(disk, threshold, expired)
-        })
-    };
-    let at_once = above(max_used);
-    let at_delete_hour = expired.max(above(forcibly));
-    let newest = started.outcome.map.clock.last().map(|(_, time)| *time);
-    let all_expired = simulation.ages.is_expired(newest, at);
-    let all = at_delete_hour.max(at_once);
-    simulation.delete_log_files(at_once, all, expired);
-    simulation.delete_queue_files(at_once, all)?;
-    simulation.delete_index_files(at_once, all)?;
-    if let Some(disk) = original.disk().filter(|_| at_once > 0) {
-        let finding =
-            simulation.log_deletion_finding(ids::CLEAN_UP_DISK, 0, at_once, disk.percent())?;
-        simulation
-            .forecast
-            .add_finding(finding, all_expired || at_once > expired);
-    }
-    if let Some(disk) = original.disk().filter(|_| all > expired.max(at_once)) {
-        let finding =
-            simulation.log_deletion_finding(ids::CLEAN_UP_FORCED, at_once, all, disk.percent())?;
-        simulation.forecast.add_finding(finding, true);
-    }
-    if expired > at_once {
-        let finding = simulation.log_deletion_finding(ids::CLEAN_UP_OLD, at_once, expired, 0)?;
-        simulation.forecast.add_finding(finding, all_expired);
-    }
-    let first_kept = running.memory.log.files.get(expired);
-    let written = simulation.ages.last_write_time(expired)?;
-    // Warn about a modification time in the future, which blocks retention. If the last log file is
-    // just as new, the requested startup time is simply in the past, so compare with that file's
-    // time instead.
-    let last = simulation
-        .ages
-        .modification_time(running.memory.log.files.len().saturating_sub(1));
-    let now = at.max(last.unwrap_or(at));
-    if let Some((file, time)) =
-        first_kept.zip(written.filter(|time| time.saturating_sub(now) > 24 * HOUR))
-    {
-        let path = running.disk.path(file.file);
-        let facts = facts! { path = &path, time = time };
-        let place = Some(Location::whole(&path, 0));
-        let finding = Finding::new(ids::RETENTION_BLOCKED, Severity::Warning, place, facts);
-        simulation.forecast.add_finding(finding, false);
-    }
-    let by_messages = simulation.ages.count_expired_by_messages(at);
-    if by_messages > all {
-        let finding = simulation.log_deletion_finding(ids::CLEAN_UP_COPIED, 0, by_messages, 0)?;
-        simulation.forecast.add_finding(finding, false);
-    }
+    let counts = simulation.count_deletions(original.disk())?;
+    simulation.delete_log_files(counts);
+    simulation.delete_queue_files(counts)?;
+    simulation.delete_index_files(counts)?;
+
+    let newest_store_time = recovery.outcome.map.clock.last().map(|(_, time)| *time);
+    let is_log_expired = simulation.ages.is_expired(newest_store_time, startup_time);
+    simulation.report_deletions(counts, original.disk(), is_log_expired)?;
+    simulation.report_future_modification_time(counts.expired)?;
+    simulation.report_reset_modification_times(counts.total)?;
     Ok(simulation.forecast)
 }
 
-/// The state of one retention simulation. In its methods `at_once` counts the log files that are
-/// deleted right after startup, and `all` also includes those that wait for `deleteWhen`.
+/// Numbers of log files, each counted from the oldest file.
+#[derive(Clone, Copy)]
+struct DeletionCounts {
+    expired: usize,
+    /// The files that are deleted right after startup.
+    at_once: usize,
+    /// All deleted files, including those that wait for `deleteWhen`.
+    total: usize,
+}
+
+/// The state of one retention simulation.
 struct RetentionSimulation<'r> {
     running: RunningBroker<'r>,
     settings: &'r Settings,
@@ -232,6 +211,90 @@ struct RetentionSimulation<'r> {
 }
 
 impl RetentionSimulation<'_> {
+    fn count_deletions(&mut self, disk: Option<DiskUsage>) -> Result<DeletionCounts, ReadError> {
+        let expired = self.ages.count_expired(self.at)?;
+        let (max_used, forcibly) = self.settings.disk_usage_thresholds();
+        let deleted_above = |threshold| {
+            disk.map_or(0, |disk| {
+                self.files_deleted_for_space(disk, threshold, expired)
+            })
+        };
+        let at_once = deleted_above(max_used);
+        let at_delete_hour = expired.max(deleted_above(forcibly));
+        Ok(DeletionCounts {
+            expired,
+            at_once,
+            total: at_delete_hour.max(at_once),
+        })
+    }
+
+    /// Adds a finding for each reason for which log files are deleted. `is_log_expired` is true if
+    /// even the newest message has expired.
+    fn report_deletions(
+        &mut self,
+        counts: DeletionCounts,
+        disk: Option<DiskUsage>,
+        is_log_expired: bool,
+    ) -> Result<(), ReadError> {
+        let DeletionCounts {
+            expired,
+            at_once,
+            total,
+        } = counts;
+        if let Some(disk) = disk {
+            if at_once > 0 {
+                let finding =
+                    self.log_deletion_finding(ids::CLEAN_UP_DISK, 0..at_once, Some(disk))?;
+                self.forecast
+                    .add_finding(finding, is_log_expired || at_once > expired);
+            }
+            if total > expired.max(at_once) {
+                let finding =
+                    self.log_deletion_finding(ids::CLEAN_UP_FORCED, at_once..total, Some(disk))?;
+                let is_unexpected = true;
+                self.forecast.add_finding(finding, is_unexpected);
+            }
+        }
+        if expired > at_once {
+            let finding = self.log_deletion_finding(ids::CLEAN_UP_OLD, at_once..expired, None)?;
+            self.forecast.add_finding(finding, is_log_expired);
+        }
+        Ok(())
+    }
+
+    /// Warns if the first unexpired log file has a modification time in the future, which blocks
+    /// retention.
+    fn report_future_modification_time(&mut self, first_unexpired: usize) -> Result<(), ReadError> {
+        let files = &self.running.memory.log.files;
+        let write_time = self.ages.last_write_time(first_unexpired)?;
+        // If the last log file is just as new, the requested startup time is simply in the past, so
+        // compare with that file's time instead.
+        let last_file_time = self.ages.modification_time(files.len().saturating_sub(1));
+        let now = self.at.max(last_file_time.unwrap_or(self.at));
+        if let Some(file) = files.get(first_unexpired)
+            && let Some(time) = write_time
+            && time.saturating_sub(now) > FUTURE_TOLERANCE_MS
+        {
+            let path = self.running.disk.path(file.file);
+            let facts = facts! { path = &path, time = time };
+            let location = Some(Location::whole(&path, 0));
+            let finding = Finding::new(ids::RETENTION_BLOCKED, Severity::Warning, location, facts);
+            self.forecast.add_finding(finding, false);
+        }
+        Ok(())
+    }
+
+    /// Reports that more than `deleted` files have expired by their message timestamps. Copying the
+    /// store has then probably reset the modification times.
+    fn report_reset_modification_times(&mut self, deleted: usize) -> Result<(), ReadError> {
+        let expired = self.ages.count_expired_by_messages(self.at);
+        if expired > deleted {
+            let finding = self.log_deletion_finding(ids::CLEAN_UP_COPIED, 0..expired, None)?;
+            self.forecast.add_finding(finding, false);
+        }
+        Ok(())
+    }
+
     fn size_of_files(&self, from: usize, to: usize) -> u64 {
         let files = self.running.memory.log.files.get(from..to);
         let sizes = files.unwrap_or_default().iter();
@@ -267,14 +330,14 @@ impl RetentionSimulation<'_> {
         deleted
     }
 
-    fn delete_log_files(&mut self, at_once: usize, all: usize, expired: usize) {
+    fn delete_log_files(&mut self, counts: DeletionCounts) {
         let files = self.running.memory.log.files.iter().enumerate();
-        for (number, file) in files.take(all) {
-            let because = match number < expired {
+        for (number, file) in files.take(counts.total) {
+            let because = match number < counts.expired {
                 true => DeletionReason::Age,
                 false => DeletionReason::Disk,
             };
-            let waits = number >= at_once;
+            let waits = number >= counts.at_once;
             let path = self.running.disk.path(file.file);
             self.forecast
                 .files
@@ -293,34 +356,32 @@ impl RetentionSimulation<'_> {
     fn obsolete_file_deletion(
         &self,
         last_log_offset: i64,
-        at_once: usize,
-        all: usize,
+        counts: DeletionCounts,
     ) -> Option<ScheduledDeletion> {
-        (last_log_offset < self.log_start_after(all)).then(|| ScheduledDeletion {
+        (last_log_offset < self.log_start_after(counts.total)).then(|| ScheduledDeletion {
             because: DeletionReason::Useless,
-            waits: last_log_offset >= self.log_start_after(at_once),
+            waits: last_log_offset >= self.log_start_after(counts.at_once),
         })
     }
 
     /// Forecasts the deletion of queue files whose last entry points to a deleted log file. A
     /// queue's last file is always kept.
-    fn delete_queue_files(&mut self, at_once: usize, all: usize) -> Result<(), ReadError> {
+    fn delete_queue_files(&mut self, counts: DeletionCounts) -> Result<(), ReadError> {
         for queue in self.running.memory.queues.iter() {
-            let size = queue.files.file_size;
-            let Some((_, files)) = queue.files.files.split_last() else {
+            let last_entry_position = queue.files.file_size.saturating_sub(UNIT);
+            let Some((_, older_files)) = queue.files.files.split_last() else {
                 continue;
             };
-            for file in files {
-                let last = size.saturating_sub(UNIT);
-                if file.wrote <= last {
-                    break;
-                }
-                let mut offset = [0; 8];
+            for file in older_files
+                .iter()
+                .take_while(|file| file.wrote > last_entry_position)
+            {
+                // An entry begins with its log offset.
+                let mut bytes = [0; size_of::<i64>()];
                 let reader = self.running.disk.reader(file.file);
-                reader.read_exact_at(pos_of(last.into()), &mut offset)?;
-                let Some(deletion) =
-                    self.obsolete_file_deletion(i64::from_be_bytes(offset), at_once, all)
-                else {
+                reader.read_exact_at(pos_of(last_entry_position.into()), &mut bytes)?;
+                let last_log_offset = i64::from_be_bytes(bytes);
+                let Some(deletion) = self.obsolete_file_deletion(last_log_offset, counts) else {
                     break;
                 };
                 let path = self.running.disk.path(file.file);
@@ -330,7 +391,7 @@ impl RetentionSimulation<'_> {
         Ok(())
     }
 
-    fn delete_index_files(&mut self, at_once: usize, all: usize) -> Result<(), ReadError> {
+    fn delete_index_files(&mut self, counts: DeletionCounts) -> Result<(), ReadError> {
         let (disk, dir) = (self.running.disk, layout::index_dir());
         let names = disk.names_in(&dir);
         let Some((_, names)) = names.split_last() else {
@@ -342,8 +403,7 @@ impl RetentionSimulation<'_> {
                 continue;
             };
             let header = read_header(&path, disk.reader(file))?.unwrap_or_default();
-            let Some(deletion) = self.obsolete_file_deletion(header.end_phy_offset, at_once, all)
-            else {
+            let Some(deletion) = self.obsolete_file_deletion(header.end_phy_offset, counts) else {
                 break;
             };
             self.forecast.files.insert(path, deletion);
@@ -351,31 +411,30 @@ impl RetentionSimulation<'_> {
         Ok(())
     }
 
-    /// Builds a finding about the commit log files `from..to`. `full` is the disk usage in percent.
+    /// Builds a finding about the deletion of the commit log files with the indices `files`. `disk`
+    /// is given if its usage is the cause.
     fn log_deletion_finding(
         &mut self,
         id: &str,
-        from: usize,
-        to: usize,
-        full: u64,
+        files: Range<usize>,
+        disk: Option<DiskUsage>,
     ) -> Result<Finding, ReadError> {
-        let last = to.saturating_sub(1);
-        let until = self.ages.write_time_from_messages(last).ok().flatten();
-        let oldest = self.ages.last_write_time(from)?.unwrap_or(self.at);
-        // Suggest a retention time that keeps the oldest file for one more week.
-        let age = self.at.saturating_sub(oldest).checked_div(HOUR);
-        let enough = age.unwrap_or(0).saturating_add(7 * 24).to_string();
+        let last_file = files.end.saturating_sub(1);
+        // The finding is still useful without the time, so a read error is ignored.
+        let newest_write_time = self.ages.write_time_from_messages(last_file).ok().flatten();
+        let suggested_hours = self.ages.hours_to_keep_another_week(files.start, self.at)?;
+        let (max_used_percent, _) = self.settings.disk_usage_thresholds();
         let facts = facts! {
-            files = to.saturating_sub(from),
-            bytes = self.size_of_files(from, to),
-            until = until.unwrap_or(0),
+            files = files.len(),
+            bytes = self.size_of_files(files.start, files.end),
+            until = newest_write_time.unwrap_or(0),
             hours = self.settings.file_reserved_time,
-            when = Fact::one_of(&["04"], &self.settings.delete_when),
-            most = self.settings.disk_usage_thresholds().0,
-            full = full,
-            enough = Fact::word(enough),
+            when = Fact::one_of(&[DEFAULT_DELETE_WHEN], &self.settings.delete_when),
+            most = max_used_percent,
+            full = disk.map_or(0, |disk| disk.percent()),
+            enough = Fact::word(suggested_hours.to_string()),
         };
-        let place = Location::whole(&layout::commit_log_dir(), 0);
-        Ok(Finding::new(id, Severity::Info, Some(place), facts))
+        let location = Location::whole(&layout::commit_log_dir(), 0);
+        Ok(Finding::new(id, Severity::Info, Some(location), facts))
     }
 }

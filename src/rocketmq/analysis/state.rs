@@ -5,12 +5,15 @@ use crate::decode::Cursor;
 use crate::decode::crc::rocketmq_crc32;
 use crate::decode::num::{java_div, long_len, pos_of, usize_of};
 use crate::recovery::result::outcome::{EndKind, StartupEnd, StateTree};
+use crate::rocketmq::format::checkpoint::parse_checkpoint;
 use crate::rocketmq::format::consume_queue::{self, UNIT_U64};
 use crate::rocketmq::format::layout;
 use crate::rocketmq::release::ReputStart;
+use crate::rocketmq::rules;
 use crate::rocketmq::startup::StartupContext;
 use crate::rocketmq::startup::common::mapped_file_queue::{MappedFile, MappedFileQueue};
 use crate::rocketmq::startup::common::store_log::lines;
+use crate::rocketmq::startup::dledger::DLedgerState;
 use crate::rocketmq::startup::key_index::index_service::{IndexFile, slots_crc};
 use crate::rocketmq::startup::key_index::lazy_rebuild::for_each_index_entry;
 use crate::rocketmq::startup::queues::consume_queues::ConsumeQueue;
@@ -66,6 +69,30 @@ fn renumber_new_file_placeholders(lines: &mut [String]) {
 /// the queue anywhere.
 const MAX_DUMPED_ENTRIES: usize = 2000;
 
+/// The length of the six `long` fields of a checkpoint file.
+const CHECKPOINT_FIELDS_LEN: usize = 48;
+
+/// Dumps the result of `load()`, which is null if the call throws or never returns.
+fn load_state(end: &StartupEnd, load_failed: bool) -> Value {
+    let is_out_of_memory = load_failed && end.rule.as_deref() == Some(rules::CHECK_HUGE_SIZE.id);
+    let timeout = load_failed && end.kind == EndKind::Hangs;
+    let returns = !is_out_of_memory && !timeout;
+    json!({
+        "result": returns.then_some(!load_failed),
+        "exception": is_out_of_memory.then_some("java.lang.OutOfMemoryError"),
+        "timeout": timeout,
+    })
+}
+
+/// Dumps the name and the write position of each file.
+fn write_positions(queue: &MappedFileQueue) -> Vec<Value> {
+    queue
+        .files
+        .iter()
+        .map(|file| json!([file.name, file.wrote]))
+        .collect()
+}
+
 impl StartupContext<'_> {
     /// Records the state at the end of `load()`, if a dump was requested.
     pub(crate) fn record_state_after_load(&mut self) -> Result<(), ReadError> {
@@ -86,74 +113,59 @@ impl StartupContext<'_> {
     /// Builds the complete dump. It must be called after startup has ended.
     pub(crate) fn state_tree(&mut self, end: &StartupEnd) -> StateTree {
         let load_failed = !end.is_loaded() && self.observations.after_load.is_none();
-        let exception = (load_failed
-            && end.rule.as_deref() == Some(crate::rocketmq::rules::CHECK_HUGE_SIZE.id))
-        .then_some("java.lang.OutOfMemoryError");
-        let timeout = load_failed && end.kind == EndKind::Hangs;
-        let result = match (load_failed, exception.is_some() || timeout) {
-            (false, _) => json!(true),
-            (true, false) => json!(false),
-            (true, true) => Value::Null,
-        };
         let mut tree = Map::new();
-        let no_abort = self.store.get(&layout::abort_file()).is_none();
-        let last_exit_ok = self.observations.last_exit_ok.unwrap_or(no_abort);
-        tree.insert("lastExitOK".into(), json!(last_exit_ok));
-        tree.insert(
-            "commitLogFilesBefore".into(),
-            json!(self.input_log_file_names()),
-        );
-        tree.insert("checkpointFileBefore".into(), self.dump_input_checkpoint());
-        tree.insert(
-            "load".into(),
-            json!({"result": result, "exception": exception, "timeout": timeout}),
-        );
-        tree.insert("recovery".into(), self.recovery_state(load_failed));
-        tree.insert(
-            "dispatchedDuringLoad".into(),
-            self.observations.dispatched.load.to_json(),
-        );
+        let mut insert = |name: &str, value: Value| tree.insert(name.into(), value);
+
+        let had_abort_file = self.store.get(&layout::abort_file()).is_some();
+        let last_exit_ok = self.observations.last_exit_ok.unwrap_or(!had_abort_file);
+        insert("lastExitOK", json!(last_exit_ok));
+        insert("commitLogFilesBefore", json!(self.input_log_file_names()));
+        insert("checkpointFileBefore", self.dump_input_checkpoint());
+
+        let dispatched = &self.observations.dispatched;
+        insert("load", load_state(end, load_failed));
+        insert("recovery", self.recovery_state(load_failed));
+        insert("dispatchedDuringLoad", dispatched.load.to_json());
         if let Some(state) = self.observations.after_load.take() {
-            tree.insert("afterLoad".into(), state);
+            insert("afterLoad", state);
         }
-        if let (false, Some(from)) = (load_failed, self.observations.reput_from) {
-            let reput_start = self.settings.release.policy().reput_start;
-            let behind = match reput_start {
-                ReputStart::LogEnd | ReputStart::FurthestQueue => {
-                    self.log.max_offset().wrapping_sub(from)
-                }
-                ReputStart::ConfirmOffset => self.observations.reput_behind,
-            };
-            // 4.4 becomes ready even if dispatch is lagging.
-            let is_held_back = reput_start == ReputStart::LogEnd && behind > 0;
-            let caught_up = end.kind == EndKind::Started && !is_held_back;
-            tree.insert(
-                "reput".into(),
-                json!({
-                    "outcome": if caught_up { "caughtUp" } else { "stuck" },
-                    "exception": (end.kind == EndKind::Refused).then_some("java.lang.RuntimeException"),
-                    "reputFromOffsetAtStart": self.observations.reput_from_at_start,
-                    "reputFromOffset": from,
-                    "dispatchBehindBytes": behind,
-                }),
-            );
-            tree.insert(
-                "dispatchedAfterStart".into(),
-                self.observations.dispatched.start.to_json(),
-            );
+
+        if !load_failed && let Some(reput_from) = self.observations.reput_from {
+            insert("reput", self.reput_state(end, reput_from));
+            insert("dispatchedAfterStart", dispatched.start.to_json());
         }
         if let Some(state) = self.observations.after_reput.take() {
-            tree.insert("afterReput".into(), state);
+            insert("afterReput", state);
         }
-        let abort =
+
+        let has_abort_file =
             self.observations.abort_after || self.disk.find(&layout::abort_file()).is_some();
-        tree.insert("abortAfter".into(), json!(abort));
-        tree.insert("abortBackup".into(), json!(self.read_abort_backup_file()));
-        tree.insert(
-            "log".into(),
-            json!(sort_log_lines(self.store_log.take_transcript())),
-        );
+        insert("abortAfter", json!(has_abort_file));
+        insert("abortBackup", json!(self.read_abort_backup_file()));
+        let log_lines = sort_log_lines(self.store_log.take_transcript());
+        insert("log", json!(log_lines));
         Value::Object(tree)
+    }
+
+    /// Dumps how far the dispatcher has come when startup ends.
+    fn reput_state(&self, end: &StartupEnd, reput_from: i64) -> Value {
+        let reput_start = self.settings.release.policy().reput_start;
+        let lag = match reput_start {
+            ReputStart::LogEnd | ReputStart::FurthestQueue => {
+                self.log.max_offset().wrapping_sub(reput_from)
+            }
+            ReputStart::ConfirmOffset => self.observations.reput_behind,
+        };
+        // 4.4 becomes ready even if dispatch is lagging.
+        let is_held_back = reput_start == ReputStart::LogEnd && lag > 0;
+        let caught_up = end.kind == EndKind::Started && !is_held_back;
+        json!({
+            "outcome": if caught_up { "caughtUp" } else { "stuck" },
+            "exception": (end.kind == EndKind::Refused).then_some("java.lang.RuntimeException"),
+            "reputFromOffsetAtStart": self.observations.reput_from_at_start,
+            "reputFromOffset": reput_from,
+            "dispatchBehindBytes": lag,
+        })
     }
 
     /// Returns the backed-up contents of the `abort` file from before this startup.
@@ -178,26 +190,22 @@ impl StartupContext<'_> {
         let Some(file) = self.store.get(&layout::checkpoint_file()) else {
             return Value::Null;
         };
-        let mut bytes = [0; 48];
-        let len = usize_of(file.size().min(48));
+        let mut bytes = [0; CHECKPOINT_FIELDS_LEN];
+        let len = usize_of(file.size()).min(CHECKPOINT_FIELDS_LEN);
         if let Some(front) = bytes.get_mut(..len)
             && file.read_exact_at(0, front).is_err()
         {
             return Value::Null;
         }
-        let read = crate::rocketmq::format::checkpoint::parse_checkpoint(
-            &mut Cursor::whole(&bytes),
-            &mut (),
-        )
-        .unwrap_or_default();
+        let checkpoint = parse_checkpoint(&mut Cursor::whole(&bytes), &mut ()).unwrap_or_default();
         json!({
             "length": file.size(),
-            "physicMsgTimestamp": read.physic_msg_timestamp,
-            "logicsMsgTimestamp": read.logics_msg_timestamp,
-            "indexMsgTimestamp": read.index_msg_timestamp,
-            "masterFlushedOffset": read.master_flushed_offset,
-            "confirmPhyOffset": read.confirm_phy_offset,
-            "logicsPhysicalOffset": read.logics_physical_offset,
+            "physicMsgTimestamp": checkpoint.physic_msg_timestamp,
+            "logicsMsgTimestamp": checkpoint.logics_msg_timestamp,
+            "indexMsgTimestamp": checkpoint.index_msg_timestamp,
+            "masterFlushedOffset": checkpoint.master_flushed_offset,
+            "confirmPhyOffset": checkpoint.confirm_phy_offset,
+            "logicsPhysicalOffset": checkpoint.logics_physical_offset,
         })
     }
 
@@ -238,21 +246,13 @@ impl StartupContext<'_> {
             .iter()
             .map(|file| self.index_state(file))
             .collect::<Result<Vec<_>, _>>()?;
-        let longs = self.settings.release.policy().checkpoint_longs;
-        let kept = |at: usize, long: i64| (at < longs).then_some(long);
+
         let mut state = json!({
             "commitLog": self.log_state(),
             "consumeQueues": queues,
             "index": index,
             "topicQueueTable": self.topic_queue_table,
-            "checkpoint": {
-                "physicMsgTimestamp": self.checkpoint.physic_msg_timestamp,
-                "logicsMsgTimestamp": self.checkpoint.logics_msg_timestamp,
-                "masterFlushedOffset": kept(3, self.checkpoint.master_flushed_offset),
-                "confirmPhyOffset": kept(4, self.checkpoint.confirm_phy_offset),
-                "logicsPhysicalOffset": kept(5, self.checkpoint.logics_physical_offset),
-                "minTimestamp": self.checkpoint.min_timestamp(),
-            },
+            "checkpoint": self.checkpoint_state(),
         });
         if let Value::Object(members) = &mut state {
             members.extend(self.dledger_and_compaction_state()?);
@@ -261,6 +261,20 @@ impl StartupContext<'_> {
             }
         }
         Ok(state)
+    }
+
+    /// Dumps the in-memory checkpoint. A field that the release does not have is null.
+    fn checkpoint_state(&self) -> Value {
+        let field_count = self.settings.release.policy().checkpoint_longs;
+        let field = |index: usize, value: i64| (index < field_count).then_some(value);
+        json!({
+            "physicMsgTimestamp": self.checkpoint.physic_msg_timestamp,
+            "logicsMsgTimestamp": self.checkpoint.logics_msg_timestamp,
+            "masterFlushedOffset": field(3, self.checkpoint.master_flushed_offset),
+            "confirmPhyOffset": field(4, self.checkpoint.confirm_phy_offset),
+            "logicsPhysicalOffset": field(5, self.checkpoint.logics_physical_offset),
+            "minTimestamp": self.checkpoint.min_timestamp(),
+        })
     }
 
     fn rocksdb_copy_state(&self) -> Option<Value> {
@@ -294,40 +308,42 @@ impl StartupContext<'_> {
 
     /// Dumps DLedger's log and the compacted topics, if the store has them.
     fn dledger_and_compaction_state(&self) -> Result<Map<String, Value>, ReadError> {
-        let files = |row: &MappedFileQueue| -> Vec<Value> {
-            row.files
-                .iter()
-                .map(|file| json!([file.name, file.wrote]))
-                .collect()
-        };
-        let mut logs = Map::new();
-        if let Some(own) = &self.dledger {
-            let mut sums = Vec::new();
-            for file in &own.index.files.files {
-                let mut window = ReadWindow::for_point_reads(self.disk.reader(file.file));
-                let size = usize_of(self.disk.size(file.file));
-                sums.push(rocketmq_crc32(window.bytes_at(0, size)?));
-            }
-            let state = json!({
-                "data": files(&self.log),
-                "index": files(&own.index.files),
-                "indexCrc32": sums,
-                "maxOffset": self.max_phy_offset(),
-                "ledgerBeginIndex": own.begin_index,
-                "ledgerEndIndex": own.end_index,
-                "ledgerEndTerm": own.end_term,
-                "committedIndex": own.committed_index,
-                "committedPos": own.committed_pos,
-            });
-            logs.insert("dledger".into(), state);
+        let mut members = Map::new();
+        if let Some(dledger) = &self.dledger {
+            members.insert("dledger".into(), self.dledger_state(dledger)?);
         }
         if self.store.is_dir(&StorePath::new(layout::COMPACTION_LOG)) {
-            let queues = self.compacted.iter().map(|one| {
-                json!({"topic": one.key.topic, "queueId": one.key.id, "log": files(&one.log), "queue": files(&one.units)})
+            let queues = self.compacted.iter().map(|queue| {
+                json!({
+                    "topic": queue.key.topic,
+                    "queueId": queue.key.id,
+                    "log": write_positions(&queue.log),
+                    "queue": write_positions(&queue.units),
+                })
             });
-            logs.insert("compaction".into(), queues.collect());
+            members.insert("compaction".into(), queues.collect());
         }
-        Ok(logs)
+        Ok(members)
+    }
+
+    fn dledger_state(&self, dledger: &DLedgerState<'_>) -> Result<Value, ReadError> {
+        let mut index_checksums = Vec::new();
+        for file in &dledger.index.files.files {
+            let mut window = ReadWindow::for_point_reads(self.disk.reader(file.file));
+            let size = usize_of(self.disk.size(file.file));
+            index_checksums.push(rocketmq_crc32(window.bytes_at(0, size)?));
+        }
+        Ok(json!({
+            "data": write_positions(&self.log),
+            "index": write_positions(&dledger.index.files),
+            "indexCrc32": index_checksums,
+            "maxOffset": self.max_phy_offset(),
+            "ledgerBeginIndex": dledger.begin_index,
+            "ledgerEndIndex": dledger.end_index,
+            "ledgerEndTerm": dledger.end_term,
+            "committedIndex": dledger.committed_index,
+            "committedPos": dledger.committed_pos,
+        }))
     }
 
     fn log_state(&self) -> Value {
@@ -368,33 +384,21 @@ impl StartupContext<'_> {
         if queue.next_in_rocksdb.is_some() {
             return self.rocksdb_queue_state(queue);
         }
-        let unit = i64::from(consume_queue::UNIT);
         let mut files = Vec::new();
-        let mut units = Vec::new();
+        let mut entries = Vec::new();
         for file in &queue.files.files {
             files.push(json!({"name": file.name, "wrotePosition": file.wrote}));
-            let wrote = pos_of(i64::from(file.wrote));
-            let mut window = ReadWindow::scan(self.disk.reader(file.file));
-            let mut at = 0u64;
-            while at.saturating_add(UNIT_U64) <= wrote {
-                let bytes = window.bytes_at(at, 20)?;
-                if let Ok(unit) =
-                    consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ())
-                {
-                    units.push(json!([unit.offset, unit.size, unit.tags_code]));
-                }
-                at = at.saturating_add(UNIT_U64);
-            }
+            entries.extend(self.dump_queue_entries(file)?);
         }
         let mut state = json!({
             "topic": queue.key.topic,
             "queueId": queue.key.id,
-            "minOffsetInQueue": java_div(queue.min_logic_offset, unit),
+            "minOffsetInQueue": java_div(queue.min_logic_offset, consume_queue::UNIT.into()),
             "maxOffsetInQueue": queue.max_offset_in_queue(),
             "maxPhysicOffset": queue.max_physic_offset,
             "minLogicOffset": queue.min_logic_offset,
             "files": files,
-            "units": units,
+            "units": entries,
         });
         if let (Some(state), Some(extension)) = (state.as_object_mut(), &queue.extension) {
             state.insert(
@@ -403,6 +407,23 @@ impl StartupContext<'_> {
             );
         }
         Ok(state)
+    }
+
+    /// Dumps the entries of a queue file up to its write position.
+    fn dump_queue_entries(&self, file: &MappedFile) -> Result<Vec<Value>, ReadError> {
+        let write_position = pos_of(i64::from(file.wrote));
+        let mut window = ReadWindow::scan(self.disk.reader(file.file));
+        let mut entries = Vec::new();
+        let mut position = 0u64;
+        while position.saturating_add(UNIT_U64) <= write_position {
+            let bytes = window.bytes_at(position, usize_of(UNIT_U64))?;
+            if let Ok(entry) = consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ())
+            {
+                entries.push(json!([entry.offset, entry.size, entry.tags_code]));
+            }
+            position = position.saturating_add(UNIT_U64);
+        }
+        Ok(entries)
     }
 
     /// Dumps a queue in RocksDB as a client sees it. A missing entry is `null`.

@@ -10,8 +10,8 @@ use crate::rocketmq::ids;
 use crate::rocketmq::rules;
 
 /// Returns the findings of the check and of the recovery together, the most severe first.
-pub(super) fn merge_findings(notes: FindingCollector, outcome: &Outcome) -> Vec<Finding> {
-    let mut findings = notes.finish();
+pub(super) fn merge_findings(collector: FindingCollector, outcome: &Outcome) -> Vec<Finding> {
+    let mut findings = collector.finish();
     findings.extend(startup_blocking_file_finding(outcome));
     for finding in &mut findings {
         if let Some(depends_on) = first_step_affected_by(finding, outcome) {
@@ -21,21 +21,22 @@ pub(super) fn merge_findings(notes: FindingCollector, outcome: &Outcome) -> Vec<
     }
     // Append the findings of the recovery after the loop above, because they are already linked to
     // their recovery steps.
-    let from_recovery = outcome.findings.iter();
-    let from_recovery = from_recovery.filter(|finding| !finding.is_later());
-    let from_recovery = from_recovery.filter(|finding| {
-        !findings
+    let is_listed = |finding: &Finding| {
+        findings
             .iter()
-            .any(|own| own.id == finding.id && own.place == finding.place)
-    });
-    let from_recovery: Vec<Finding> = from_recovery.cloned().collect();
-    findings.extend(from_recovery);
+            .any(|listed| listed.id == finding.id && listed.place == finding.place)
+    };
+    let recovery_findings: Vec<Finding> = outcome
+        .findings
+        .iter()
+        .filter(|finding| !finding.is_later() && !is_listed(finding))
+        .cloned()
+        .collect();
+    findings.extend(recovery_findings);
     findings.sort_by_key(|finding| {
-        let place = finding.place.as_ref();
-        (
-            finding.severity,
-            place.map(|place| (place.file.clone(), place.offset)),
-        )
+        let location = finding.place.as_ref();
+        let file_and_offset = location.map(|location| (location.file.clone(), location.offset));
+        (finding.severity, file_and_offset)
     });
     findings
 }

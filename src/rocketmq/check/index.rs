@@ -17,7 +17,14 @@ use crate::rocketmq::format::index_file::{self, ENTRY, HEADER, IndexEntry, Index
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::format::message::{self, Transaction};
 use crate::rocketmq::ids;
+use crate::rocketmq::options::Settings;
 use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
+
+/// The position of `prevIndex` in an entry.
+const PREV_INDEX_AT: u64 = 16;
+const PREV_INDEX_LEN: u64 = 4;
+/// The size of one read of the slot table.
+const SLOT_BLOCK_BYTES: usize = 1 << 20;
 
 /// Checks the index entries, in step with the scan of the log.
 pub(super) struct IndexChecker<'s> {
@@ -55,7 +62,104 @@ struct IndexFile<'s> {
     end: i64,
 }
 
-impl IndexFile<'_> {
+impl<'s> IndexFile<'s> {
+    /// Reads and checks the header of an index file. Returns `None` if the file has no entries.
+    fn open(
+        path: &StorePath,
+        data: &'s dyn ReadAt,
+        settings: &Settings,
+        findings: &mut FindingCollector,
+    ) -> Result<Option<Self>, ReadError> {
+        let size = data.size();
+        if size < HEADER {
+            if size > 0 {
+                let facts = facts! { path = path, found = size };
+                let location = Location::whole(path, size);
+                findings.add(ids::INDEX_HEADER, Severity::Warning, location, facts);
+            }
+            return Ok(None);
+        }
+        let header = index_file::read_header(path, data)?.unwrap_or_default();
+        let count = i64::from(header.index_count);
+        let mut file = Self {
+            path: path.clone(),
+            data,
+            header,
+            slots: settings.max_hash_slot_num,
+            end: count,
+        };
+        // Entry 0 is never used, so an empty file has the count 1.
+        if count <= 1 {
+            report_empty_file(&file, findings);
+            return Ok(None);
+        }
+        let capacity = size.saturating_sub(file.entry_at(0)) / ENTRY;
+        let max_count = i64::from(settings.max_index_num).min(long_of(capacity));
+        if count > max_count || header.begin_phy_offset > header.end_phy_offset {
+            let facts = facts! { path = path, found = count };
+            let location = Location::before(path, 0, HEADER);
+            findings.add(ids::INDEX_HEADER, Severity::Warning, location, facts);
+        }
+        if count > max_count {
+            // The search for the last written entry begins at `file.end`.
+            file.end = max_count;
+            file.end = file.end_of_written_entries()?;
+        }
+        Ok(Some(file))
+    }
+
+    /// Reports each slot that does not point to its entry in `newest_entries`.
+    fn check_slots(
+        &self,
+        newest_entries: &[i32],
+        findings: &mut FindingCollector,
+    ) -> Result<(), ReadError> {
+        let has_unread_entries = self.end < i64::from(self.header.index_count);
+        let mut window = ReadWindow::with_block(self.data, SLOT_BLOCK_BYTES);
+        for (slot, &expected) in newest_entries.iter().enumerate() {
+            let position = HEADER.saturating_add(u64_of(slot).saturating_mul(SLOT));
+            let bytes = window
+                .bytes_at(position, usize_of(SLOT))
+                .map_err(|error| error.in_file(self.path.as_str()))?;
+            let actual = Cursor::whole(bytes).i32().unwrap_or(0);
+            // If the header counts more entries than were read, a slot may point to one of the
+            // unread entries. Do not report such a slot.
+            let points_to_unread_entry = has_unread_entries && i64::from(actual) >= self.end;
+            if actual != expected && !points_to_unread_entry {
+                findings.add(
+                    ids::SLOT_WRONG,
+                    Severity::Error,
+                    Location::before(&self.path, position, SLOT),
+                    facts! { path = &self.path, slot = slot, found = actual, expected = expected },
+                );
+            }
+        }
+        Ok(())
+    }
+
+    /// Reports that the entry `number` links to the entry `actual` instead of `expected`.
+    fn report_wrong_link(
+        &self,
+        number: i64,
+        actual: i32,
+        expected: i32,
+        findings: &mut FindingCollector,
+    ) {
+        let points_forward = i64::from(actual) >= number;
+        let id = if points_forward {
+            ids::CHAIN_LOOP
+        } else {
+            ids::CHAIN_BROKEN
+        };
+        let position = self.entry_at(number).saturating_add(PREV_INDEX_AT);
+        findings.add(
+            id,
+            Severity::Error,
+            Location::before(&self.path, position, PREV_INDEX_LEN),
+            facts! { path = &self.path, number = number, found = actual, expected = expected },
+        );
+    }
+    /// Returns the position of an entry in the file.
     fn entry_at(&self, number: i64) -> u64 {
         index_file::entry_at(self.slots, number)
     }
@@ -97,57 +201,16 @@ impl<'s> IndexChecker<'s> {
     pub fn open(
         context: &CheckContext<'s>,
         layout: &Layout,
-        notes: &mut FindingCollector,
+        findings: &mut FindingCollector,
     ) -> Result<Self, ReadError> {
-        let slots = context.settings.max_hash_slot_num;
-        let max_entries = i64::from(context.settings.max_index_num);
         let mut files = Vec::new();
         for (path, role) in layout.files() {
-            let Some(data) = context.store.get(path).filter(|_| *role == FileRole::Index) else {
-                continue;
-            };
-            if java::parse_long(path.name()).is_none() {
-                continue;
+            if *role == FileRole::Index
+                && java::parse_long(path.name()).is_some()
+                && let Some(data) = context.store.get(path)
+            {
+                files.extend(IndexFile::open(path, &**data, &context.settings, findings)?);
             }
-            if data.size() < HEADER {
-                if data.size() > 0 {
-                    notes.add(
-                        ids::INDEX_HEADER,
-                        Severity::Warning,
-                        Location::whole(path, data.size()),
-                        facts! { path = path, found = data.size() },
-                    );
-                }
-                continue;
-            }
-            let header = index_file::read_header(path, &**data)?.unwrap_or_default();
-            let count = i64::from(header.index_count);
-            let mut file = IndexFile {
-                path: path.clone(),
-                data: &**data,
-                header,
-                slots,
-                end: count,
-            };
-            if count <= 1 {
-                report_empty_file(&file, notes);
-                continue;
-            }
-            let capacity = data.size().saturating_sub(file.entry_at(0)) / ENTRY;
-            let limit = max_entries.min(long_of(capacity));
-            if count > limit || header.begin_phy_offset > header.end_phy_offset {
-                notes.add(
-                    ids::INDEX_HEADER,
-                    Severity::Warning,
-                    Location::before(path, 0, HEADER),
-                    facts! { path = path, found = count },
-                );
-            }
-            file.end = count.min(limit);
-            if count > limit {
-                file.end = file.end_of_written_entries()?;
-            }
-            files.push(file);
         }
         // Only a broker that keeps an index creates its directory, and a store without `lock` may
         // be a copy of only the newest files.
@@ -156,14 +219,14 @@ impl<'s> IndexChecker<'s> {
             && context.store.is_dir(&dir)
             && context.store.get(&layout::lock_file()).is_some();
         if files.is_empty() && context.settings.message_index_enable && !expects_full_index {
-            notes.add(
+            findings.add(
                 ids::INDEX_NONE,
                 Severity::Info,
                 Location::missing(&dir),
                 facts! { path = &dir },
             );
         }
-        let mut entries = Self {
+        let mut checker = Self {
             files,
             current: 0,
             next: 1,
@@ -178,8 +241,8 @@ impl<'s> IndexChecker<'s> {
             expects_full_index,
             uncovered: None,
         };
-        entries.begin_file();
-        Ok(entries)
+        checker.begin_file();
+        Ok(checker)
     }
 
     fn begin_file(&mut self) {
@@ -197,14 +260,14 @@ impl<'s> IndexChecker<'s> {
     fn peek(
         &mut self,
         context: &mut CheckContext<'_>,
-        notes: &mut FindingCollector,
+        findings: &mut FindingCollector,
     ) -> Result<Option<IndexEntry>, ReadError> {
         loop {
             let Some(file) = self.files.get(self.current) else {
                 return Ok(None);
             };
             if self.next >= file.end {
-                self.end_file(context, notes)?;
+                self.end_file(context, findings)?;
                 continue;
             }
             let at = file.entry_at(self.next);
@@ -243,7 +306,7 @@ impl<'s> IndexChecker<'s> {
         &mut self,
         context: &mut CheckContext<'_>,
         entry: IndexEntry,
-        notes: &mut FindingCollector,
+        findings: &mut FindingCollector,
     ) {
         let Some(file) = self.files.get(self.current) else {
             return;
@@ -251,54 +314,35 @@ impl<'s> IndexChecker<'s> {
         let number = self.next;
         self.next = number.saturating_add(1);
         context.seen.entries = context.seen.entries.saturating_add(1);
+        // The broker never stores a negative hash, so such an entry has no slot.
         let slot = u64::try_from(entry.key_hash)
             .ok()
             .and_then(|hash| hash.checked_rem(pos_of(i64::from(file.slots))));
-        let newest = slot.and_then(|slot| self.chains.newest.get_mut(usize_of(slot)));
-        let Some(newest) = newest else {
+        let newest_in_slot = slot.and_then(|slot| self.chains.newest.get_mut(usize_of(slot)));
+        let Some(newest_in_slot) = newest_in_slot else {
             let facts = facts! { path = &file.path, number = number };
-            notes.add(
-                ids::ENTRY_GARBAGE,
-                Severity::Error,
-                file.entry_location(number),
-                facts,
-            );
+            let location = file.entry_location(number);
+            findings.add(ids::ENTRY_GARBAGE, Severity::Error, location, facts);
             return;
         };
-        let expected = std::mem::replace(newest, i32::try_from(number).unwrap_or(i32::MAX));
-        if entry.prev_index != expected {
-            let forward = i64::from(entry.prev_index) >= number;
-            let id = if forward {
-                ids::CHAIN_LOOP
-            } else {
-                ids::CHAIN_BROKEN
-            };
-            let place = file.entry_location(number);
-            notes.add(
-                id,
-                Severity::Error,
-                Location::before(&place.file, place.offset.saturating_add(16), 4),
-                facts! {
-                    path = &file.path,
-                    number = number,
-                    found = entry.prev_index,
-                    expected = expected,
-                },
-            );
+        let expected_link =
+            std::mem::replace(newest_in_slot, i32::try_from(number).unwrap_or(i32::MAX));
+        if entry.prev_index != expected_link {
+            file.report_wrong_link(number, entry.prev_index, expected_link, findings);
         }
     }
 
-    /// Finishes a file by checking that each slot points to its newest entry.
+    /// Reports the current file's expired entries, checks its slots and moves on to the next file.
     fn end_file(
         &mut self,
         context: &mut CheckContext<'_>,
-        notes: &mut FindingCollector,
+        findings: &mut FindingCollector,
     ) -> Result<(), ReadError> {
         let Some(file) = self.files.get(self.current) else {
             return Ok(());
         };
         if self.expired > 0 {
-            notes.add(
+            findings.add(
                 ids::ENTRIES_EXPIRED,
                 Severity::Info,
                 Location::before(
@@ -310,26 +354,7 @@ impl<'s> IndexChecker<'s> {
             );
             self.expired = 0;
         }
-        let mut window = ReadWindow::with_block(file.data, 1 << 20);
-        for (slot, expected) in self.chains.newest.iter().enumerate() {
-            let at = HEADER.saturating_add(u64_of(slot).saturating_mul(SLOT));
-            let bytes = window
-                .bytes_at(at, usize_of(SLOT))
-                .map_err(|error| error.in_file(file.path.as_str()))?;
-            let found = Cursor::whole(bytes).i32().unwrap_or(0);
-            // If the header counts more entries than were read, a slot may point to one of the
-            // unread entries. Do not report such a slot.
-            let is_beyond =
-                i64::from(found) >= file.end && file.end < i64::from(file.header.index_count);
-            if found != *expected && !is_beyond {
-                notes.add(
-                    ids::SLOT_WRONG,
-                    Severity::Error,
-                    Location::before(&file.path, at, SLOT),
-                    facts! { path = &file.path, slot = slot, found = found, expected = *expected },
-                );
-            }
-        }
+        file.check_slots(&self.chains.newest, findings)?;
         context.advance_progress(file.data.size());
         self.current = self.current.saturating_add(1);
         self.begin_file();
@@ -341,57 +366,79 @@ impl<'s> IndexChecker<'s> {
         &mut self,
         context: &mut CheckContext<'_>,
         message: &LogMessage<'_>,
-        notes: &mut FindingCollector,
+        findings: &mut FindingCollector,
     ) -> Result<(), ReadError> {
-        let first = self.files.first();
-        if first.is_none() && !self.expects_full_index {
+        if self.files.is_empty() && !self.expects_full_index {
             return Ok(());
         }
-        let covered = first.is_some_and(|first| message.offset >= first.header.begin_phy_offset);
-        let KeyHashes { mut wanted, of_tag } = key_hashes(message);
-        while let Some(entry) = self.peek(context, notes)? {
-            if entry.phy_offset > message.offset {
-                if !self.is_entry_out_of_order(entry)? {
-                    break;
-                }
-                self.report_entry_pointing_too_far(entry, notes);
-                self.consume_entry(context, entry, notes);
-                continue;
-            }
-            let here = entry.phy_offset == message.offset;
-            let own = wanted.iter().position(|hash| *hash == entry.key_hash);
-            match own.filter(|_| here) {
-                Some(at) => {
-                    wanted.remove(at);
-                    self.last_offset = entry.phy_offset;
-                }
-                None if here && of_tag == Some(entry.key_hash) => {}
-                None => self.report_unmatched_entry(entry, message, notes),
-            }
-            self.consume_entry(context, entry, notes);
-        }
-        if !wanted.is_empty() && !covered && self.expects_full_index {
-            let (messages, _) = self.uncovered.get_or_insert((0, message.offset));
-            *messages = messages.saturating_add(1);
-        }
-        let rest_is_empty = self.current >= self.files.len();
-        if wanted.is_empty() || !covered || !context.settings.message_index_enable {
+        let missing_keys = self.consume_entries_up_to(context, message, findings)?;
+        if missing_keys == 0 {
             return Ok(());
         }
-        if rest_is_empty && message.offset > self.last_offset {
+
+        let is_before_index = self
+            .files
+            .first()
+            .is_none_or(|file| message.offset < file.header.begin_phy_offset);
+        if is_before_index {
+            if self.expects_full_index {
+                let (messages, _) = self.uncovered.get_or_insert((0, message.offset));
+                *messages = messages.saturating_add(1);
+            }
+            return Ok(());
+        }
+        if !context.settings.message_index_enable {
+            return Ok(());
+        }
+        let is_after_index = self.current >= self.files.len() && message.offset > self.last_offset;
+        if is_after_index {
             if self.unindexed == 0 {
                 self.first_unindexed = message.offset;
             }
             self.unindexed = self.unindexed.saturating_add(1);
         } else {
-            notes.add(
+            let facts = facts! { offset = message.offset, keys = missing_keys };
+            findings.add(
                 ids::ENTRY_MISSING,
                 Severity::Warning,
                 message.place(),
-                facts! { offset = message.offset, keys = wanted.len() },
+                facts,
             );
         }
         Ok(())
+    }
+
+    /// Consumes the entries up to a message's offset, and reports those that match none of its
+    /// keys. Returns the number of its keys that have no entry.
+    fn consume_entries_up_to(
+        &mut self,
+        context: &mut CheckContext<'_>,
+        message: &LogMessage<'_>,
+        findings: &mut FindingCollector,
+    ) -> Result<usize, ReadError> {
+        let mut hashes = key_hashes(message);
+        while let Some(entry) = self.peek(context, findings)? {
+            let points_to_message = entry.phy_offset == message.offset;
+            let is_tag_entry = points_to_message && hashes.of_tag == Some(entry.key_hash);
+            if entry.phy_offset > message.offset {
+                if !self.is_entry_out_of_order(entry)? {
+                    break;
+                }
+                self.report_entry_pointing_too_far(entry, findings);
+            } else if points_to_message
+                && let Some(index) = hashes
+                    .wanted
+                    .iter()
+                    .position(|hash| *hash == entry.key_hash)
+            {
+                hashes.wanted.remove(index);
+                self.last_offset = entry.phy_offset;
+            } else if !is_tag_entry {
+                self.report_unmatched_entry(entry, message, findings);
+            }
+            self.consume_entry(context, entry, findings);
+        }
+        Ok(hashes.wanted.len())
     }
 
     /// Reports an index entry that matches no message. The entry points at or before `current`, the
@@ -400,7 +447,7 @@ impl<'s> IndexChecker<'s> {
         &mut self,
         entry: IndexEntry,
         current: &LogMessage<'_>,
-        notes: &mut FindingCollector,
+        findings: &mut FindingCollector,
     ) {
         if entry.phy_offset >= 0 && entry.phy_offset < self.log_start {
             // An entry that points before the log is normal, because retention deletes an index
@@ -416,24 +463,25 @@ impl<'s> IndexChecker<'s> {
             number = self.next,
             offset = entry.phy_offset,
         };
-        let is_here = entry.phy_offset == current.offset;
-        let (id, severity) = if is_here && message::is_repair_filler(current.request.sys_flag) {
-            (ids::ENTRY_STAND_IN, Severity::Error)
-        } else if is_here {
-            (ids::ENTRY_WRONG_KEY, Severity::Error)
-        } else if entry.phy_offset < self.last_offset {
-            facts.insert("before".into(), self.last_offset.into());
-            (ids::ENTRY_OUT_OF_ORDER, Severity::Warning)
-        } else {
-            (ids::ENTRY_DANGLING, Severity::Error)
-        };
-        notes.add(id, severity, file.entry_location(self.next), facts);
+        let points_to_current = entry.phy_offset == current.offset;
+        let (id, severity) =
+            if points_to_current && message::is_repair_filler(current.request.sys_flag) {
+                (ids::ENTRY_STAND_IN, Severity::Error)
+            } else if points_to_current {
+                (ids::ENTRY_WRONG_KEY, Severity::Error)
+            } else if entry.phy_offset < self.last_offset {
+                facts.insert("before".into(), self.last_offset.into());
+                (ids::ENTRY_OUT_OF_ORDER, Severity::Warning)
+            } else {
+                (ids::ENTRY_DANGLING, Severity::Error)
+            };
+        findings.add(id, severity, file.entry_location(self.next), facts);
     }
 
-    fn report_entry_pointing_too_far(&self, entry: IndexEntry, notes: &mut FindingCollector) {
+    fn report_entry_pointing_too_far(&self, entry: IndexEntry, findings: &mut FindingCollector) {
         if let Some(file) = self.files.get(self.current) {
             let inside = entry.phy_offset < self.log_end && entry.phy_offset >= 0;
-            notes.add(
+            findings.add(
                 if inside {
                     ids::ENTRY_DANGLING
                 } else {
@@ -452,25 +500,25 @@ impl<'s> IndexChecker<'s> {
         &mut self,
         context: &mut CheckContext<'_>,
         log_end: i64,
-        notes: &mut FindingCollector,
+        findings: &mut FindingCollector,
     ) -> Result<(), ReadError> {
         self.log_end = log_end;
-        while let Some(entry) = self.peek(context, notes)? {
-            self.report_entry_pointing_too_far(entry, notes);
-            self.consume_entry(context, entry, notes);
+        while let Some(entry) = self.peek(context, findings)? {
+            self.report_entry_pointing_too_far(entry, findings);
+            self.consume_entry(context, entry, findings);
         }
-        if let Some((messages, first)) = self.uncovered {
-            let place = Location::whole(&layout::index_dir(), 0);
-            let facts = facts! { messages = messages, first = first };
-            notes.add(ids::INDEX_LOST, Severity::Warning, place, facts);
+        if let Some((messages, first_offset)) = self.uncovered {
+            let location = Location::whole(&layout::index_dir(), 0);
+            let facts = facts! { messages = messages, first = first_offset };
+            findings.add(ids::INDEX_LOST, Severity::Warning, location, facts);
         }
         if self.unindexed > 0
-            && let Some(last) = self.files.last()
+            && let Some(last_file) = self.files.last()
         {
-            notes.add(
+            findings.add(
                 ids::INDEX_BEHIND,
                 Severity::Warning,
-                Location::before(&last.path, last.entry_at(last.end), 0),
+                Location::before(&last_file.path, last_file.entry_at(last_file.end), 0),
                 facts! { messages = self.unindexed, first = self.first_unindexed },
             );
         }
@@ -489,8 +537,8 @@ fn log_start(layout: &Layout) -> i64 {
 /// Limits the slot array, at four bytes per slot, so that a wrong setting cannot exhaust memory.
 const MAX_SLOTS: u64 = 64 << 20;
 
-fn report_empty_file(file: &IndexFile<'_>, notes: &mut FindingCollector) {
-    notes.add(
+fn report_empty_file(file: &IndexFile<'_>, findings: &mut FindingCollector) {
+    findings.add(
         ids::INDEX_EMPTY,
         Severity::Info,
         Location::before(&file.path, 36, 4),

@@ -9,7 +9,7 @@
 
 use super::index::IndexChecker;
 use super::units::{QueueChecker, QueueEntryPresence};
-use super::{CheckContext, LogMessage};
+use super::{CheckContext, LONG_LEN, LogMessage};
 use crate::decode::Cursor;
 use crate::decode::num::{long_of, pos_of, u64_of};
 use crate::facts;
@@ -37,14 +37,31 @@ struct LogFile {
     is_last: bool,
 }
 
+impl LogFile {
+    /// Returns the log offset of a position in this file.
+    fn log_offset(&self, position: u64) -> i64 {
+        self.start.wrapping_add(long_of(position))
+    }
+}
+
 /// Checks the log file by file, and passes each message on to the queue and index checks.
 struct LogChecker<'w, 's> {
     context: &'w mut CheckContext<'s>,
-    units: &'w mut QueueChecker<'s>,
-    entries: &'w mut IndexChecker<'s>,
-    notes: &'w mut FindingCollector,
+    queues: &'w mut QueueChecker<'s>,
+    index: &'w mut IndexChecker<'s>,
+    findings: &'w mut FindingCollector,
     /// The end of the last message that is certainly part of the log.
     end: i64,
+}
+
+/// The result of checking the bytes at one position of a log file.
+struct CheckedRecord<'b> {
+    position: u64,
+    /// The number of bytes from `position` to the end of the file.
+    bytes_left: u64,
+    result: RecordCheckResult,
+    /// The bytes that the ranges of `result` refer to.
+    bytes: &'b [u8],
 }
 
 /// A range of bytes that is not a valid message.
@@ -55,10 +72,51 @@ struct InvalidRange {
     stale: Option<StaleMessages>,
 }
 
+impl InvalidRange {
+    fn new(from: u64, reason: InvalidReason) -> Self {
+        Self {
+            from,
+            reason,
+            stale: None,
+        }
+    }
+
+    /// Returns true if an intact message after this range is part of the log rather than stale.
+    fn is_ended_by(&self, entry: QueueEntryPresence, file: &LogFile) -> bool {
+        match self.reason {
+            InvalidReason::Bad(_) => entry != QueueEntryPresence::No || !file.is_last,
+            InvalidReason::Zeros => entry == QueueEntryPresence::Yes || !file.is_last,
+            InvalidReason::Blank => entry == QueueEntryPresence::Yes,
+        }
+    }
+
+    fn add_stale_message(&mut self, message: &LogMessage<'_>) {
+        let stale = self.stale.get_or_insert(StaleMessages {
+            from: message.at,
+            to: message.at,
+            bytes: 0,
+            messages: 0,
+        });
+        stale.to = message.at.saturating_add(message.size());
+        stale.bytes = stale.bytes.saturating_add(message.size());
+        stale.messages = stale.messages.saturating_add(1);
+    }
+}
+
 enum InvalidReason {
     Zeros,
     Blank,
     Bad(Box<InvalidRecord>),
+}
+
+impl From<InvalidRecord> for InvalidReason {
+    fn from(record: InvalidRecord) -> Self {
+        if record.reject == RejectReason::NothingWritten {
+            Self::Zeros
+        } else {
+            Self::Bad(Box::new(record))
+        }
+    }
 }
 
 struct StaleMessages {
@@ -73,10 +131,30 @@ struct StaleMessages {
 pub(super) fn check_log<'s>(
     context: &mut CheckContext<'s>,
     layout: &Layout,
-    units: &mut QueueChecker<'s>,
-    entries: &mut IndexChecker<'s>,
-    notes: &mut FindingCollector,
+    queues: &mut QueueChecker<'s>,
+    index: &mut IndexChecker<'s>,
+    findings: &mut FindingCollector,
 ) -> Result<i64, ReadError> {
+    let files = log_files(context, layout)?;
+    let mut checker = LogChecker {
+        context,
+        queues,
+        index,
+        findings,
+        end: -1,
+    };
+    for (number, file) in files.iter().enumerate() {
+        checker.check_size_and_adjacency(file, files.get(number.saturating_add(1)));
+        checker
+            .check_file(file)
+            .map_err(|error| error.in_file(file.path.as_str()))?;
+    }
+    checker.report_unchecksummed_bytes(files.first());
+    Ok(checker.end)
+}
+
+/// Returns the commit log files in log order.
+fn log_files(context: &CheckContext<'_>, layout: &Layout) -> Result<Vec<LogFile>, ReadError> {
     let mut files: Vec<LogFile> = layout
         .files()
         .filter_map(|(path, role)| match role {
@@ -94,54 +172,40 @@ pub(super) fn check_log<'s>(
         file.is_last = !log_continues;
         log_continues |= begins_with_a_record(context, &file.path)?;
     }
-    let mut checker = LogChecker {
-        context,
-        units,
-        entries,
-        notes,
-        end: -1,
-    };
-    for (number, file) in files.iter().enumerate() {
-        checker.check_size_and_adjacency(file, files.get(number.saturating_add(1)));
-        checker
-            .check_file(file)
-            .map_err(|error| error.in_file(file.path.as_str()))?;
-    }
-    checker.report_unchecksummed_bytes(files.first());
-    Ok(checker.end)
+    Ok(files)
 }
 
 impl LogChecker<'_, '_> {
     /// Reports a wrong file size, and a gap or an overlap with the next file.
     fn check_size_and_adjacency(&mut self, file: &LogFile, next: Option<&LogFile>) {
-        let expected = i64::from(self.context.settings.mapped_file_size_commit_log);
-        let found = self
+        let expected_size = i64::from(self.context.settings.mapped_file_size_commit_log);
+        let size = self
             .context
             .store
             .get(&file.path)
             .map_or(0, |data| data.size());
-        if found != pos_of(expected) {
-            self.notes.add(
+        if size != pos_of(expected_size) {
+            self.findings.add(
                 ids::LOG_LENGTH,
                 Severity::Error,
-                Location::whole(&file.path, found),
-                facts! { path = &file.path, found = found, expected = expected },
+                Location::whole(&file.path, size),
+                facts! { path = &file.path, found = size, expected = expected_size },
             );
         }
-        let end = file.start.saturating_add(expected);
+        let end = file.start.saturating_add(expected_size);
         let Some(next) = next.filter(|next| next.start != end) else {
             return;
         };
         if next.start > end {
-            let missing = file.path.parent().join(&layout::file_name(end));
-            self.notes.add(
+            let missing_path = file.path.parent().join(&layout::file_name(end));
+            self.findings.add(
                 ids::LOG_HOLE,
                 Severity::Warning,
-                Location::missing(&missing),
-                facts! { path = &missing, from = end, to = next.start },
+                Location::missing(&missing_path),
+                facts! { path = &missing_path, from = end, to = next.start },
             );
         } else {
-            self.notes.add(
+            self.findings.add(
                 ids::LOG_OVERLAP,
                 Severity::Error,
                 Location::before(&next.path, 0, 0),
@@ -160,72 +224,90 @@ impl LogChecker<'_, '_> {
         let mut window = ReadWindow::scan(&**data);
         let mut summaries = RecordSummaries::of(&**data, 0..size);
         let mut invalid: Option<InvalidRange> = None;
-        let mut at = 0u64;
-        let mut reported = 0u64;
-        while at < size {
-            if at.saturating_sub(reported) >= PROGRESS_INTERVAL_BYTES {
-                self.context.advance_progress(at.saturating_sub(reported));
-                reported = at;
+        let mut position = 0u64;
+        let mut progress_position = 0u64;
+        while position < size {
+            let unreported_bytes = position.saturating_sub(progress_position);
+            if unreported_bytes >= PROGRESS_INTERVAL_BYTES {
+                self.context.advance_progress(unreported_bytes);
+                progress_position = position;
             }
-            let left = size.saturating_sub(at);
-            let check = self.check_options();
-            let (checked, bytes) = match summaries.at(at) {
-                Some(summary) if let Some(request) = summary.accepted_under(&check) => {
+            let bytes_left = size.saturating_sub(position);
+            let options = self.check_options();
+            let (result, bytes) = match summaries.at(position) {
+                Some(summary) if let Some(request) = summary.accepted_under(&options) => {
                     (RecordCheckResult::Message(request), summary.texts)
                 }
-                _ => check_bounded_record(&mut window, at, left, check)?,
+                _ => check_bounded_record(&mut window, position, bytes_left, options)?,
             };
-            let reason = match checked {
-                RecordCheckResult::Message(request) => {
-                    let len = pos_of(i64::from(request.msg_size)).max(1);
-                    let message = LogMessage {
-                        path: &file.path,
-                        at,
-                        offset: file.start.wrapping_add(long_of(at)),
-                        request: &request,
-                        texts: bytes,
-                        topic: &request.topic(bytes),
-                    };
-                    let stores_real_offset = request.commit_log_offset == message.offset;
-                    if invalid.is_none() || stores_real_offset {
-                        self.check_intact_message(&message, &mut invalid, file)?;
-                        at = at.saturating_add(len);
-                        continue;
-                    }
-                    // Within an invalid range, a record that does not store its real offset is only
-                    // data that looks like a message.
-                    None
-                }
-                RecordCheckResult::Blank => Some(InvalidReason::Blank),
-                RecordCheckResult::Bad(_)
-                    if let Some(own) = dledger::header_or_padding_len(
-                        bytes,
-                        file.start.wrapping_add(long_of(at)),
-                        left,
-                    ) =>
-                {
-                    at = at.saturating_add(own);
-                    continue;
-                }
-                RecordCheckResult::Bad(bad) if bad.reject == RejectReason::NothingWritten => {
-                    Some(InvalidReason::Zeros)
-                }
-                RecordCheckResult::Bad(bad) => Some(InvalidReason::Bad(Box::new(bad))),
+            let record = CheckedRecord {
+                position,
+                bytes_left,
+                result,
+                bytes,
             };
-            if let (None, Some(reason)) = (&invalid, reason) {
-                invalid = Some(InvalidRange {
-                    from: at,
-                    reason,
-                    stale: None,
-                });
-            }
-            at = message::find_next_record(&mut window, at.saturating_add(1), size, file.start)?;
+            position = match self.handle_record(file, record, &mut invalid)? {
+                Some(len) => position.saturating_add(len),
+                None => {
+                    let search_from = position.saturating_add(1);
+                    message::find_next_record(&mut window, search_from, size, file.start)?
+                }
+            };
         }
-        self.context.advance_progress(size.saturating_sub(reported));
+        self.context
+            .advance_progress(size.saturating_sub(progress_position));
         if let Some(invalid) = invalid {
-            self.report_invalid_tail(file, size, invalid, &**data)?;
+            self.report_invalid_tail(file, &**data, &invalid)?;
         }
         Ok(())
+    }
+
+    /// Returns the length of a message or of DLedger's framing, and checks the message. Any other
+    /// bytes begin or continue the range `invalid`, and have no known length.
+    #[inline(always)]
+    fn handle_record(
+        &mut self,
+        file: &LogFile,
+        record: CheckedRecord<'_>,
+        invalid: &mut Option<InvalidRange>,
+    ) -> Result<Option<u64>, ReadError> {
+        let CheckedRecord {
+            position,
+            bytes_left,
+            result,
+            bytes,
+        } = record;
+        let offset = file.log_offset(position);
+        let reason = match result {
+            // Within an invalid range, a record that does not store its real offset is only
+            // data that looks like a message.
+            RecordCheckResult::Message(request)
+                if invalid.is_some() && request.commit_log_offset != offset =>
+            {
+                return Ok(None);
+            }
+            RecordCheckResult::Message(request) => {
+                let message = LogMessage {
+                    path: &file.path,
+                    at: position,
+                    offset,
+                    request: &request,
+                    texts: bytes,
+                    topic: &request.topic(bytes),
+                };
+                self.check_intact_message(&message, invalid, file)?;
+                return Ok(Some(message.size().max(1)));
+            }
+            RecordCheckResult::Blank => InvalidReason::Blank,
+            RecordCheckResult::Bad(rejected) => {
+                if let Some(len) = dledger::header_or_padding_len(bytes, offset, bytes_left) {
+                    return Ok(Some(len));
+                }
+                rejected.into()
+            }
+        };
+        invalid.get_or_insert(InvalidRange::new(position, reason));
+        Ok(None)
     }
 
     fn check_options(&self) -> RecordCheckOptions<'_> {
@@ -248,43 +330,33 @@ impl LogChecker<'_, '_> {
         invalid: &mut Option<InvalidRange>,
         file: &LogFile,
     ) -> Result<(), ReadError> {
-        let queued = self
-            .units
-            .match_entry(self.context.store, message, self.notes)?;
-        if let Some(before) = invalid {
-            let is_part_of_log = match before.reason {
-                InvalidReason::Bad(_) => queued != QueueEntryPresence::No || !file.is_last,
-                InvalidReason::Zeros => queued == QueueEntryPresence::Yes || !file.is_last,
-                InvalidReason::Blank => queued == QueueEntryPresence::Yes,
-            };
-            if !is_part_of_log {
-                let len = message.size();
-                let stale = before.stale.get_or_insert(StaleMessages {
-                    from: message.at,
-                    to: message.at,
-                    bytes: 0,
-                    messages: 0,
-                });
-                stale.to = message.at.saturating_add(len);
-                stale.bytes = stale.bytes.saturating_add(len);
-                stale.messages = stale.messages.saturating_add(1);
+        let queue_entry = self
+            .queues
+            .match_entry(self.context.store, message, self.findings)?;
+        if let Some(range) = invalid {
+            if !range.is_ended_by(queue_entry, file) {
+                range.add_stale_message(message);
                 return Ok(());
             }
-            self.report_damage(file, before, message.at);
+            self.report_damage(file, range, message.at);
             *invalid = None;
         }
-        if queued == QueueEntryPresence::No && message.request.commit_log_offset != message.offset {
+        if queue_entry == QueueEntryPresence::No
+            && message.request.commit_log_offset != message.offset
+        {
             self.report_adjacent_stale_record(message);
             return Ok(());
         }
-        self.units.check_queue_position(message, queued, self.notes);
+        self.queues
+            .check_queue_position(message, queue_entry, self.findings);
         self.check_header(message);
-        self.entries
-            .check_message_entries(self.context, message, self.notes)?;
+        self.count_checksummed_bytes(message);
+        self.index
+            .check_message_entries(self.context, message, self.findings)?;
         let len = message.size();
-        let seen = &mut self.context.seen;
-        seen.messages = seen.messages.saturating_add(1);
-        seen.message_bytes = seen.message_bytes.saturating_add(len);
+        let totals = &mut self.context.seen;
+        totals.messages = totals.messages.saturating_add(1);
+        totals.message_bytes = totals.message_bytes.saturating_add(len);
         self.end = message.offset.saturating_add(long_of(len));
         Ok(())
     }
@@ -293,7 +365,7 @@ impl LogChecker<'_, '_> {
     /// record is intact, but has a wrong `physicalOffset` and no queue entry. Recovery accepts it
     /// as a valid message.
     fn report_adjacent_stale_record(&mut self, message: &LogMessage<'_>) {
-        self.notes.add(
+        self.findings.add(
             ids::STALE_IN_LINE,
             Severity::Error,
             message.place(),
@@ -305,10 +377,9 @@ impl LogChecker<'_, '_> {
         );
     }
 
-    /// Reports an invalid range in the middle of the log. It ends at `to`, where a message begins
-    /// that is certainly part of the log.
+    /// Reports an invalid range that ends at the position `to` as damage.
     fn report_damage(&mut self, file: &LogFile, invalid: &InvalidRange, to: u64) {
-        let offset = file.start.wrapping_add(long_of(invalid.from));
+        let offset = file.log_offset(invalid.from);
         let bytes = to.saturating_sub(invalid.from);
         let place = Location::before(&file.path, invalid.from, bytes);
         let mut facts = facts! { path = &file.path, offset = offset, bytes = bytes };
@@ -321,18 +392,18 @@ impl LogChecker<'_, '_> {
                 id
             }
         };
-        self.notes.add(id, Severity::Error, place, facts);
+        self.findings.add(id, Severity::Error, place, facts);
     }
 
     /// Reports an invalid range that reaches the end of the file.
     fn report_invalid_tail(
         &mut self,
         file: &LogFile,
-        size: u64,
-        invalid: InvalidRange,
         data: &dyn ReadAt,
+        invalid: &InvalidRange,
     ) -> Result<(), ReadError> {
-        let offset = file.start.wrapping_add(long_of(invalid.from));
+        let size = data.size();
+        let offset = file.log_offset(invalid.from);
         // The invalid range is a harmless leftover of an earlier truncation if the shutdown was
         // clean and no queue entry points that far. This does not hold for a file of the wrong
         // size, which is damaged in any case.
@@ -341,74 +412,86 @@ impl LogChecker<'_, '_> {
         let is_leftover = self.context.stopped_cleanly
             && file.is_last
             && has_full_size
-            && offset >= self.units.log_end();
-        if let InvalidReason::Bad(bad) = &invalid.reason {
-            if is_leftover {
-                let end = end_of_data_before(data, invalid.from, size)?;
-                self.notes.add(
-                    ids::LOG_REST,
-                    Severity::Info,
-                    Location::before(&file.path, invalid.from, end.saturating_sub(invalid.from)),
-                    facts! { offset = offset, bytes = end.saturating_sub(invalid.from) },
-                );
-            } else {
-                let to = invalid.stale.as_ref().map_or(size, |stale| stale.from);
-                let end =
-                    end_of_data_before(data, invalid.from, to)?.max(invalid.from.saturating_add(1));
-                let (id, more) = describe_rejection(&bad.reject);
-                let bytes = end.saturating_sub(invalid.from);
-                let mut facts = facts! { path = &file.path, offset = offset, bytes = bytes };
-                facts.extend(more);
-                let place = Location::before(&file.path, invalid.from, bytes);
-                self.notes.add(id, Severity::Error, place, facts);
+            && offset >= self.queues.log_end();
+        match invalid.reason {
+            InvalidReason::Bad(_) if is_leftover => {
+                let len =
+                    end_of_data_before(data, invalid.from, size)?.saturating_sub(invalid.from);
+                let location = Location::before(&file.path, invalid.from, len);
+                let facts = facts! { offset = offset, bytes = len };
+                self.findings
+                    .add(ids::LOG_REST, Severity::Info, location, facts);
             }
+            InvalidReason::Bad(_) => {
+                let limit = invalid.stale.as_ref().map_or(size, |stale| stale.from);
+                let data_end = end_of_data_before(data, invalid.from, limit)?;
+                self.report_damage(file, invalid, data_end.max(invalid.from.saturating_add(1)));
+            }
+            InvalidReason::Zeros if invalid.stale.is_none() => {
+                self.report_data_after_zeros(file, data, invalid.from)?
+            }
+            InvalidReason::Zeros | InvalidReason::Blank => {}
         }
-        if let Some(stale) = invalid.stale {
+        if let Some(stale) = &invalid.stale {
             let severity = if is_leftover {
                 Severity::Info
             } else {
                 Severity::Warning
             };
-            self.notes.add(
-                ids::STALE_RECORDS,
-                severity,
-                Location::before(&file.path, stale.from, stale.to.saturating_sub(stale.from)),
-                facts! {
-                    messages = stale.messages,
-                    bytes = stale.bytes,
-                    from = file.start.wrapping_add(long_of(stale.from)),
-                    end = offset,
-                },
-            );
-        } else if matches!(invalid.reason, InvalidReason::Zeros) {
-            let is_written = |byte: &u8| *byte != 0;
-            let first = search(
-                &mut ReadWindow::scan(data),
-                invalid.from,
-                size,
-                1,
-                |bytes| bytes.iter().position(is_written),
-            )?;
-            if let Some(first) = first {
-                let end = end_of_data_before(data, first, size)?;
-                let bytes = end.saturating_sub(first);
-                let severity = if self.context.stopped_cleanly {
-                    Severity::Info
-                } else {
-                    Severity::Warning
-                };
-                self.notes.add(
-                    ids::BYTES_BEHIND_END,
-                    severity,
-                    Location::before(&file.path, first, bytes),
-                    facts! {
-                        bytes = bytes,
-                        from = file.start.wrapping_add(long_of(first)),
-                        end = offset,
-                    },
-                );
-            }
+            self.report_stale_messages(file, stale, offset, severity);
         }
+        Ok(())
+    }
+
+    /// Reports intact messages that follow `log_end`, where the valid records end.
+    fn report_stale_messages(
+        &mut self,
+        file: &LogFile,
+        stale: &StaleMessages,
+        log_end: i64,
+        severity: Severity,
+    ) {
+        self.findings.add(
+            ids::STALE_RECORDS,
+            severity,
+            Location::before(&file.path, stale.from, stale.to.saturating_sub(stale.from)),
+            facts! {
+                messages = stale.messages,
+                bytes = stale.bytes,
+                from = file.log_offset(stale.from),
+                end = log_end,
+            },
+        );
+    }
+
+    /// Reports any non-zero bytes after the zeros that end the log at the position `zeros_start`.
+    fn report_data_after_zeros(
+        &mut self,
+        file: &LogFile,
+        data: &dyn ReadAt,
+        zeros_start: u64,
+    ) -> Result<(), ReadError> {
+        let mut window = ReadWindow::scan(data);
+        let first_non_zero = |bytes: &[u8]| bytes.iter().position(|byte| *byte != 0);
+        let Some(start) = search(&mut window, zeros_start, data.size(), 1, first_non_zero)? else {
+            return Ok(());
+        };
+        let len = end_of_data_before(data, start, data.size())?.saturating_sub(start);
+        let severity = if self.context.stopped_cleanly {
+            Severity::Info
+        } else {
+            Severity::Warning
+        };
+        self.findings.add(
+            ids::BYTES_BEHIND_END,
+            severity,
+            Location::before(&file.path, start, len),
+            facts! {
+                bytes = len,
+                from = file.log_offset(start),
+                end = file.log_offset(zeros_start),
+            },
+        );
         Ok(())
     }
 
@@ -417,13 +500,36 @@ impl LogChecker<'_, '_> {
     fn check_header(&mut self, message: &LogMessage<'_>) {
         let request = message.request;
         if request.commit_log_offset != message.offset {
-            self.notes.add(
+            self.findings.add(
                 ids::PHYSICAL_OFFSET,
                 Severity::Error,
-                Location::before(message.path, message.at.saturating_add(28), 8),
+                message.field_location(message::PHYSICAL_OFFSET_AT, LONG_LEN),
                 facts! { offset = message.offset, found = request.commit_log_offset },
             );
         }
+        if let Some((field, location)) = first_implausible_field(message) {
+            self.findings.add(
+                ids::HEADER_TORN,
+                Severity::Warning,
+                location,
+                facts! { offset = message.offset, field = field },
+            );
+        }
+        let properties = request.property_bytes(message.texts);
+        if let Some((first_zero, zero_count)) = first_zero_and_zero_count(properties) {
+            let properties_start = message.size().saturating_sub(u64_of(properties.len()));
+            self.findings.add(
+                ids::PROPERTIES_TORN,
+                Severity::Warning,
+                message.field_location(properties_start.saturating_add(first_zero), zero_count),
+                facts! { offset = message.offset, zeros = zero_count, length = properties.len() },
+            );
+        }
+    }
+
+    /// Adds the length of a message's body to the bytes that a checksum covers.
+    fn count_checksummed_bytes(&mut self, message: &LogMessage<'_>) {
+        let request = message.request;
         let topic = request.topic_bytes(message.texts);
         let properties = request.property_bytes(message.texts);
         let has_v6_hosts = self.context.settings.rules().has(&rules::CHECK_V6_HOSTS);
@@ -433,48 +539,15 @@ impl LogChecker<'_, '_> {
         let body_len = message
             .size()
             .saturating_sub(texts_len.saturating_add(pos_of(fixed_len.into())));
-        let seen = &mut self.context.seen;
-        seen.covered_bytes = seen.covered_bytes.saturating_add(body_len);
-        let torn = if request.queue_id < 0 {
-            Some(("queueId", 12, 4))
-        } else if request.queue_offset < 0 {
-            Some(("queueOffset", 20, 8))
-        } else if request.store_timestamp <= 0 {
-            let at = message::store_timestamp_at(request.sys_flag);
-            Some(("storeTimestamp", at, 8))
-        } else if topic.is_empty() || topic.iter().any(|byte| *byte < b' ') {
-            let trailing = u64_of(properties.len().saturating_add(2));
-            let end = message.size().saturating_sub(trailing);
-            let len = u64_of(topic.len());
-            Some(("topic", end.saturating_sub(len), len))
-        } else {
-            None
-        };
-        if let Some((field, at, len)) = torn {
-            self.notes.add(
-                ids::HEADER_TORN,
-                Severity::Warning,
-                Location::before(message.path, message.at.saturating_add(at), len),
-                facts! { offset = message.offset, field = field },
-            );
-        }
-        if let Some(zeros) = first_zero_and_zero_count(properties) {
-            let start = message.size().saturating_sub(u64_of(properties.len()));
-            let at = message.at.saturating_add(start).saturating_add(zeros.0);
-            self.notes.add(
-                ids::PROPERTIES_TORN,
-                Severity::Warning,
-                Location::before(message.path, at, zeros.1),
-                facts! { offset = message.offset, zeros = zeros.1, length = properties.len() },
-            );
-        }
+        let totals = &mut self.context.seen;
+        totals.covered_bytes = totals.covered_bytes.saturating_add(body_len);
     }
 
     fn report_unchecksummed_bytes(&mut self, first: Option<&LogFile>) {
         let seen = self.context.seen;
         let uncovered = seen.message_bytes.saturating_sub(seen.covered_bytes);
         if let Some(first) = first.filter(|_| uncovered > 0) {
-            self.notes.add(
+            self.findings.add(
                 ids::NOT_COVERED,
                 Severity::Info,
                 Location::before(&first.path, 0, 0),
@@ -485,6 +558,34 @@ impl LogChecker<'_, '_> {
                 },
             );
         }
+    }
+}
+
+/// Returns the name and the location of the first field whose value no broker writes.
+fn first_implausible_field(message: &LogMessage<'_>) -> Option<(&'static str, Location)> {
+    const QUEUE_ID_AT: u64 = 12;
+    const QUEUE_ID_LEN: u64 = 4;
+    /// The size of the length field between the topic and the properties.
+    const PROPERTIES_LENGTH_LEN: usize = 2;
+
+    let request = message.request;
+    let topic = request.topic_bytes(message.texts);
+    let field = |name, position, len| Some((name, message.field_location(position, len)));
+    if request.queue_id < 0 {
+        field("queueId", QUEUE_ID_AT, QUEUE_ID_LEN)
+    } else if request.queue_offset < 0 {
+        field("queueOffset", message::QUEUE_OFFSET_AT, LONG_LEN)
+    } else if request.store_timestamp <= 0 {
+        let position = message::store_timestamp_at(request.sys_flag);
+        field("storeTimestamp", position, LONG_LEN)
+    } else if topic.is_empty() || topic.iter().any(|byte| *byte < b' ') {
+        let properties = request.property_bytes(message.texts);
+        let bytes_after_topic = u64_of(properties.len().saturating_add(PROPERTIES_LENGTH_LEN));
+        let topic_end = message.size().saturating_sub(bytes_after_topic);
+        let topic_len = u64_of(topic.len());
+        field("topic", topic_end.saturating_sub(topic_len), topic_len)
+    } else {
+        None
     }
 }
 
@@ -538,7 +639,7 @@ fn first_zero_and_zero_count(properties: &[u8]) -> Option<(u64, u64)> {
     Some((u64_of(first), u64_of(zeros)))
 }
 
-/// Returns the finding id and the message arguments for a rejected record.
+/// Returns the finding id and the facts for a rejected record.
 fn describe_rejection(reject: &RejectReason) -> (&'static str, Facts) {
     match reject {
         RejectReason::BodyCrc { stored, computed } => (
@@ -562,7 +663,7 @@ fn describe_rejection(reject: &RejectReason) -> (&'static str, Facts) {
         }
         RejectReason::DelayLevel { text } => (ids::RECORD_DELAY, facts! { length = text.len() }),
         // These three reasons cannot occur here. The first two come from checks that only recovery
-        // enables, and `check_file` handles unwritten bytes before it calls this function.
+        // enables, and unwritten bytes become `InvalidReason::Zeros` instead.
         RejectReason::DupInfo { .. }
         | RejectReason::OffsetField { .. }
         | RejectReason::NothingWritten => (ids::LOG_ZEROS, Facts::new()),

@@ -19,7 +19,7 @@ mod index;
 mod log;
 mod units;
 
-use super::format::layout::{self, Layout};
+use super::format::layout::{self, FileRole, Layout};
 use super::options::{self, Settings};
 use super::release::Release;
 use super::rules;
@@ -34,6 +34,9 @@ use crate::rocketmq::ids;
 use crate::store::{ReadError, Store, StorePath};
 use index::IndexChecker;
 use units::QueueChecker;
+
+/// The size of a Java `long` field.
+const LONG_LEN: u64 = 8;
 
 /// An intact message and its location in the log.
 struct LogMessage<'m> {
@@ -55,6 +58,11 @@ impl LogMessage<'_> {
 
     fn place(&self) -> Location {
         Location::before(self.path, self.at, self.size())
+    }
+
+    /// Returns the location of `len` bytes that begin `position` bytes into the message.
+    fn field_location(&self, position: u64, len: u64) -> Location {
+        Location::before(self.path, self.at.saturating_add(position), len)
     }
 
     fn queue_label_fact(&self) -> Fact {
@@ -96,51 +104,58 @@ pub fn validate(
     on_progress: &mut dyn FnMut(Progress),
 ) -> Result<CheckReport, BadSetting> {
     let layout = Layout::of(store);
-    let mut chosen = options::resolve_options(options, store, &layout)?;
+    let mut resolved = options::resolve_options(options, store, &layout)?;
     if let Ok(release) = Release::parse(&outcome.broker.release) {
-        chosen.options.release = release.known;
+        resolved.options.release = release.known;
     }
-    let of = layout
+
+    let mut context = CheckContext {
+        store,
+        delays: DelayLevels::parse_until_error(&resolved.options.message_delay_level),
+        settings: resolved.options,
+        stopped_cleanly: store.get(&layout::abort_file()).is_none(),
+        progress: Progress {
+            bytes: 0,
+            of: bytes_to_check(store, &layout),
+        },
+        on_progress,
+        seen: CheckTotals::default(),
+    };
+    let mut collector = FindingCollector::default();
+    // If DLedger is enabled but its log was not provided, there is no log to check the queues and
+    // the index against.
+    let read_error = if context.settings.dledger_commit_log && layout::dledger_dir(store).is_none()
+    {
+        None
+    } else {
+        check_all_files(&mut context, &layout, &mut collector).err()
+    };
+    report_dledger_and_compaction_errors(outcome, &mut collector);
+    Ok(CheckReport::new(
+        &outcome.broker,
+        context.seen,
+        findings::merge_findings(collector, outcome),
+        read_error,
+    ))
+}
+
+/// Returns the total size of the log, queue and index files.
+fn bytes_to_check(store: &Store, layout: &Layout) -> u64 {
+    layout
         .files()
         .filter(|(_, role)| {
             matches!(
                 role,
-                layout::FileRole::CommitLog { .. }
-                    | layout::FileRole::Queue { .. }
-                    | layout::FileRole::Index
+                FileRole::CommitLog { .. } | FileRole::Queue { .. } | FileRole::Index
             )
         })
         .filter_map(|(path, _)| store.get(path))
-        .fold(0u64, |sum, file| sum.saturating_add(file.size()));
-    let mut context = CheckContext {
-        store,
-        delays: DelayLevels::parse_until_error(&chosen.options.message_delay_level),
-        settings: chosen.options,
-        stopped_cleanly: store.get(&layout::abort_file()).is_none(),
-        progress: Progress { bytes: 0, of },
-        on_progress,
-        seen: CheckTotals::default(),
-    };
-    let mut notes = FindingCollector::default();
-    // If DLedger is enabled but its log was not provided, there is no log to check the queues and
-    // the index against.
-    let unread = if context.settings.dledger_commit_log && layout::dledger_dir(store).is_none() {
-        None
-    } else {
-        check_all_files(&mut context, &layout, &mut notes).err()
-    };
-    report_dledger_and_compaction_errors(outcome, &mut notes);
-    Ok(CheckReport::new(
-        &outcome.broker,
-        context.seen,
-        findings::merge_findings(notes, outcome),
-        unread,
-    ))
+        .fold(0, |sum, file| sum.saturating_add(file.size()))
 }
 
 /// Reports the errors that recovery met in DLedger's own files and in compacted topics, which the
 /// check does not read.
-fn report_dledger_and_compaction_errors(outcome: &Outcome, notes: &mut FindingCollector) {
+fn report_dledger_and_compaction_errors(outcome: &Outcome, collector: &mut FindingCollector) {
     let steps = outcome.trace.steps.iter();
     let ends = steps.filter(|step| {
         outcome.end.rule.as_ref() == Some(&step.rule) || step.rule == rules::DLEDGER_BAD.id
@@ -153,7 +168,7 @@ fn report_dledger_and_compaction_errors(outcome: &Outcome, notes: &mut FindingCo
         };
         if let Some(place) = step.place.clone() {
             let facts = facts! { rule = Fact::word(step.rule.to_string()) };
-            notes.add(id, Severity::Error, place, facts);
+            collector.add(id, Severity::Error, place, facts);
         }
     }
 }
@@ -161,11 +176,11 @@ fn report_dledger_and_compaction_errors(outcome: &Outcome, notes: &mut FindingCo
 fn check_all_files(
     context: &mut CheckContext<'_>,
     layout: &Layout,
-    notes: &mut FindingCollector,
+    collector: &mut FindingCollector,
 ) -> Result<(), ReadError> {
-    let mut units = QueueChecker::open(context, layout, notes)?;
-    let mut entries = IndexChecker::open(context, layout, notes)?;
-    let log_end = log::check_log(context, layout, &mut units, &mut entries, notes)?;
-    units.finish(context, notes)?;
-    entries.finish(context, log_end, notes)
+    let mut queues = QueueChecker::open(context, layout, collector)?;
+    let mut index = IndexChecker::open(context, layout, collector)?;
+    let log_end = log::check_log(context, layout, &mut queues, &mut index, collector)?;
+    queues.finish(context, collector)?;
+    index.finish(context, log_end, collector)
 }

@@ -8,7 +8,7 @@
 
 mod unmatched;
 
-use super::{CheckContext, LogMessage};
+use super::{CheckContext, LONG_LEN, LogMessage};
 use crate::decode::num::{java_div, long_of, pos_of, usize_of};
 use crate::decode::{Cursor, java};
 use crate::facts;
@@ -25,6 +25,7 @@ use crate::rocketmq::startup::record::check_message::SCHEDULE_TOPIC;
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 use foldhash::fast::FixedState;
+use std::cmp::Ordering;
 use std::collections::HashMap;
 
 /// States whether a queue entry points to a message.
@@ -63,6 +64,39 @@ struct QueueFile<'s> {
     data: &'s dyn ReadAt,
 }
 
+impl QueueFile<'_> {
+    /// Passes the written entries with their queue offsets to `find`, from the last to the first,
+    /// and returns its first result.
+    fn find_from_end<T>(
+        &self,
+        find: impl Fn(i64, Unit) -> Option<T>,
+    ) -> Result<Option<T>, ReadError> {
+        let first_queue_offset = java_div(self.start, long_of(UNIT_U64));
+        let written_entries = end_of_data(self.data, 0)?.div_ceil(UNIT_U64);
+        let mut end = written_entries.min(self.data.size() / UNIT_U64);
+        while end > 0 {
+            let start = end.saturating_sub(ENTRIES_PER_READ);
+            let mut block = vec![0; usize_of(end.saturating_sub(start).saturating_mul(UNIT_U64))];
+            self.data
+                .read_exact_at(start.saturating_mul(UNIT_U64), &mut block)?;
+            let queue_offsets = first_queue_offset.saturating_add(long_of(start))..;
+            let entries: Vec<_> = queue_offsets
+                .zip(block.chunks_exact(usize_of(UNIT_U64)))
+                .collect();
+            for (queue_offset, bytes) in entries.into_iter().rev() {
+                if let Ok(entry) =
+                    consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ())
+                    && let Some(result) = find(queue_offset, entry)
+                {
+                    return Ok(Some(result));
+                }
+            }
+            end = start;
+        }
+        Ok(None)
+    }
+}
+
 /// Messages at the end of the log that the queue does not have yet.
 struct QueueLag {
     messages: u64,
@@ -75,6 +109,11 @@ struct QueueLag {
 const MAX_MATCHED_RANGES: usize = 4096;
 /// The number of entries in one read when a queue is searched backwards.
 const ENTRIES_PER_READ: u64 = 3000;
+
+/// The position of the tags code in a queue entry.
+const TAGS_CODE_AT: u64 = 12;
+/// The position of the tags code in an entry of a queue extension file.
+const EXTENSION_TAGS_CODE_AT: u64 = 2;
 const NEVER_WRITTEN: Unit = Unit {
     offset: 0,
     size: 0,
@@ -86,16 +125,17 @@ impl<'s> QueueChecker<'s> {
     pub fn open(
         context: &CheckContext<'s>,
         layout: &Layout,
-        notes: &mut FindingCollector,
+        findings: &mut FindingCollector,
     ) -> Result<Self, ReadError> {
-        let mut units = Self {
+        let mut checker = Self {
             queues: Vec::new(),
             by_topic: HashMap::default(),
             log_end: -1,
             log_start: 0,
             special_queues: RocksDbAndBatchQueues::detect(layout, &context.settings),
         };
-        let (mut log_start, mut log_end) = (i64::MAX, 0);
+        let mut log_start = i64::MAX;
+        let mut log_files_end = 0;
         for (path, role) in layout.files() {
             let Some(data) = context.store.get(path) else {
                 continue;
@@ -103,24 +143,24 @@ impl<'s> QueueChecker<'s> {
             match role {
                 FileRole::CommitLog { start: Some(start) } => {
                     log_start = log_start.min(*start);
-                    log_end = log_end.max(start.saturating_add(long_of(data.size())));
+                    log_files_end = log_files_end.max(start.saturating_add(long_of(data.size())));
                 }
                 FileRole::Queue {
                     queue,
                     start: Some(start),
-                } => units.add_file(queue, path, *start, &**data),
+                } => checker.add_file(queue, path, *start, &**data),
                 _ => {}
             }
         }
-        units.log_start = if log_start == i64::MAX { 0 } else { log_start };
-        for queue in &mut units.queues {
+        checker.log_start = if log_start == i64::MAX { 0 } else { log_start };
+        for queue in &mut checker.queues {
             queue.files.sort_by_key(|file| file.start);
-            queue.check_sizes_and_gaps(context, notes);
-            if let Some(end) = queue.last_message_end(log_end)? {
-                units.log_end = units.log_end.max(end);
+            queue.check_sizes_and_gaps(context, findings);
+            if let Some(message_end) = queue.last_message_end(log_files_end)? {
+                checker.log_end = checker.log_end.max(message_end);
             }
         }
-        Ok(units)
+        Ok(checker)
     }
 
     /// Adds a file to its queue, which is created on first use. `start` is the byte offset in the
@@ -130,24 +170,10 @@ impl<'s> QueueChecker<'s> {
         if key.topic.starts_with("%LMQ%") {
             return;
         }
-        let numbers = self.by_topic.entry(key.topic.clone()).or_default();
-        let at = match numbers.iter().find(|(id, _)| *id == key.id) {
-            Some((_, at)) => *at,
-            None => {
-                let at = self.queues.len();
-                numbers.push((key.id, at));
-                self.queues.push(CheckedQueue {
-                    key: key.clone(),
-                    files: Vec::new(),
-                    window: None,
-                    matched: Vec::new(),
-                    last: None,
-                    lag: None,
-                });
-                at
-            }
-        };
-        if let Some(queue) = self.queues.get_mut(at) {
+        let index = self
+            .queue_index(&key.topic, key.id)
+            .unwrap_or_else(|| self.add_queue(key.clone(), None));
+        if let Some(queue) = self.queues.get_mut(index) {
             queue.files.push(QueueFile {
                 path: path.clone(),
                 start,
@@ -156,19 +182,37 @@ impl<'s> QueueChecker<'s> {
         }
     }
 
+    /// Adds a queue without files, and returns its index. `last` is the queue offset of its last
+    /// message so far.
+    fn add_queue(&mut self, key: QueueKey, last: Option<i64>) -> usize {
+        let index = self.queues.len();
+        let topic_queues = self.by_topic.entry(key.topic.clone()).or_default();
+        topic_queues.push((key.id, index));
+        self.queues.push(CheckedQueue {
+            key,
+            files: Vec::new(),
+            window: None,
+            matched: Vec::new(),
+            last,
+            lag: None,
+        });
+        index
+    }
+
+    fn queue_index(&self, topic: &str, queue_id: i32) -> Option<usize> {
+        let topic_queues = self.by_topic.get(topic)?;
+        let (_, index) = topic_queues.iter().find(|(id, _)| *id == queue_id)?;
+        Some(*index)
+    }
+
     /// Returns the end of the last message that any queue points to, or -1 if there is none.
     pub fn log_end(&self) -> i64 {
         self.log_end
     }
 
     fn queue_of(&mut self, message: &LogMessage<'_>) -> Option<&mut CheckedQueue<'s>> {
-        let at = self
-            .by_topic
-            .get(message.topic)?
-            .iter()
-            .find(|(id, _)| *id == message.request.queue_id)?
-            .1;
-        self.queues.get_mut(at)
+        let index = self.queue_index(message.topic, message.request.queue_id)?;
+        self.queues.get_mut(index)
     }
 
     /// Returns whether a message's queue entry points to the message. A matching entry is marked as
@@ -177,7 +221,7 @@ impl<'s> QueueChecker<'s> {
         &mut self,
         store: &Store,
         message: &LogMessage<'_>,
-        notes: &mut FindingCollector,
+        findings: &mut FindingCollector,
     ) -> Result<QueueEntryPresence, ReadError> {
         if !transaction_state_allows_queueing(message.request.sys_flag) {
             return Ok(QueueEntryPresence::Unknown);
@@ -189,25 +233,28 @@ impl<'s> QueueChecker<'s> {
         else {
             return Ok(QueueEntryPresence::Unknown);
         };
-        let number = message.request.queue_offset;
-        let Some(unit) = queue.read_queue_entry(number, queue_count)? else {
+        let queue_offset = message.request.queue_offset;
+        let Some(entry) = queue.read_queue_entry(queue_offset, queue_count)? else {
             return Ok(QueueEntryPresence::No);
         };
         // Also accept an entry that points to the record's stored `physicalOffset` instead of its
         // real offset. The entry must be unmatched so far, or a leftover copy of a message would
         // match the entry of the original.
-        let by_field = unit.offset == message.request.commit_log_offset
-            && queue.matched.last().is_none_or(|(_, to)| *to <= number);
-        let points_to_message =
-            unit.size == message.request.msg_size && (unit.offset == message.offset || by_field);
+        let points_to_stored_offset = entry.offset == message.request.commit_log_offset
+            && queue
+                .matched
+                .last()
+                .is_none_or(|(_, end)| *end <= queue_offset);
+        let points_to_message = entry.size == message.request.msg_size
+            && (entry.offset == message.offset || points_to_stored_offset);
         if !points_to_message {
             return Ok(QueueEntryPresence::No);
         }
-        queue.mark_matched(number);
+        queue.mark_matched(queue_offset);
         // This message has an entry, so the queue is not lagging. Earlier missing entries are a gap
         // in the queue, and are reported after the log scan.
         queue.lag = None;
-        queue.check_tags_code(store, message, number, unit, notes)?;
+        queue.check_tags_code(store, message, queue_offset, entry, findings)?;
         Ok(QueueEntryPresence::Yes)
     }
 
@@ -216,21 +263,16 @@ impl<'s> QueueChecker<'s> {
     pub fn check_queue_position(
         &mut self,
         message: &LogMessage<'_>,
-        queued: QueueEntryPresence,
-        notes: &mut FindingCollector,
+        entry: QueueEntryPresence,
+        findings: &mut FindingCollector,
     ) {
         if !transaction_state_allows_queueing(message.request.sys_flag)
             || self.special_queues.contains(message.topic)
         {
             return;
         }
-        let number = message.request.queue_offset;
         let Some(queue) = self.queue_of(message) else {
-            let key = QueueKey {
-                topic: message.topic.to_owned(),
-                id: message.request.queue_id,
-            };
-            notes.add(
+            findings.add(
                 ids::QUEUE_MISSING,
                 Severity::Warning,
                 message.place(),
@@ -238,61 +280,16 @@ impl<'s> QueueChecker<'s> {
             );
             // Register the missing queue as an empty one, so that its later messages do not repeat
             // the finding.
-            let at = self.queues.len();
-            self.by_topic
-                .entry(key.topic.clone())
-                .or_default()
-                .push((key.id, at));
-            self.queues.push(CheckedQueue {
-                key,
-                files: Vec::new(),
-                window: None,
-                matched: Vec::new(),
-                last: Some(number),
-                lag: None,
-            });
+            let key = QueueKey {
+                topic: message.topic.to_owned(),
+                id: message.request.queue_id,
+            };
+            self.add_queue(key, Some(message.request.queue_offset));
             return;
         };
-        if let Some(last) = queue.last.replace(number) {
-            let expected = last.saturating_add(1);
-            if number != expected {
-                let id = if number > expected {
-                    ids::QUEUE_OFFSET_GAP
-                } else {
-                    ids::QUEUE_OFFSET_BACK
-                };
-                notes.add(
-                    id,
-                    Severity::Warning,
-                    Location::before(message.path, message.at.saturating_add(20), 8),
-                    facts! {
-                        queue = message.queue_label_fact(),
-                        offset = message.offset,
-                        expected = expected,
-                        found = number,
-                    },
-                );
-            }
-        }
-        if queued == QueueEntryPresence::Yes || queue.files.is_empty() {
-            return;
-        }
-        let first = queue.files.first().map_or(0, |file| file.start);
-        if number.saturating_mul(long_of(UNIT_U64)) < first {
-            notes.add(
-                ids::QUEUE_FRONT_MISSING,
-                Severity::Warning,
-                message.place(),
-                facts! { queue = message.queue_label_fact(), offset = message.offset, number = number },
-            );
-        } else if queue.is_after_last_match(number) {
-            let mut lag = queue.lag.take().unwrap_or_else(|| QueueLag {
-                messages: 0,
-                first: message.offset,
-                place: queue.location_after_last_match(),
-            });
-            lag.messages = lag.messages.saturating_add(1);
-            queue.lag = Some(lag);
+        queue.check_offset_sequence(message, findings);
+        if entry != QueueEntryPresence::Yes {
+            queue.note_missing_entry(message, findings);
         }
     }
 
@@ -300,13 +297,13 @@ impl<'s> QueueChecker<'s> {
     pub fn finish(
         &mut self,
         context: &mut CheckContext<'s>,
-        notes: &mut FindingCollector,
+        findings: &mut FindingCollector,
     ) -> Result<(), ReadError> {
         let (start, end) = (self.log_start, log_end_of_files(context));
         let queue_count = self.queues.len();
         for queue in &mut self.queues {
             if let Some(lag) = &queue.lag {
-                notes.add(
+                findings.add(
                     ids::QUEUE_BEHIND,
                     Severity::Warning,
                     lag.place.clone(),
@@ -317,7 +314,7 @@ impl<'s> QueueChecker<'s> {
                     },
                 );
             }
-            queue.check_unmatched_entries(context, start..end, queue_count, notes)?;
+            queue.check_unmatched_entries(context, start..end, queue_count, findings)?;
         }
         Ok(())
     }
@@ -342,24 +339,83 @@ fn transaction_state_allows_queueing(sys_flag: i32) -> bool {
     )
 }
 
+/// Returns the location of the `long` that begins `position` bytes into `entry`.
+fn long_field_location(entry: &Location, position: u64) -> Location {
+    Location::before(&entry.file, entry.offset.saturating_add(position), LONG_LEN)
+}
+
 impl<'s> CheckedQueue<'s> {
+    /// Reports a message whose queue offset does not follow that of the queue's previous message.
+    fn check_offset_sequence(&mut self, message: &LogMessage<'_>, findings: &mut FindingCollector) {
+        let queue_offset = message.request.queue_offset;
+        let Some(previous) = self.last.replace(queue_offset) else {
+            return;
+        };
+        let expected = previous.saturating_add(1);
+        let id = match queue_offset.cmp(&expected) {
+            Ordering::Equal => return,
+            Ordering::Greater => ids::QUEUE_OFFSET_GAP,
+            Ordering::Less => ids::QUEUE_OFFSET_BACK,
+        };
+        findings.add(
+            id,
+            Severity::Warning,
+            message.field_location(message::QUEUE_OFFSET_AT, LONG_LEN),
+            facts! {
+                queue = message.queue_label_fact(),
+                offset = message.offset,
+                expected = expected,
+                found = queue_offset,
+            },
+        );
+    }
+
+    /// Handles a message without a queue entry. It is reported if it precedes the queue's first
+    /// file, and counts as lag if it follows the last matched entry.
+    fn note_missing_entry(&mut self, message: &LogMessage<'_>, findings: &mut FindingCollector) {
+        let Some(first_file) = self.files.first() else {
+            return;
+        };
+        let queue_offset = message.request.queue_offset;
+        if queue_offset.saturating_mul(long_of(UNIT_U64)) < first_file.start {
+            findings.add(
+                ids::QUEUE_FRONT_MISSING,
+                Severity::Warning,
+                message.place(),
+                facts! {
+                    queue = message.queue_label_fact(),
+                    offset = message.offset,
+                    number = queue_offset,
+                },
+            );
+        } else if self.is_after_last_match(queue_offset) {
+            let mut lag = self.lag.take().unwrap_or_else(|| QueueLag {
+                messages: 0,
+                first: message.offset,
+                place: self.location_after_last_match(),
+            });
+            lag.messages = lag.messages.saturating_add(1);
+            self.lag = Some(lag);
+        }
+    }
+
     /// Reports files of the wrong size, and gaps between files.
-    fn check_sizes_and_gaps(&self, context: &CheckContext<'_>, notes: &mut FindingCollector) {
-        let expected = i64::from(context.settings.mapped_file_size_consume_queue);
-        for (number, file) in self.files.iter().enumerate() {
-            let found = file.data.size();
-            if found != pos_of(expected) {
-                notes.add(
+    fn check_sizes_and_gaps(&self, context: &CheckContext<'_>, findings: &mut FindingCollector) {
+        let expected_size = i64::from(context.settings.mapped_file_size_consume_queue);
+        for (index, file) in self.files.iter().enumerate() {
+            let size = file.data.size();
+            if size != pos_of(expected_size) {
+                findings.add(
                     ids::QUEUE_LENGTH,
                     Severity::Error,
-                    Location::whole(&file.path, found),
-                    facts! { path = &file.path, found = found, expected = expected },
+                    Location::whole(&file.path, size),
+                    facts! { path = &file.path, found = size, expected = expected_size },
                 );
             }
-            let end = file.start.saturating_add(expected);
-            let next = self.files.get(number.saturating_add(1));
+            let end = file.start.saturating_add(expected_size);
+            let next = self.files.get(index.saturating_add(1));
             if let Some(next) = next.filter(|next| next.start != end) {
-                notes.add(
+                findings.add(
                     ids::QUEUE_HOLE,
                     Severity::Warning,
                     Location::before(&next.path, 0, 0),
@@ -433,60 +489,44 @@ impl<'s> CheckedQueue<'s> {
         &self,
         store: &Store,
         message: &LogMessage<'_>,
-        number: i64,
-        unit: Unit,
-        notes: &mut FindingCollector,
+        queue_offset: i64,
+        entry: Unit,
+        findings: &mut FindingCollector,
     ) -> Result<(), ReadError> {
         let request = message.request;
-        let tags = request.properties(message.texts).tags_code();
-        let expected = request.deliver_at.unwrap_or(tags);
-        if unit.tags_code == expected
-            && queue_ext::extension_offset_from_tags_code(expected).is_none()
-        {
+        let tags_hash = request.properties(message.texts).tags_code();
+        let expected = request.deliver_at.unwrap_or(tags_hash);
+        // A tags code may instead be the address of an entry in the queue's extension file.
+        let extension_offset = queue_ext::extension_offset_from_tags_code(entry.tags_code);
+        if entry.tags_code == expected && extension_offset.is_none() {
             return Ok(());
         }
-        let extended = extension::resolve_tags_code(store, &self.key.label(), unit.tags_code)?;
-        let found = extended.tags_code(unit.tags_code);
-        if found == Some(expected) {
+        let resolved = extension::resolve_tags_code(store, &self.key.label(), entry.tags_code)?;
+        let actual = resolved.tags_code(entry.tags_code);
+        if actual == Some(expected) {
             return Ok(());
         }
-        let Some(place) = self.entry_location(number) else {
+        let Some(entry_location) = self.entry_location(queue_offset) else {
             return Ok(());
         };
-        let of_unit = Location::before(&place.file, place.offset.saturating_add(12), 8);
-        let Some(found) = found else {
-            let offset = queue_ext::extension_offset_from_tags_code(unit.tags_code).unwrap_or(0);
-            notes.add(
-                ids::UNIT_NO_EXTENSION,
-                Severity::Warning,
-                of_unit,
-                facts! { queue = Fact::queue(self.key.label()), number = number, offset = offset },
-            );
+
+        let mut facts = facts! { queue = Fact::queue(self.key.label()), number = queue_offset };
+        let mut location = long_field_location(&entry_location, TAGS_CODE_AT);
+        let Some(actual) = actual else {
+            facts.extend(facts! { offset = extension_offset.unwrap_or(0) });
+            findings.add(ids::UNIT_NO_EXTENSION, Severity::Warning, location, facts);
             return Ok(());
         };
-        let place = match extended {
-            ResolvedTagsCode::Unit { place, .. } => {
-                Location::before(&place.file, place.offset.saturating_add(2), 8)
-            }
-            _ => of_unit,
-        };
-        let delayed = self.key.topic == SCHEDULE_TOPIC;
-        let id = if delayed {
+        if let ResolvedTagsCode::Unit { place, .. } = resolved {
+            location = long_field_location(&place, EXTENSION_TAGS_CODE_AT);
+        }
+        let id = if self.key.topic == SCHEDULE_TOPIC {
             ids::UNIT_DELIVER_TIME
         } else {
             ids::UNIT_TAGS
         };
-        notes.add(
-            id,
-            Severity::Warning,
-            place,
-            facts! {
-                queue = Fact::queue(self.key.label()),
-                number = number,
-                found = found,
-                expected = expected,
-            },
-        );
+        facts.extend(facts! { found = actual, expected = expected });
+        findings.add(id, Severity::Warning, location, facts);
         Ok(())
     }
 
@@ -530,28 +570,11 @@ impl<'s> CheckedQueue<'s> {
         find: impl Fn(i64, Unit) -> Option<T>,
     ) -> Result<Option<T>, ReadError> {
         for file in self.files.iter().rev() {
-            let first = java_div(file.start, long_of(UNIT_U64));
-            let written =
-                end_of_data(file.data, 0).map_err(|error| error.in_file(file.path.as_str()))?;
-            let mut end = written.div_ceil(UNIT_U64).min(file.data.size() / UNIT_U64);
-            while end > 0 {
-                let start = end.saturating_sub(ENTRIES_PER_READ);
-                let mut bytes =
-                    vec![0; usize_of(end.saturating_sub(start).saturating_mul(UNIT_U64))];
-                file.data
-                    .read_exact_at(start.saturating_mul(UNIT_U64), &mut bytes)
-                    .map_err(|error| error.in_file(file.path.as_str()))?;
-                let numbers = first.saturating_add(long_of(start))..;
-                let units: Vec<_> = numbers.zip(bytes.as_chunks::<20>().0).collect();
-                let found = units.into_iter().rev().find_map(|(number, bytes)| {
-                    let unit = consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ())
-                        .ok()?;
-                    find(number, unit)
-                });
-                if found.is_some() {
-                    return Ok(found);
-                }
-                end = start;
+            let result = file
+                .find_from_end(&find)
+                .map_err(|error| error.in_file(file.path.as_str()))?;
+            if result.is_some() {
+                return Ok(result);
             }
         }
         Ok(None)

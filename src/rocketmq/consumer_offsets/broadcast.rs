@@ -71,7 +71,7 @@ impl BroadcastClient {
 
 /// Reports broadcasting groups that have offset files under several client ids. A client reads only
 /// the folder of its current id, so a change of id loses its offsets.
-pub fn report_changing_client_ids(clients: &[BroadcastClient], notes: &mut FindingCollector) {
+pub fn report_changing_client_ids(clients: &[BroadcastClient], findings: &mut FindingCollector) {
     let mut groups: BTreeMap<&str, Vec<&BroadcastClient>> = BTreeMap::new();
     for client in clients {
         if let Some((group, _)) = client.group.split_once('@') {
@@ -82,7 +82,7 @@ pub fn report_changing_client_ids(clients: &[BroadcastClient], notes: &mut Findi
         if let [first, _, ..] = of_group.as_slice() {
             let facts = facts! { group = Fact::group(group), clients = of_group.len() };
             let place = Location::whole(&first.path, 0);
-            notes.add(ids::POSITIONS_CLIENT_IDS, Severity::Warning, place, facts);
+            findings.add(ids::POSITIONS_CLIENT_IDS, Severity::Warning, place, facts);
         }
     }
 }

@@ -19,6 +19,10 @@ use crate::rocketmq::release::Release;
 use crate::rocketmq::startup::metadata::membership::{EpochLoadResult, read_epochs};
 use crate::store::{ReadError, Store};
 
+/// The position of `confirmPhyOffset` in the checkpoint file.
+const CONFIRM_OFFSET_AT: u64 = 32;
+const CONFIRM_OFFSET_LEN: u64 = 8;
+
 /// Returns the replica's epochs and offsets. Returns `None` outside controller mode, or if the
 /// epoch file prevents startup.
 pub fn replica_state(
@@ -45,38 +49,50 @@ pub fn report_unconfirmed_messages(
     running: &RunningBroker<'_>,
     queues: &[QueueEnds],
     release: &Release,
-    notes: &mut FindingCollector,
+    findings: &mut FindingCollector,
 ) -> Result<(), ReadError> {
-    let counts = release.known.policy().counts_waiting;
-    if counts {
+    if release.known.policy().counts_waiting {
         return Ok(());
     }
-    let Some((confirmed, _)) = running.memory.waited_from else {
+    let Some((confirm_offset, _)) = running.memory.waited_from else {
         return Ok(());
     };
-    let has_queues = original.is_dir(&layout::consume_queue_dir());
+    let has_queue_folder = original.is_dir(&layout::consume_queue_dir());
     let mut messages = 0i64;
     for queue in queues {
-        let topic = queue.topic.as_str();
-        let id = queue.queue_id;
-        let first = running.first_offset_where((queue.min_offset, queue.max_offset), |number| {
-            let unit = running.unit(topic, id, number)?;
-            Ok(unit.is_some_and(|unit| unit.offset >= confirmed))
-        })?;
+        let is_unconfirmed = |queue_offset| {
+            let entry = running.unit(&queue.topic, queue.queue_id, queue_offset)?;
+            Ok(entry.is_some_and(|entry| entry.offset >= confirm_offset))
+        };
+        let first_unconfirmed =
+            running.first_offset_where((queue.min_offset, queue.max_offset), is_unconfirmed)?;
         // Unconfirmed messages that already had a queue entry before startup keep their offsets, so
         // they are not counted.
-        let had = match queue.before {
+        let end_before_startup = match queue.before {
             Some(ends) => ends.max_offset,
-            None if has_queues => queue.max_offset,
+            None if has_queue_folder => queue.max_offset,
             None => 0,
         };
-        let missing = queue.max_offset.saturating_sub(first.max(had)).max(0);
-        messages = messages.saturating_add(missing);
+        let unqueued = queue
+            .max_offset
+            .saturating_sub(first_unconfirmed.max(end_before_startup))
+            .max(0);
+        messages = messages.saturating_add(unqueued);
     }
     if messages > 0 {
-        let facts = facts! { messages = messages, confirmed = confirmed, end = running.memory.log.max_offset() };
-        let place = Location::before(&layout::checkpoint_file(), 32, 8);
-        notes.add(ids::POSITIONS_UNCONFIRMED, Severity::Warning, place, facts);
+        let log_end = running.memory.log.max_offset();
+        let facts = facts! { messages = messages, confirmed = confirm_offset, end = log_end };
+        let location = Location::before(
+            &layout::checkpoint_file(),
+            CONFIRM_OFFSET_AT,
+            CONFIRM_OFFSET_LEN,
+        );
+        findings.add(
+            ids::POSITIONS_UNCONFIRMED,
+            Severity::Warning,
+            location,
+            facts,
+        );
     }
     Ok(())
 }

@@ -24,20 +24,55 @@ const FLUSH_INTERVAL_MS: i64 = 10_000;
 pub fn delayed_redelivery_finding(
     original: &Store,
     running: &RunningBroker<'_>,
-    delivered: &LoadedConfig,
+    delay_offset_file: &LoadedConfig,
     last_write: i64,
 ) -> Result<Option<Finding>, ReadError> {
-    let Some(path) = &delivered.taken else {
+    let Some(path) = &delay_offset_file.taken else {
         return Ok(None);
     };
-    let from = overdue_delay_queue_offsets(running, &delivered.delay_queue_offsets(), last_write)?;
-    if from.is_empty() {
+    let delay_offsets = delay_offset_file.delay_queue_offsets();
+    let resume_offsets = overdue_delay_queue_offsets(running, &delay_offsets, last_write)?;
+    if resume_offsets.is_empty() {
         return Ok(None);
     }
-    let mut waiting: BTreeSet<Vec<u8>> = BTreeSet::new();
-    let mut again = 0u64;
-    let (mut first, mut last) = (i64::MAX, 0);
-    records::scan_log(original, RecordDetail::Fields, &mut |item| {
+    let DeliveredCopies {
+        count,
+        first_time,
+        last_time,
+    } = find_delivered_copies(original, &resume_offsets)?;
+    if count == 0 {
+        return Ok(None);
+    }
+    let location = Location::whole(path, original.get(path).map_or(0, |file| file.size()));
+    let facts = facts! { path = path, messages = count, first = first_time, last = last_time };
+    Ok(Some(Finding::new(
+        ids::POSITIONS_DELAYED_TWICE,
+        Severity::Warning,
+        Some(location),
+        facts,
+    )))
+}
+
+/// The number of delivered copies of delayed messages, and the range of their store times.
+struct DeliveredCopies {
+    count: u64,
+    first_time: i64,
+    last_time: i64,
+}
+
+/// Scans the log for delivered copies of the delayed messages at or after `resume_offsets`, which
+/// has an offset for each overdue delay queue.
+fn find_delivered_copies(
+    store: &Store,
+    resume_offsets: &BTreeMap<i32, i64>,
+) -> Result<DeliveredCopies, ReadError> {
+    let mut pending_keys: BTreeSet<Vec<u8>> = BTreeSet::new();
+    let mut copies = DeliveredCopies {
+        count: 0,
+        first_time: i64::MAX,
+        last_time: 0,
+    };
+    records::scan_log(store, RecordDetail::Fields, &mut |item| {
         let ScanItem::Record(record) = item else {
             return Ok(());
         };
@@ -45,28 +80,19 @@ pub fn delayed_redelivery_finding(
         let (Some(key), Some(time)) = (properties.uniq_key(), record.store_timestamp) else {
             return Ok(());
         };
-        if record.topic == Some(SCHEDULE_TOPIC.as_bytes()) {
-            let from = from.get(&record.stored.queue_id);
-            if from.is_some_and(|from| record.stored.queue_offset >= *from) {
-                waiting.insert(key.to_vec());
+        if record.is_in_topic(SCHEDULE_TOPIC) {
+            let resume_offset = resume_offsets.get(&record.stored.queue_id);
+            if resume_offset.is_some_and(|offset| record.stored.queue_offset >= *offset) {
+                pending_keys.insert(key.to_vec());
             }
-        } else if waiting.remove(key) {
-            again = again.saturating_add(1);
-            first = first.min(time);
-            last = last.max(time);
+        } else if pending_keys.remove(key) {
+            copies.count = copies.count.saturating_add(1);
+            copies.first_time = copies.first_time.min(time);
+            copies.last_time = copies.last_time.max(time);
         }
         Ok(())
     })?;
-    let place = Location::whole(path, original.get(path).map_or(0, |file| file.size()));
-    Ok((again > 0).then(|| {
-        let facts = facts! { path = path, messages = again, first = first, last = last };
-        Finding::new(
-            ids::POSITIONS_DELAYED_TWICE,
-            Severity::Warning,
-            Some(place),
-            facts,
-        )
-    }))
+    Ok(copies)
 }
 
 /// Returns the delay queues whose next message was due well before `last_write`, with the offset at

@@ -66,32 +66,44 @@ impl<'s> IndexedStoreTimeLookup<'s> {
     /// Returns the store time of the message at a log offset, or of the next message that has a
     /// key.
     fn store_time(&self, log_offset: i64) -> Result<Option<i64>, ReadError> {
-        let reaches = |header: &IndexHeader| header.end_phy_offset >= log_offset;
-        let mut files = self.files.iter();
-        let Some((path, file, header)) = files.find(|(_, _, header)| reaches(header)) else {
+        let Some(&(path, file, header)) = self
+            .files
+            .iter()
+            .find(|(_, _, header)| header.end_phy_offset >= log_offset)
+        else {
             return Ok(None);
         };
-        let entry = |number: i64| -> Result<Option<IndexEntry>, ReadError> {
-            let mut bytes = [0; 20];
-            let at = entry_at(self.settings.max_hash_slot_num, number);
-            if file.size() < at.saturating_add(ENTRY) {
-                return Ok(None);
-            }
-            file.read_exact_at(at, &mut bytes)
-                .map_err(|error| error.in_file(path.as_str()))?;
-            Ok(index_file::parse_entry(&mut Cursor::whole(&bytes), &mut ()).ok())
+        let read_entry = |number| {
+            self.read_entry(file, number)
+                .map_err(|error| error.in_file(path.as_str()))
         };
-        let (mut from, mut to) = (1, i64::from(header.index_count));
-        while from < to {
-            let middle = from.midpoint(to);
-            match entry(middle)?.is_some_and(|entry| entry.phy_offset < log_offset) {
-                true => from = middle.saturating_add(1),
-                false => to = middle,
+        // Entries are in log order, and their numbers begin at 1.
+        let mut low = 1i64;
+        let mut high = i64::from(header.index_count);
+        while low < high {
+            let middle = low.midpoint(high);
+            if read_entry(middle)?.is_some_and(|entry| entry.phy_offset < log_offset) {
+                low = middle.saturating_add(1);
+            } else {
+                high = middle;
             }
         }
-        let after_first = |entry: IndexEntry| i64::from(entry.time_diff).saturating_mul(SECOND);
-        let time =
-            entry(from)?.map(|entry| header.begin_timestamp.saturating_add(after_first(entry)));
-        Ok(time.filter(|time| *time > 0))
+        let Some(entry) = read_entry(low)? else {
+            return Ok(None);
+        };
+        let elapsed_ms = i64::from(entry.time_diff).saturating_mul(SECOND);
+        let time = header.begin_timestamp.saturating_add(elapsed_ms);
+        Ok((time > 0).then_some(time))
+    }
+
+    /// Reads the entry `number` of an index file, or returns `None` if the file is too short.
+    fn read_entry(&self, file: &dyn ReadAt, number: i64) -> Result<Option<IndexEntry>, ReadError> {
+        let position = entry_at(self.settings.max_hash_slot_num, number);
+        if file.size() < position.saturating_add(ENTRY) {
+            return Ok(None);
+        }
+        let mut bytes = [0; 20];
+        file.read_exact_at(position, &mut bytes)?;
+        Ok(index_file::parse_entry(&mut Cursor::whole(&bytes), &mut ()).ok())
     }
 }

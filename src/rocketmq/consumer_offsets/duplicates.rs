@@ -28,20 +28,20 @@ const DELAYED_REDELIVERY_FINDINGS: [&str; 3] = [
 /// The ids of the findings that count redelivered timer and transactional messages.
 const OTHER_REDELIVERY_FINDINGS: [&str; 2] = [ids::HAZARD_TIMER_TWICE, ids::HAZARD_COMMITTED_TWICE];
 
-/// Counts the redelivered messages. `original` is the input store, and `started` is the recovery of
-/// its copy `edited`.
+/// Counts the redelivered messages. `original` is the input store, and `recovery` ran on its copy
+/// `edited`.
 pub fn delivered_twice(
     original: &Store,
     edited: &Store,
-    started: &RecoveryResult,
+    recovery: &RecoveryResult,
     options: &RecoveryOptions,
     release: &Release,
 ) -> Result<u64, ReadError> {
     let offsets = match edited.is_dir(&layout::config_dir()) {
-        true => super::analyse_offsets(edited, started, options, release)?,
+        true => super::analyse_offsets(edited, recovery, options, release)?,
         false => ConsumerOffsets::default(),
     };
-    count_redelivered(original, &offsets, started, release)
+    count_redelivered(original, &offsets, recovery, release)
 }
 
 /// Counts like [`delivered_twice`], for a caller that already has the consumer offsets after
@@ -49,30 +49,32 @@ pub fn delivered_twice(
 pub(crate) fn count_redelivered(
     original: &Store,
     offsets: &ConsumerOffsets,
-    started: &RecoveryResult,
+    recovery: &RecoveryResult,
     release: &Release,
 ) -> Result<u64, ReadError> {
-    let of_groups = if are_committed_offsets_lost(offsets) {
-        redelivered_without_offsets(started, release)?.saturating_add(offsets.delivered_twice())
+    let to_groups = if are_committed_offsets_lost(offsets) {
+        redelivered_without_offsets(recovery, release)?.saturating_add(offsets.delivered_twice())
     } else if offsets.groups.is_empty() {
-        redelivered_to_caught_up_consumer(original, started, release)?
+        redelivered_to_caught_up_consumer(original, recovery, release)?
     } else {
         offsets.delivered_twice()
     };
-    let findings = || offsets.findings.iter().chain(&started.outcome.findings);
-    let messages =
+    let findings = offsets.findings.iter().chain(&recovery.outcome.findings);
+    Ok(to_groups.saturating_add(redelivered_by_broker(findings)))
+}
+
+/// Counts the delayed, timer and transactional messages that `findings` report as redelivered.
+fn redelivered_by_broker<'f>(findings: impl Iterator<Item = &'f Finding> + Clone) -> u64 {
+    let message_count =
         |finding: &Finding| u64::try_from(finding.facts.get("messages")?.as_number()?).ok();
-    let delayed = DELAYED_REDELIVERY_FINDINGS.iter().find_map(|id| {
-        findings()
-            .find(|finding| finding.id == *id)
-            .and_then(messages)
-    });
-    let others =
-        findings().filter(|finding| OTHER_REDELIVERY_FINDINGS.contains(&finding.id.as_str()));
-    let delayed = others
-        .filter_map(messages)
-        .fold(delayed.unwrap_or(0), u64::saturating_add);
-    Ok(of_groups.saturating_add(delayed))
+    // Several findings can count the same delayed messages, so only the most precise one is used.
+    let delayed = DELAYED_REDELIVERY_FINDINGS
+        .iter()
+        .find_map(|id| message_count(findings.clone().find(|finding| finding.id == *id)?));
+    findings
+        .filter(|finding| OTHER_REDELIVERY_FINDINGS.contains(&finding.id.as_str()))
+        .filter_map(message_count)
+        .fold(delayed.unwrap_or(0), u64::saturating_add)
 }
 
 /// Returns true if the broker had committed offsets and will load none.
@@ -88,10 +90,10 @@ fn are_committed_offsets_lost(offsets: &ConsumerOffsets) -> bool {
 /// queue and has lost its offsets. A queue also counts if the broker's memory decides where the
 /// group starts, so the result is an upper bound.
 fn redelivered_without_offsets(
-    started: &RecoveryResult,
+    recovery: &RecoveryResult,
     release: &Release,
 ) -> Result<u64, ReadError> {
-    let Some(running) = RunningBroker::new(started, release) else {
+    let Some(running) = RunningBroker::new(recovery, release) else {
         return Ok(0);
     };
     let mut messages = 0u64;
@@ -114,36 +116,38 @@ fn redelivered_without_offsets(
 /// before the restart.
 fn redelivered_to_caught_up_consumer(
     original: &Store,
-    started: &RecoveryResult,
+    recovery: &RecoveryResult,
     release: &Release,
 ) -> Result<u64, ReadError> {
-    let Some(running) = RunningBroker::new(started, release) else {
+    let Some(running) = RunningBroker::new(recovery, release) else {
         return Ok(0);
     };
-    let recovered = RecoveredLogState::of(&started.outcome);
+    let recovered = RecoveredLogState::of(&recovery.outcome);
     let mut messages = 0u64;
-    // Skip the schedule and timer queues: no consumer reads them, and the broker tracks its own
-    // progress in them separately.
-    for queue in running
-        .queues()
-        .filter(|queue| ![SCHEDULE_TOPIC, TIMER_TOPIC].contains(&&*queue.topic))
-    {
-        let ends = look_up::queue_offset_range(
+    for queue in running.queues() {
+        // No consumer reads the schedule and timer queues. The broker tracks its own progress in
+        // them separately.
+        if queue.topic == SCHEDULE_TOPIC || queue.topic == TIMER_TOPIC {
+            continue;
+        }
+        let range_before = look_up::queue_offset_range(
             original,
             &recovered,
             &queue.label(),
             StoreSnapshotPoint::Before,
             None,
         )?;
-        let Some(ends) = ends else { continue };
-        let next = resume::resume_point(
+        let Some(range_before) = range_before else {
+            continue;
+        };
+        let delivery = resume::resume_point(
             &running,
             release,
             &queue.topic,
             queue.id,
-            Some(ends.max_offset),
+            Some(range_before.max_offset),
         )?;
-        messages = messages.saturating_add(next.again.map_or(0, |span| span.messages));
+        messages = messages.saturating_add(delivery.again.map_or(0, |span| span.messages));
     }
     Ok(messages)
 }

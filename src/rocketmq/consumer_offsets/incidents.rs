@@ -4,8 +4,9 @@
 //! Harm that startup causes is found by [`crate::rocketmq::analysis::hazards`], and damage by
 //! [`crate::rocketmq::check`].
 
-use super::delayed;
+use super::resume::message_span;
 use super::tables::{self, CommittedOffsets as Stored, ConfigTables};
+use super::{BrokerConfig, delayed};
 use crate::contents::consumer_offsets::{ConsumerOffsets, GroupProgress, MessageSpan, QueueEnds};
 use crate::decode::num::{long_len, pos_of};
 use crate::facts;
@@ -32,55 +33,26 @@ const MAX_NORMAL_LAG_MS: i64 = 10 * MINUTE_MS;
 pub fn diagnose_consumer_offset_problems(
     original: &Store,
     outcome: &Outcome,
-    (loaded, tables): (&[LoadedConfig], &ConfigTables),
+    config: &BrokerConfig,
     release: SupportedRelease,
     running: &RunningBroker<'_>,
     offsets: &mut ConsumerOffsets,
 ) -> Result<(), ReadError> {
-    let mut notes = FindingCollector::default();
-    let file = loaded
-        .iter()
-        .find(|file| file.name == layout::CONSUMER_OFFSETS);
-    if let Some(file) = file {
-        let taken = file.taken.as_ref();
-        let place = taken.map_or_else(
-            || Location::missing(&layout::config_dir().join(file.name)),
-            |path| Location::whole(path, original.get(path).map_or(0, |file| file.size())),
-        );
-        report_offsets_backup_used(original, running, file, offsets, &mut notes)?;
-        if layout::has_config(original) {
-            report_missing_offsets(tables, &place, &mut notes);
-        }
-        // Every broker writes the topic and group files. If neither exists, they were not provided,
-        // so the topics cannot be checked.
-        if has_config_file(original, layout::TOPICS) || has_config_file(original, layout::GROUPS) {
-            report_missing_topics(loaded, tables, &offsets.topics, &mut notes);
-            report_queues_beyond_read_count(tables, &offsets.topics, &mut notes);
-        }
-        if original.get(&layout::abort_file()).is_some() && !tables.positions.is_empty() {
-            let facts = facts! { path = &place.file };
-            notes.add(ids::POSITIONS_FLUSHED, Severity::Info, place.clone(), facts);
-        }
-        report_stale_offsets(offsets, &place, &mut notes);
-        report_out_of_range_offsets(running, &offsets.groups, &place, &mut notes)?;
-    }
-    let mut findings = notes.finish();
+    let mut findings = committed_offset_findings(original, config, running, offsets)?;
     // The finding that the broker uses the backup of the offsets file has more detail than the
     // general finding about that damaged file, so drop the general one if both exist.
-    let is_reported = findings
+    let has_backup_finding = findings
         .iter()
         .any(|finding| finding.id.starts_with("positions-backup"));
-    let positions_file = layout::config_dir().join(layout::CONSUMER_OFFSETS);
-    let is_other = |finding: &Finding| {
-        let place = finding.place.as_ref();
-        place.is_none_or(|place| !is_reported || place.file != positions_file)
+    let offsets_path = layout::config_dir().join(layout::CONSUMER_OFFSETS);
+    let is_superseded = |finding: &Finding| {
+        let location = finding.place.as_ref();
+        has_backup_finding && location.is_some_and(|location| location.file == offsets_path)
     };
-    findings.extend(config::unparsable_config_findings(loaded).filter(is_other));
-    findings.extend(config::unsupported_metadata_dir(original).map(|path| {
-        let facts = facts! { path = &path };
-        let place = Some(Location::whole(&path, 0));
-        Finding::new(ids::POSITIONS_IN_ROCKSDB, Severity::Warning, place, facts)
-    }));
+    findings.extend(
+        config::unparsable_config_findings(&config.files).filter(|finding| !is_superseded(finding)),
+    );
+    findings.extend(offsets_in_rocksdb_finding(original));
     findings.extend(stalled_dispatch_finding(
         original,
         outcome,
@@ -88,20 +60,74 @@ pub fn diagnose_consumer_offset_problems(
         &offsets.topics,
     )?);
     findings.extend(unqueued_findings(outcome));
-    let written = offsets
-        .topics
-        .iter()
-        .filter_map(|queue| queue.last_update)
-        .max();
-    let delivered = config::load_one(original, release, layout::DELAY_OFFSETS)?;
+    let delay_offset_file = config::load_one(original, release, layout::DELAY_OFFSETS)?;
+    let last_write = super::last_store_time(&offsets.topics);
     findings.extend(delayed::delayed_redelivery_finding(
         original,
         running,
-        &delivered,
-        written.unwrap_or(0),
+        &delay_offset_file,
+        last_write,
     )?);
     offsets.findings = findings;
     Ok(())
+}
+
+/// Compares the committed offsets with the topics, the groups and the queues.
+fn committed_offset_findings(
+    original: &Store,
+    config: &BrokerConfig,
+    running: &RunningBroker<'_>,
+    offsets: &mut ConsumerOffsets,
+) -> Result<Vec<Finding>, ReadError> {
+    let BrokerConfig { files, tables } = config;
+    let Some(file) = files
+        .iter()
+        .find(|file| file.name == layout::CONSUMER_OFFSETS)
+    else {
+        return Ok(Vec::new());
+    };
+    let location = match &file.taken {
+        Some(path) => Location::whole(path, original.get(path).map_or(0, |file| file.size())),
+        None => Location::missing(&layout::config_dir().join(file.name)),
+    };
+    let mut findings = FindingCollector::default();
+    report_offsets_backup_used(original, running, file, offsets, &mut findings)?;
+    if layout::has_config(original) {
+        report_missing_offsets(tables, &location, &mut findings);
+    }
+    // Every broker writes the topic and group files. If neither exists, they were not provided,
+    // so the topics cannot be checked.
+    if has_config_file(original, layout::TOPICS) || has_config_file(original, layout::GROUPS) {
+        report_missing_topics(files, tables, &offsets.topics, &mut findings);
+        report_queues_beyond_read_count(tables, &offsets.topics, &mut findings);
+    }
+    let has_crashed = original.get(&layout::abort_file()).is_some();
+    if has_crashed && !tables.positions.is_empty() {
+        let facts = facts! { path = &location.file };
+        findings.add(
+            ids::POSITIONS_FLUSHED,
+            Severity::Info,
+            location.clone(),
+            facts,
+        );
+    }
+    report_stale_offsets(offsets, &location, &mut findings);
+    for group_rows in offsets.groups.chunk_by(|a, b| a.group == b.group) {
+        report_offsets_below_minimum(running, group_rows, &location, &mut findings)?;
+        report_offsets_above_maximum(group_rows, &location, &mut findings);
+    }
+    Ok(findings.finish())
+}
+
+fn offsets_in_rocksdb_finding(original: &Store) -> Option<Finding> {
+    let path = config::unsupported_metadata_dir(original)?;
+    let location = Some(Location::whole(&path, 0));
+    Some(Finding::new(
+        ids::POSITIONS_IN_ROCKSDB,
+        Severity::Warning,
+        location,
+        facts! { path = &path },
+    ))
 }
 
 fn has_config_file(original: &Store, name: &str) -> bool {
@@ -111,30 +137,35 @@ fn has_config_file(original: &Store, name: &str) -> bool {
 }
 
 /// Reports that the broker falls back to an older backup of a corrupt offsets file. The readable
-/// part of the corrupt file shows how many messages will be redelivered.
+/// part of the corrupt file shows which messages will be redelivered, and they are recorded in
+/// `offsets.groups`.
 fn report_offsets_backup_used(
     original: &Store,
     running: &RunningBroker<'_>,
     file: &LoadedConfig,
     offsets: &mut ConsumerOffsets,
-    notes: &mut FindingCollector,
+    findings: &mut FindingCollector,
 ) -> Result<(), ReadError> {
     let path = layout::config_dir().join(file.name);
-    let is_backup = file.taken.as_ref().is_some_and(|taken| *taken != path);
-    if !is_backup || original.get(&path).is_none() {
+    let uses_backup = file
+        .taken
+        .as_ref()
+        .is_some_and(|loaded_path| *loaded_path != path);
+    if !uses_backup || original.get(&path).is_none() {
         return Ok(());
     }
     let text = config::read_text(original, &path)?.unwrap_or_default();
-    let newer = tables::parse_committed_offsets(&fastjson::salvage(&text));
+    let salvaged = tables::parse_committed_offsets(&fastjson::salvage(&text));
     let mut messages = 0u64;
     for row in &mut offsets.groups {
-        let (Some(old), Some(new)) = (row.consumer_offset, committed_offset(&newer, row)) else {
+        let Some(backup_offset) = row.consumer_offset else {
             continue;
         };
-        let new = new.min(row.broker_offset.unwrap_or(new));
-        if let Some(span) =
-            super::resume::message_span(running, &row.topic, row.queue_id, old, new)?
-        {
+        let Some(salvaged_offset) = committed_offset(&salvaged, row) else {
+            continue;
+        };
+        let end = salvaged_offset.min(row.broker_offset.unwrap_or(salvaged_offset));
+        if let Some(span) = message_span(running, &row.topic, row.queue_id, backup_offset, end)? {
             messages = messages.saturating_add(span.messages);
             row.next.again = Some(span);
         }
@@ -145,7 +176,7 @@ fn report_offsets_backup_used(
         0 => ids::POSITIONS_BACKUP_UNCOUNTED,
         _ => ids::POSITIONS_BACKUP,
     };
-    notes.add(id, Severity::Warning, Location::whole(&path, size), facts);
+    findings.add(id, Severity::Warning, Location::whole(&path, size), facts);
     Ok(())
 }
 
@@ -163,14 +194,18 @@ const BUILT_IN_GROUPS: [&str; 5] = [
     "TOOLS_CONSUMER",
 ];
 
-fn report_missing_offsets(tables: &ConfigTables, place: &Location, notes: &mut FindingCollector) {
+fn report_missing_offsets(
+    tables: &ConfigTables,
+    place: &Location,
+    findings: &mut FindingCollector,
+) {
     let is_built_in = |group: &&String| BUILT_IN_GROUPS.iter().any(|own| group.starts_with(own));
     let mut groups = tables.groups.iter().filter(|group| !is_built_in(group));
     let count = groups.clone().count();
     if let (true, Some(first)) = (tables.positions.is_empty(), groups.next()) {
         let facts =
             facts! { groups = count, group = Fact::group(first.as_str()), path = &place.file };
-        notes.add(ids::POSITIONS_NONE, Severity::Warning, place.clone(), facts);
+        findings.add(ids::POSITIONS_NONE, Severity::Warning, place.clone(), facts);
     }
 }
 
@@ -189,51 +224,76 @@ const BUILT_IN_TOPICS: [&str; 11] = [
     "wheel_timer",
 ];
 
-/// Reports topics that have messages in their queues but are missing from the broker's topic table.
-fn report_missing_topics(
-    loaded: &[LoadedConfig],
+fn is_built_in_topic(topic: &str) -> bool {
+    BUILT_IN_TOPICS
+        .iter()
+        .any(|prefix| topic.starts_with(prefix))
+}
+
+/// The size of a topic that has messages but no configuration.
+#[derive(Default)]
+struct UnconfiguredTopic {
+    queue_count: i64,
+    messages: u64,
+}
+
+fn unconfigured_topics<'q>(
     tables: &ConfigTables,
-    queues: &[QueueEnds],
-    notes: &mut FindingCollector,
-) {
-    let mut gone: BTreeMap<&str, (i64, u64)> = BTreeMap::new();
+    queues: &'q [QueueEnds],
+) -> BTreeMap<&'q str, UnconfiguredTopic> {
+    let mut topics: BTreeMap<&str, UnconfiguredTopic> = BTreeMap::new();
     for queue in queues {
-        let is_built_in = BUILT_IN_TOPICS
-            .iter()
-            .any(|own| queue.topic.starts_with(own));
-        let count = queue.max_offset.saturating_sub(queue.min_offset);
-        if is_built_in || tables.topics.contains_key(&queue.topic) || count <= 0 {
+        let messages = queue.max_offset.saturating_sub(queue.min_offset);
+        if is_built_in_topic(&queue.topic)
+            || tables.topics.contains_key(&queue.topic)
+            || messages <= 0
+        {
             continue;
         }
-        let (ids, messages) = gone.entry(&queue.topic).or_default();
-        *ids = (*ids).max(i64::from(queue.queue_id).saturating_add(1));
-        *messages = messages.saturating_add(pos_of(count));
+        let topic = topics.entry(&queue.topic).or_default();
+        topic.queue_count = topic
+            .queue_count
+            .max(i64::from(queue.queue_id).saturating_add(1));
+        topic.messages = topic.messages.saturating_add(pos_of(messages));
     }
-    let file = loaded.iter().find(|file| file.name == layout::TOPICS);
-    if file.is_some_and(|file| !file.unreadable.is_empty() && file.taken.is_none()) {
-        return; // The file is corrupt and has no usable backup, which has its own finding.
+    topics
+}
+
+/// Reports topics that have messages in their queues but are missing from the broker's topic table.
+fn report_missing_topics(
+    config_files: &[LoadedConfig],
+    tables: &ConfigTables,
+    queues: &[QueueEnds],
+    findings: &mut FindingCollector,
+) {
+    let topics_file = config_files.iter().find(|file| file.name == layout::TOPICS);
+    // A corrupt file without a usable backup has its own finding.
+    if topics_file.is_some_and(|file| !file.unreadable.is_empty() && file.taken.is_none()) {
+        return;
     }
-    let path = file
+    let topics = unconfigured_topics(tables, queues);
+    let Some((&first_name, first_topic)) = topics.first_key_value() else {
+        return;
+    };
+    let path = topics_file
         .and_then(|file| file.taken.clone())
         .unwrap_or_else(|| layout::config_dir().join(layout::TOPICS));
-    if gone.len() > 1 {
-        let messages = gone.values().map(|(_, messages)| *messages);
-        let messages = messages.fold(0, u64::saturating_add);
-        let first = gone.keys().next().copied().unwrap_or_default();
-        let facts = facts! { path = &path, topics = gone.len(), topic = Fact::topic(first), messages = messages };
-        let place = Location::whole(&layout::consume_queue_dir(), 0);
-        return notes.add(ids::POSITIONS_TOPICS_GONE, Severity::Warning, place, facts);
-    }
-    for (topic, (ids, messages)) in gone {
-        let facts =
-            facts! { path = &path, topic = Fact::topic(topic), queues = ids, messages = messages };
-        notes.add(
+    let messages = topics
+        .values()
+        .map(|topic| topic.messages)
+        .fold(0, u64::saturating_add);
+    let mut facts = facts! { path = &path, topic = Fact::topic(first_name), messages = messages };
+    let (id, dir) = if topics.len() == 1 {
+        facts.extend(facts! { queues = first_topic.queue_count });
+        (
             ids::POSITIONS_TOPIC_GONE,
-            Severity::Warning,
-            Location::whole(&layout::consume_queue_dir().join(topic), 0),
-            facts,
-        );
-    }
+            layout::consume_queue_dir().join(first_name),
+        )
+    } else {
+        facts.extend(facts! { topics = topics.len() });
+        (ids::POSITIONS_TOPICS_GONE, layout::consume_queue_dir())
+    };
+    findings.add(id, Severity::Warning, Location::whole(&dir, 0), facts);
 }
 
 /// Reports unconsumed messages in queues that consumers do not read, because the topic's
@@ -241,127 +301,170 @@ fn report_missing_topics(
 fn report_queues_beyond_read_count(
     tables: &ConfigTables,
     queues: &[QueueEnds],
-    notes: &mut FindingCollector,
+    findings: &mut FindingCollector,
 ) {
-    for of_topic in queues.chunk_by(|a, b| a.topic == b.topic) {
-        let topic = of_topic.first().map(|queue| &queue.topic);
-        let topic = topic.filter(|topic| !BUILT_IN_TOPICS.iter().any(|own| topic.starts_with(own)));
-        let Some((topic, config)) = topic.and_then(|topic| tables.topics.get_key_value(topic))
-        else {
+    for topic_queues in queues.chunk_by(|a, b| a.topic == b.topic) {
+        let Some(QueueEnds { topic, .. }) = topic_queues.first() else {
+            continue;
+        };
+        if is_built_in_topic(topic) {
+            continue;
+        }
+        let Some(counts) = tables.topics.get(topic) else {
             continue;
         };
         let mut messages = 0u64;
-        let mut needed = 0;
-        for queue in of_topic
+        let mut needed_queues = 0;
+        for queue in topic_queues
             .iter()
-            .filter(|queue| queue.queue_id >= config.read)
+            .filter(|queue| queue.queue_id >= counts.read)
         {
-            let groups = tables.positions.iter().filter(|((_, of), _)| of == topic);
-            let slowest = groups
-                .filter_map(|(_, offsets)| offsets.get(&queue.queue_id))
-                .min();
-            let from = slowest.copied().unwrap_or(0).max(queue.min_offset);
-            if from < queue.max_offset {
-                messages = messages.saturating_add(pos_of(queue.max_offset.saturating_sub(from)));
-                needed = queue.queue_id.saturating_add(1);
+            let unread = unread_by_slowest_group(tables, queue);
+            if unread > 0 {
+                messages = messages.saturating_add(unread);
+                needed_queues = queue.queue_id.saturating_add(1);
             }
         }
         if messages > 0 {
-            let facts = facts! { topic = Fact::topic(topic.as_str()), read = config.read, queues = needed, messages = messages };
-            let place = Location::whole(&layout::consume_queue_dir().join(topic), 0);
-            notes.add(
+            let facts = facts! {
+                topic = Fact::topic(topic.as_str()),
+                read = counts.read,
+                queues = needed_queues,
+                messages = messages,
+            };
+            let location = Location::whole(&layout::consume_queue_dir().join(topic), 0);
+            findings.add(
                 ids::POSITIONS_QUEUES_HIDDEN,
                 Severity::Warning,
-                place,
+                location,
                 facts,
             );
         }
     }
+}
+
+/// Counts the messages of a queue from the lowest offset that any group has committed.
+fn unread_by_slowest_group(tables: &ConfigTables, queue: &QueueEnds) -> u64 {
+    let lowest_offset = tables
+        .positions
+        .iter()
+        .filter(|((_, topic), _)| *topic == queue.topic)
+        .filter_map(|(_, offsets)| offsets.get(&queue.queue_id).copied())
+        .min();
+    let first_unread = lowest_offset.unwrap_or(0).max(queue.min_offset);
+    pos_of(queue.max_offset.saturating_sub(first_unread))
 }
 
 /// Reports that all committed offsets are much older than the newest messages. Either consumers had
 /// stopped, or the file is an old copy.
-fn report_stale_offsets(offsets: &ConsumerOffsets, place: &Location, notes: &mut FindingCollector) {
-    let rows = || {
-        offsets
-            .groups
-            .iter()
-            .filter(|row| !row.topic.starts_with('%'))
-    };
-    let read_until = rows().filter_map(|row| row.last_time).max();
-    let is_waiting = |row: &&GroupProgress| row.diff.is_some_and(|diff| diff > 0);
-    let written = rows().filter(is_waiting).filter_map(|row| {
-        let queue = (row.topic.as_str(), row.queue_id);
-        let queues = &offsets.topics;
-        let at = queues.binary_search_by_key(&queue, |ends| (&ends.topic, ends.queue_id));
-        queues.get(at.ok()?)?.last_update
-    });
-    let (Some(read), Some(written)) = (read_until, written.max()) else {
-        return;
-    };
-    if written.saturating_sub(read) > MAX_NORMAL_LAG_MS {
-        let messages = rows().filter_map(|row| row.diff).filter(|diff| *diff > 0);
-        let messages = messages.fold(0i64, i64::saturating_add);
-        notes.add(
+fn report_stale_offsets(
+    offsets: &ConsumerOffsets,
+    location: &Location,
+    findings: &mut FindingCollector,
+) {
+    let mut last_read_time = None;
+    let mut last_write_time: Option<i64> = None;
+    let mut lag = 0i64;
+    // The names of retry and dead-letter topics begin with a percent sign.
+    for row in offsets
+        .groups
+        .iter()
+        .filter(|row| !row.topic.starts_with('%'))
+    {
+        last_read_time = last_read_time.max(row.last_time);
+        if let Some(queue_lag) = row.diff
+            && queue_lag > 0
+        {
+            lag = lag.saturating_add(queue_lag);
+            let queue = queue_of_row(&offsets.topics, row);
+            last_write_time = last_write_time.max(queue.and_then(|queue| queue.last_update));
+        }
+    }
+    if let (Some(read), Some(written)) = (last_read_time, last_write_time)
+        && written.saturating_sub(read) > MAX_NORMAL_LAG_MS
+    {
+        findings.add(
             ids::POSITIONS_OLD,
             Severity::Warning,
-            place.clone(),
-            facts! { path = &place.file, read = read, written = written, messages = messages },
+            location.clone(),
+            facts! { path = &location.file, read = read, written = written, messages = lag },
         );
     }
 }
 
-/// Reports, for each group, the committed offsets that are below the minimum or above the maximum
-/// of their queue.
-fn report_out_of_range_offsets(
+/// Finds the queue of `row` in `queues`, which are sorted by topic and queue id.
+fn queue_of_row<'q>(queues: &'q [QueueEnds], row: &GroupProgress) -> Option<&'q QueueEnds> {
+    let key = (row.topic.as_str(), row.queue_id);
+    let index = queues.binary_search_by_key(&key, |queue| (&queue.topic, queue.queue_id));
+    queues.get(index.ok()?)
+}
+
+/// Reports the committed offsets of one group that are below the minimum of their queue, because
+/// retention has deleted unread messages.
+fn report_offsets_below_minimum(
     running: &RunningBroker<'_>,
-    rows: &[GroupProgress],
-    place: &Location,
-    notes: &mut FindingCollector,
+    group_rows: &[GroupProgress],
+    location: &Location,
+    findings: &mut FindingCollector,
 ) -> Result<(), ReadError> {
-    for group in rows.chunk_by(|a, b| a.group == b.group) {
-        let cleaned = group.iter().filter(|row| row.next.why.id == "cleaned");
-        let skipped = |row: &&GroupProgress| row.next.skipped.map_or(0, |span| span.messages);
-        if let Some(worst) = cleaned.clone().max_by_key(skipped) {
-            let messages = cleaned
-                .clone()
-                .map(|row| skipped(&row))
-                .fold(0, u64::saturating_add);
-            let first = worst.next.offset.unwrap_or(0);
-            let until = running.store_time(&worst.topic, worst.queue_id, first)?;
-            let facts = facts! {
-                group = Fact::group(worst.group.as_str()), queues = cleaned.count(), messages = messages,
-                queue = queue_label(worst), until = until.unwrap_or(0),
-            };
-            notes.add(
-                ids::POSITIONS_CLEANED,
-                Severity::Warning,
-                place.clone(),
-                facts,
-            );
-        }
-        let beyond = group
-            .iter()
-            .filter(|row| row.diff.is_some_and(|diff| diff < 0));
-        if let Some(worst) = beyond.clone().min_by_key(|row| row.diff) {
-            let again = beyond.clone().filter_map(|row| row.next.again);
-            let again = again.map(|span| span.messages);
-            let again = again.fold(0, u64::saturating_add);
-            let mut facts = facts! {
-                group = Fact::group(worst.group.as_str()), queues = beyond.count(), queue = queue_label(worst),
-                position = worst.consumer_offset.unwrap_or(0), end = worst.broker_offset.unwrap_or(0),
-            };
-            let id = match worst.next.why.id.as_str() {
-                "beyond-to-start" => ids::POSITIONS_BEYOND_AGAIN,
-                _ => ids::POSITIONS_BEYOND,
-            };
-            if again > 0 {
-                facts.insert("messages".into(), again.into());
-            }
-            notes.add(id, Severity::Warning, place.clone(), facts);
-        }
-    }
+    let rows: Vec<&GroupProgress> = group_rows
+        .iter()
+        .filter(|row| row.next.why.id == "cleaned")
+        .collect();
+    let skipped = |row: &GroupProgress| row.next.skipped.map_or(0, |span| span.messages);
+    let Some(worst) = rows.iter().max_by_key(|row| skipped(row)) else {
+        return Ok(());
+    };
+    let resume_offset = worst.next.offset.unwrap_or(0);
+    let resume_time = running.store_time(&worst.topic, worst.queue_id, resume_offset)?;
+    let facts = facts! {
+        group = Fact::group(worst.group.as_str()),
+        queues = rows.len(),
+        messages = rows.iter().copied().map(skipped).fold(0, u64::saturating_add),
+        queue = queue_label(worst),
+        until = resume_time.unwrap_or(0),
+    };
+    findings.add(
+        ids::POSITIONS_CLEANED,
+        Severity::Warning,
+        location.clone(),
+        facts,
+    );
     Ok(())
+}
+
+/// Reports the committed offsets of one group that are above the maximum of their queue.
+fn report_offsets_above_maximum(
+    group_rows: &[GroupProgress],
+    location: &Location,
+    findings: &mut FindingCollector,
+) {
+    let rows: Vec<&GroupProgress> = group_rows
+        .iter()
+        .filter(|row| row.diff.is_some_and(|lag| lag < 0))
+        .collect();
+    let Some(worst) = rows.iter().min_by_key(|row| row.diff) else {
+        return;
+    };
+    let mut facts = facts! {
+        group = Fact::group(worst.group.as_str()),
+        queues = rows.len(),
+        queue = queue_label(worst),
+        position = worst.consumer_offset.unwrap_or(0),
+        end = worst.broker_offset.unwrap_or(0),
+    };
+    let redelivered = rows
+        .iter()
+        .filter_map(|row| row.next.again)
+        .fold(0u64, |sum, span| sum.saturating_add(span.messages));
+    if redelivered > 0 {
+        facts.insert("messages".into(), redelivered.into());
+    }
+    let id = match worst.next.why.id.as_str() {
+        "beyond-to-start" => ids::POSITIONS_BEYOND_AGAIN,
+        _ => ids::POSITIONS_BEYOND,
+    };
+    findings.add(id, Severity::Warning, location.clone(), facts);
 }
 
 fn queue_label(row: &GroupProgress) -> Fact {
@@ -376,34 +479,46 @@ fn stalled_dispatch_finding(
     running: &RunningBroker<'_>,
     queues: &[QueueEnds],
 ) -> Result<Option<Finding>, ReadError> {
-    let mut waited: Vec<(&QueueEnds, MessageSpan)> = Vec::new();
+    // For each queue that grows during startup, the messages that it gains.
+    let mut spans: Vec<MessageSpan> = Vec::new();
     for queue in queues {
-        let before = queue
+        let end_before = queue
             .before
             .map_or(queue.max_offset, |ends| ends.max_offset);
-        let topic = &queue.topic;
-        let id = queue.queue_id;
-        let span = super::resume::message_span(running, topic, id, before, queue.max_offset)?;
-        waited.extend(span.map(|span| (queue, span)));
+        spans.extend(message_span(
+            running,
+            &queue.topic,
+            queue.queue_id,
+            end_before,
+            queue.max_offset,
+        )?);
     }
-    let since = waited.iter().filter_map(|(_, span)| span.first_time).min();
-    let until = waited.iter().filter_map(|(_, span)| span.last_time).max();
+    let since = spans.iter().filter_map(|span| span.first_time).min();
+    let until = spans.iter().filter_map(|span| span.last_time).max();
     let (Some(since), Some(until)) = (since, until) else {
         return Ok(None);
     };
-    let messages = waited.iter().map(|(_, span)| span.messages);
-    let messages = messages.fold(0u64, u64::saturating_add);
+    if until.saturating_sub(since) <= MINUTE_MS {
+        return Ok(None);
+    }
+    let facts = facts! {
+        messages = spans.iter().map(|span| span.messages).fold(0, u64::saturating_add),
+        queues = long_len(spans.len()),
+        since = since,
+        until = until,
+    };
     // Queues in RocksDB suggest that `storeType` was changed, unless the broker writes its queues
     // both to files and to RocksDB.
-    let twice = outcome.options.settings.get(DOUBLE_WRITE) == Some(&Fact::word("true"));
-    Ok((until.saturating_sub(since) > MINUTE_MS).then(|| {
-        let facts = facts! { messages = messages, queues = long_len(waited.len()), since = since, until = until };
-        let (id, path) = match first_rocksdb_queue_file(original).filter(|_| !twice) {
-            Some(path) => (ids::POSITIONS_STORE_TYPE_CHANGED, path),
-            None => (ids::POSITIONS_DISPATCH_STOOD_STILL, layout::consume_queue_dir()),
-        };
-        Finding::new(id, Severity::Warning, Some(Location::whole(&path, 0)), facts)
-    }))
+    let writes_both = outcome.options.settings.get(DOUBLE_WRITE) == Some(&Fact::word("true"));
+    let (id, path) = match first_rocksdb_queue_file(original) {
+        Some(path) if !writes_both => (ids::POSITIONS_STORE_TYPE_CHANGED, path),
+        _ => (
+            ids::POSITIONS_DISPATCH_STOOD_STILL,
+            layout::consume_queue_dir(),
+        ),
+    };
+    let location = Some(Location::whole(&path, 0));
+    Ok(Some(Finding::new(id, Severity::Warning, location, facts)))
 }
 
 fn first_rocksdb_queue_file(original: &Store) -> Option<StorePath> {

@@ -28,7 +28,7 @@ pub mod tables;
 use super::analysis::losses::records;
 use super::contents::inspect::settings_of;
 use super::contents::look_up;
-use super::contents::running::RunningBroker;
+use super::contents::running::{BrokerStateAfterStartup, RunningBroker};
 use super::format::index_file::read_header;
 use super::format::{fastjson, layout};
 use super::release::Release;
@@ -42,7 +42,7 @@ use crate::contents::rows::{Explanation, RecoveredLogState};
 use crate::facts;
 use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::replay::trace::StoreSnapshotPoint;
-use crate::recovery::{Finding, Severity};
+use crate::recovery::{Finding, Outcome, Severity};
 use crate::rocketmq::ids;
 use crate::store::{ReadError, Store, StorePath};
 pub(crate) use duplicates::count_redelivered;
@@ -55,28 +55,76 @@ use tables::ConfigTables;
 /// is needed because a topic's configuration can claim any number of queues.
 const MAX_EMPTY_QUEUES: usize = 100_000;
 
-/// Returns the queue ranges, the consumer offsets and the findings about them. `started` is the
-/// recovery of the input store `original`. If the store does not load, only the offset files are
-/// listed.
+/// The files that the broker loads from `config/`, and the tables in them.
+struct BrokerConfig {
+    files: Vec<LoadedConfig>,
+    tables: ConfigTables,
+}
+
+/// Returns the queue ranges, the consumer offsets and the findings about them. `recovery` ran on
+/// the input store `original`. If the store does not load, only the offset files are listed.
 pub fn analyse_offsets(
     original: &Store,
-    started: &RecoveryResult,
+    recovery: &RecoveryResult,
     options: &RecoveryOptions,
     release: &Release,
 ) -> Result<ConsumerOffsets, ReadError> {
-    let loaded = config::load(original, release.known)?;
+    let files = config::load(original, release.known)?;
     let mut offsets = ConsumerOffsets {
         at: options.at,
-        sources: offset_file_statuses(&loaded),
+        sources: offset_file_statuses(&files),
         ..ConsumerOffsets::default()
     };
-    let Some(running) = RunningBroker::new(started, release) else {
+    let Some(running) = RunningBroker::new(recovery, release) else {
         return Ok(offsets);
     };
+    let outcome = &recovery.outcome;
     let memory = running.memory;
-    let tables = ConfigTables::of(&loaded, release);
+    let tables = ConfigTables::of(&files, release);
     offsets.topics = topic_status_rows(&running, &tables)?;
-    let recovered = RecoveredLogState::of(&started.outcome);
+    add_ranges_before_startup(&mut offsets.topics, original, outcome, memory)?;
+    offsets.groups = consumer_progress_rows(&running, &tables, release)?;
+    offsets.commit_log = Some(LogEnds {
+        min_offset: memory.log.min_offset(),
+        max_offset: memory.log.max_offset(),
+    });
+    offsets.replica = controller::replica_state(original, memory)?;
+    offsets.dispatch = dispatch_lag(original, outcome, memory)?;
+
+    let mut collector = FindingCollector::default();
+    add_broadcast_clients(&mut offsets, original, &running, release, &mut collector)?;
+    let settings = settings_of(original, options);
+    let groups = &mut offsets.groups;
+    deleted_times::estimate_skipped_message_times(original, &running, &settings, groups)?;
+    incidents::diagnose_consumer_offset_problems(
+        original,
+        outcome,
+        &BrokerConfig { files, tables },
+        release.known,
+        &running,
+        &mut offsets,
+    )?;
+    // DLedger has its own retention, which is not simulated.
+    if !settings.dledger_commit_log {
+        UnreadMessageRetention::new(original, &running, &settings)
+            .add_deadlines_and_findings(&mut offsets, &mut collector)?;
+    }
+    retries::report_failing_consumers(&running, &offsets, &mut collector)?;
+    let queues = &offsets.topics;
+    controller::report_unconfirmed_messages(original, &running, queues, release, &mut collector)?;
+    offsets.findings.extend(collector.finish());
+    offsets.findings.sort_by_key(finding_rank);
+    Ok(offsets)
+}
+
+/// Records the offset range that each queue had in the input, if startup changes it.
+fn add_ranges_before_startup(
+    queues: &mut [QueueEnds],
+    original: &Store,
+    outcome: &Outcome,
+    memory: &BrokerStateAfterStartup,
+) -> Result<(), ReadError> {
+    let recovered = RecoveredLogState::of(outcome);
     let log_start = records::commit_log_files(original)
         .first()
         .map(|(start, _)| *start);
@@ -86,75 +134,61 @@ pub fn analyse_offsets(
         .queues
         .iter()
         .any(|queue| queue.next_in_rocksdb.is_some());
-    let has_queues = original.is_dir(&layout::consume_queue_dir()) && !in_rocksdb;
-    for queue in &mut offsets.topics {
-        let name = format!("{}/{}", queue.topic, queue.queue_id);
-        let before = look_up::queue_offset_range(
+    let has_queue_files = original.is_dir(&layout::consume_queue_dir()) && !in_rocksdb;
+    let range_without_files = has_queue_files.then(LogEnds::default);
+    for queue in queues {
+        let label = format!("{}/{}", queue.topic, queue.queue_id);
+        let range = look_up::queue_offset_range(
             original,
             &recovered,
-            &name,
+            &label,
             StoreSnapshotPoint::Before,
             log_start,
         )?;
-        let after = (queue.min_offset, queue.max_offset);
-        let before = before.or(has_queues.then_some(LogEnds::default()));
-        queue.before = before.filter(|ends| (ends.min_offset, ends.max_offset) != after);
+        queue.before = range.or(range_without_files).filter(|before| {
+            before.min_offset != queue.min_offset || before.max_offset != queue.max_offset
+        });
     }
-    offsets.groups = consumer_progress_rows(&running, &tables, release)?;
-    offsets.commit_log = Some(LogEnds {
-        min_offset: memory.log.min_offset(),
-        max_offset: memory.log.max_offset(),
-    });
-    offsets.replica = controller::replica_state(original, memory)?;
+    Ok(())
+}
+
+/// Returns how far the dispatcher, the queues and the index have come in the log.
+fn dispatch_lag(
+    original: &Store,
+    outcome: &Outcome,
+    memory: &BrokerStateAfterStartup,
+) -> Result<Option<DispatchLag>, ReadError> {
     let index_to = last_indexed_offset(original)?;
-    let marks = &started.outcome.marks;
-    let queues_to = marks.get(&MAX_PHY_OFFSET_OF_CONSUME_QUEUE);
-    offsets.dispatch = memory.reput_from.map(|from| DispatchLag {
+    let queues_mark = outcome.marks.get(&MAX_PHY_OFFSET_OF_CONSUME_QUEUE);
+    Ok(memory.reput_from.map(|from| DispatchLag {
         reput_from_offset: from,
         behind_bytes: memory.log.max_offset().saturating_sub(from).max(0),
-        queues_to: queues_to.and_then(|mark| mark.after),
+        queues_to: queues_mark.and_then(|mark| mark.after),
         index_to,
-    });
-    let mut notes = FindingCollector::default();
+    }))
+}
+
+/// Adds the offsets that broadcasting clients store locally, and reports changing client ids.
+fn add_broadcast_clients(
+    offsets: &mut ConsumerOffsets,
+    original: &Store,
+    running: &RunningBroker<'_>,
+    release: &Release,
+    collector: &mut FindingCollector,
+) -> Result<(), ReadError> {
     let clients = broadcast::read_client_offset_files(original)?;
-    broadcast::report_changing_client_ids(&clients, &mut notes);
+    broadcast::report_changing_client_ids(&clients, collector);
     for client in clients {
-        offsets.groups.extend(client.rows(&running, release)?);
+        offsets.groups.extend(client.rows(running, release)?);
         offsets.sources.push(client.offset_file_status());
     }
-    let settings = settings_of(original, options);
-    deleted_times::estimate_skipped_message_times(
-        original,
-        &running,
-        &settings,
-        &mut offsets.groups,
-    )?;
-    let outcome = &started.outcome;
-    incidents::diagnose_consumer_offset_problems(
-        original,
-        outcome,
-        (&loaded, &tables),
-        release.known,
-        &running,
-        &mut offsets,
-    )?;
-    let written = offsets.topics.iter();
-    let written = written.filter_map(|queue| queue.last_update).max();
-    if !settings.dledger_commit_log {
-        UnreadMessageRetention::new(original, &running, &settings)
-            .add_deadlines_and_findings(&mut offsets, &mut notes)?;
-    }
-    retries::report_failing_consumers(&running, &offsets, written.unwrap_or(0), &mut notes)?;
-    controller::report_unconfirmed_messages(
-        original,
-        &running,
-        &offsets.topics,
-        release,
-        &mut notes,
-    )?;
-    offsets.findings.extend(notes.finish());
-    offsets.findings.sort_by_key(finding_rank);
-    Ok(offsets)
+    Ok(())
+}
+
+/// Returns the store time of the newest message in `queues`, or 0 if there is none.
+fn last_store_time(queues: &[QueueEnds]) -> i64 {
+    let times = queues.iter().filter_map(|queue| queue.last_update);
+    times.max().unwrap_or(0)
 }
 
 /// Returns the sort key of a finding. Lost messages come first, then redelivered ones, then
@@ -184,24 +218,28 @@ fn finding_rank(finding: &Finding) -> usize {
 }
 
 /// Reads a `consumerOffset.json` that was provided without a store. The result has the committed
-/// offsets but no queue ranges.
+/// offsets but no queue ranges. It is `None` if the text is invalid or has no offsets.
 pub fn from_offsets_file(path: &StorePath, text: &str) -> Option<ConsumerOffsets> {
     let json = fastjson::parse(text).ok()?;
     let mut groups = Vec::new();
-    for ((group, topic), stored) in tables::parse_committed_offsets(&json) {
-        groups.extend(stored.into_iter().map(|(id, position)| GroupProgress {
-            group: group.clone(),
-            topic: topic.clone(),
-            queue_id: id,
-            broker_offset: None,
-            consumer_offset: Some(position),
-            diff: None,
-            last_time: None,
-            is_clients_own: false,
-            log_offset: None,
-            kept: None,
-            next: resume::resume_point_for_missing_queue(),
-        }));
+    for ((group, topic), queue_offsets) in tables::parse_committed_offsets(&json) {
+        groups.extend(
+            queue_offsets
+                .into_iter()
+                .map(|(queue_id, offset)| GroupProgress {
+                    group: group.clone(),
+                    topic: topic.clone(),
+                    queue_id,
+                    broker_offset: None,
+                    consumer_offset: Some(offset),
+                    diff: None,
+                    last_time: None,
+                    is_clients_own: false,
+                    log_offset: None,
+                    kept: None,
+                    next: resume::resume_point_for_missing_queue(),
+                }),
+        );
     }
     (!groups.is_empty()).then(|| ConsumerOffsets {
         groups,
@@ -229,36 +267,36 @@ fn last_indexed_offset(original: &Store) -> Result<Option<i64>, ReadError> {
 
 /// Lists the consumer offset files that the broker tried to load, each with the reason why it
 /// was used or skipped.
-fn offset_file_statuses(loaded: &[LoadedConfig]) -> Vec<ConsumerOffsetFile> {
-    let mut sources = Vec::new();
-    for file in loaded
+fn offset_file_statuses(config_files: &[LoadedConfig]) -> Vec<ConsumerOffsetFile> {
+    let mut statuses = Vec::new();
+    for file in config_files
         .iter()
         .filter(|file| file.name == layout::CONSUMER_OFFSETS)
     {
-        for place in &file.unreadable {
-            sources.push(ConsumerOffsetFile {
-                path: place.file.clone(),
+        for location in &file.unreadable {
+            statuses.push(ConsumerOffsetFile {
+                path: location.file.clone(),
                 taken: false,
-                why: Explanation::new("unreadable", facts! { at = place.offset }),
+                why: Explanation::new("unreadable", facts! { at = location.offset }),
             });
         }
         for path in &file.empty {
-            sources.push(ConsumerOffsetFile {
+            statuses.push(ConsumerOffsetFile {
                 path: path.clone(),
                 taken: false,
                 why: Explanation::new("empty", facts! {}),
             });
         }
         if let Some(path) = &file.taken {
-            let backup = path.name() != file.name;
-            sources.push(ConsumerOffsetFile {
+            let is_backup = path.name() != file.name;
+            statuses.push(ConsumerOffsetFile {
                 path: path.clone(),
                 taken: true,
-                why: Explanation::new(if backup { "backup" } else { "taken" }, facts! {}),
+                why: Explanation::new(if is_backup { "backup" } else { "taken" }, facts! {}),
             });
         }
     }
-    sources
+    statuses
 }
 
 /// Lists the queues like `mqadmin topicStatus`: those that exist, and those that their topics
@@ -267,36 +305,44 @@ fn topic_status_rows(
     running: &RunningBroker<'_>,
     tables: &ConfigTables,
 ) -> Result<Vec<QueueEnds>, ReadError> {
-    let mut keys: BTreeSet<(&str, i32)> = BTreeSet::new();
-    let mut topics: BTreeSet<&str> = BTreeSet::new();
-    let mut left = MAX_EMPTY_QUEUES;
+    let mut queues: BTreeSet<(&str, i32)> = BTreeSet::new();
+    let mut seen_topics: BTreeSet<&str> = BTreeSet::new();
+    let mut budget = MAX_EMPTY_QUEUES;
     for key in running.queues() {
-        keys.insert((&key.topic, key.id));
-        let listed = tables
-            .topics
-            .get(&key.topic)
-            .map_or(0, |topic| topic.listed);
-        if topics.insert(&key.topic) {
-            let listed = (0..listed).take(left);
-            left = left.saturating_sub(listed.len());
-            keys.extend(listed.map(|id| (key.topic.as_str(), id)));
+        queues.insert((&key.topic, key.id));
+        if seen_topics.insert(&key.topic)
+            && let Some(counts) = tables.topics.get(&key.topic)
+        {
+            let configured_ids = (0..counts.listed).take(budget);
+            budget = budget.saturating_sub(configured_ids.len());
+            queues.extend(configured_ids.map(|id| (key.topic.as_str(), id)));
         }
     }
-    let row = |(topic, id): (&str, i32)| {
-        let ends = running.offset_range(topic, id);
-        let last = ends.max_offset.wrapping_sub(1);
-        Ok(QueueEnds {
-            topic: topic.to_owned(),
-            queue_id: id,
-            min_offset: ends.min_offset,
-            max_offset: ends.max_offset,
-            last_update: running.store_time(topic, id, last)?,
-            high_watermark: None,
-            last_stable_offset: None,
-            before: None,
-        })
-    };
-    keys.into_iter().map(row).collect()
+    queues
+        .into_iter()
+        .map(|(topic, queue_id)| topic_status_row(running, topic, queue_id))
+        .collect()
+}
+
+fn topic_status_row(
+    running: &RunningBroker<'_>,
+    topic: &str,
+    queue_id: i32,
+) -> Result<QueueEnds, ReadError> {
+    let LogEnds {
+        min_offset,
+        max_offset,
+    } = running.offset_range(topic, queue_id);
+    Ok(QueueEnds {
+        topic: topic.to_owned(),
+        queue_id,
+        min_offset,
+        max_offset,
+        last_update: running.store_time(topic, queue_id, max_offset.wrapping_sub(1))?,
+        high_watermark: None,
+        last_stable_offset: None,
+        before: None,
+    })
 }
 
 /// Lists the offsets like `mqadmin consumerProgress`: all queues of every topic on which a group
@@ -307,51 +353,55 @@ fn consumer_progress_rows(
     release: &Release,
 ) -> Result<Vec<GroupProgress>, ReadError> {
     let mut rows = Vec::new();
-    let mut left = MAX_EMPTY_QUEUES;
-    for ((group, topic), stored) in &tables.positions {
-        let read = tables.topics.get(topic).map_or(0, |topic| topic.read);
-        let read = (0..read).take(left);
-        left = left.saturating_sub(read.len());
-        let ids: BTreeSet<i32> = read.chain(stored.keys().copied()).collect();
-        for id in ids {
-            let position = stored.get(&id).copied();
+    let mut budget = MAX_EMPTY_QUEUES;
+    for ((group, topic), committed_offsets) in &tables.positions {
+        let read_queue_count = tables.topics.get(topic).map_or(0, |counts| counts.read);
+        let configured_ids = (0..read_queue_count).take(budget);
+        budget = budget.saturating_sub(configured_ids.len());
+        let queue_ids: BTreeSet<i32> = configured_ids
+            .chain(committed_offsets.keys().copied())
+            .collect();
+        for queue_id in queue_ids {
+            let committed_offset = committed_offsets.get(&queue_id).copied();
             rows.push(consumer_progress_row(
                 running,
                 release,
                 group,
-                (topic, id),
-                position,
+                (topic, queue_id),
+                committed_offset,
             )?);
         }
     }
     Ok(rows)
 }
 
-/// Returns a group's lag and next delivery for one queue. `position` is its committed offset.
+/// Returns a group's lag and next delivery for one queue.
 fn consumer_progress_row(
     running: &RunningBroker<'_>,
     release: &Release,
     group: &str,
     (topic, id): (&str, i32),
-    position: Option<i64>,
+    committed_offset: Option<i64>,
 ) -> Result<GroupProgress, ReadError> {
-    let end = running.offset_range(topic, id).max_offset;
-    let last_time = match position {
-        Some(position) => running.store_time(topic, id, position.wrapping_sub(1))?,
+    let max_offset = running.offset_range(topic, id).max_offset;
+    let last_time = match committed_offset {
+        Some(committed_offset) => {
+            running.store_time(topic, id, committed_offset.wrapping_sub(1))?
+        }
         None => None,
     };
     Ok(GroupProgress {
         group: group.to_owned(),
         topic: topic.to_owned(),
         queue_id: id,
-        broker_offset: Some(end),
-        consumer_offset: position,
-        diff: position.map(|position| end.wrapping_sub(position)),
+        broker_offset: Some(max_offset),
+        consumer_offset: committed_offset,
+        diff: committed_offset.map(|committed_offset| max_offset.wrapping_sub(committed_offset)),
         last_time,
         is_clients_own: false,
         log_offset: None,
         kept: None,
-        next: resume::resume_point(running, release, topic, id, position)?,
+        next: resume::resume_point(running, release, topic, id, committed_offset)?,
     })
 }
 

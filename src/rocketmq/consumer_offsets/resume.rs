@@ -41,54 +41,50 @@ fn new_next_delivery(offset: Option<i64>, id: &str, facts: Facts) -> NextDeliver
     }
 }
 
+/// Simulates a group's pulls from its committed offset. The result says where and why the group
+/// resumes, and which messages it skips or receives again.
 fn resume_from_committed_offset(
     running: &RunningBroker<'_>,
     topic: &str,
-    id: i32,
-    position: i64,
+    queue_id: i32,
+    committed: i64,
 ) -> Result<NextDelivery, ReadError> {
     let LogEnds {
-        min_offset: min,
-        max_offset: max,
-    } = running.offset_range(topic, id);
-    let pulled = running.pull(topic, id, position)?;
-    let (offset, waits) = match pulled.to {
-        PullOutcome::Message(offset) => (offset, false),
-        PullOutcome::Waits(offset) => (offset, true),
+        min_offset,
+        max_offset,
+    } = running.offset_range(topic, queue_id);
+    let pull = running.pull(topic, queue_id, committed)?;
+    let offset = match pull.to {
+        PullOutcome::Message(offset) | PullOutcome::Waits(offset) => offset,
         PullOutcome::EndlessLoop => {
-            return Ok(new_next_delivery(
-                None,
-                "circle",
-                facts! { position = position },
-            ));
+            let facts = facts! { position = committed };
+            return Ok(new_next_delivery(None, "circle", facts));
         }
     };
-    let left = max.saturating_sub(offset);
-    let facts = facts! { offset = offset, position = position, min = min, end = max, left = left };
-    let why = match pulled.first_reset {
+    let reason = match pull.first_reset {
         Some(OffsetReset::Start) => "beyond-to-start",
         Some(OffsetReset::End) => "beyond-to-end",
         Some(OffsetReset::Min) => "cleaned",
-        None if position > max => "beyond-to-end",
-        None if offset > position => "gone",
-        None if waits => "all-read",
+        None if committed > max_offset => "beyond-to-end",
+        None if offset > committed => "gone",
+        None if matches!(pull.to, PullOutcome::Waits(_)) => "all-read",
         None => "goes-on",
     };
-    let mut next = new_next_delivery(Some(offset), why, facts);
-    match pulled.first_reset {
-        Some(OffsetReset::Start) => {
-            next.again = match message_span(running, topic, id, offset, max)? {
-                Some(span) => Some(MessageSpan {
-                    messages: running.count_deliverable(topic, id, offset..max)?,
-                    ..span
-                }),
-                None => None,
-            }
+    let facts = facts! {
+        offset = offset,
+        position = committed,
+        min = min_offset,
+        end = max_offset,
+        left = max_offset.saturating_sub(offset),
+    };
+    let mut next = new_next_delivery(Some(offset), reason, facts);
+    if matches!(pull.first_reset, Some(OffsetReset::Start)) {
+        next.again = message_span(running, topic, queue_id, offset, max_offset)?;
+        if let Some(span) = &mut next.again {
+            span.messages = running.count_deliverable(topic, queue_id, offset..max_offset)?;
         }
-        _ if offset > position => {
-            next.skipped = message_span(running, topic, id, position, offset)?
-        }
-        _ => {}
+    } else if offset > committed {
+        next.skipped = message_span(running, topic, queue_id, committed, offset)?;
     }
     Ok(next)
 }
@@ -128,44 +124,40 @@ fn resume_without_offset(
     running: &RunningBroker<'_>,
     release: &Release,
     topic: &str,
-    id: i32,
+    queue_id: i32,
 ) -> Result<NextDelivery, ReadError> {
-    let ends = running.offset_range(topic, id);
-    if ends.max_offset == 0 {
+    let range = running.offset_range(topic, queue_id);
+    if range.max_offset == 0 {
         return Ok(new_next_delivery(Some(0), "new-on-empty", facts! {}));
     }
-    let facts = facts! { min = ends.min_offset, end = ends.max_offset };
-    let first = running.log_offset(topic, id, 0)?;
+    let mut facts = facts! { min = range.min_offset, end = range.max_offset };
+    let first_log_offset = running.log_offset(topic, queue_id, 0)?;
     if topic.starts_with(RETRY_PREFIX) {
-        let mut next = resume_from_committed_offset(running, topic, id, ends.min_offset)?;
+        let mut next = resume_from_committed_offset(running, topic, queue_id, range.min_offset)?;
         next.why = Explanation::new("new-on-retry", facts);
         return Ok(next);
     }
-    let client_decides = |facts| Ok(new_next_delivery(None, "client-decides", facts));
-    if ends.min_offset > 0 {
-        return client_decides(facts);
+    if range.min_offset > 0 {
+        return Ok(new_next_delivery(None, "client-decides", facts));
     }
     if release.is_since("5.0.0") {
         // 5.x asks the operating system whether the message is in the page cache, which the files
         // cannot show.
-        return match first {
-            Some(_) => Ok(new_next_delivery(None, "cache-decides", facts)),
-            None => client_decides(facts),
+        let reason = if first_log_offset.is_some() {
+            "cache-decides"
+        } else {
+            "client-decides"
         };
+        return Ok(new_next_delivery(None, reason, facts));
     }
-    let distance = first.map_or(0, |first| {
-        running.memory.log.max_offset().saturating_sub(first)
-    });
-    let needed = distance
-        .saturating_mul(100)
-        .checked_div(IN_MEMORY_PERCENT)
-        .unwrap_or(0);
-    if needed > MIN_MEMORY_BYTES {
-        let facts =
-            facts! { min = ends.min_offset, end = ends.max_offset, memory = Fact::from(needed) };
+    let log_end = running.memory.log.max_offset();
+    let distance = first_log_offset.map_or(0, |offset| log_end.saturating_sub(offset));
+    let needed_memory = distance.saturating_mul(100) / IN_MEMORY_PERCENT;
+    if needed_memory > MIN_MEMORY_BYTES {
+        facts.extend(facts! { memory = Fact::from(needed_memory) });
         return Ok(new_next_delivery(None, "memory-decides", facts));
     }
-    let mut next = resume_from_committed_offset(running, topic, id, 0)?;
+    let mut next = resume_from_committed_offset(running, topic, queue_id, 0)?;
     next.why = Explanation::new("new-from-start", facts);
     Ok(next)
 }

@@ -9,14 +9,12 @@ use crate::decode::num::u64_of;
 use crate::facts;
 use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::{Fact, Location, Severity};
-use crate::rocketmq::analysis::retention::LogFileAges;
+use crate::rocketmq::analysis::retention::{DEFAULT_DELETE_WHEN, LogFileAges};
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::layout;
 use crate::rocketmq::ids;
 use crate::rocketmq::options::Settings;
 use crate::store::{ReadError, Store};
-
-const HOUR: i64 = 3_600_000;
 
 /// Works out when retention deletes the messages that consumer groups have not read yet.
 pub struct UnreadMessageRetention<'r> {
@@ -123,26 +121,32 @@ impl<'r> UnreadMessageRetention<'r> {
     fn report_early_deletion(
         &self,
         offsets: &ConsumerOffsets,
-        notes: &mut FindingCollector,
+        findings: &mut FindingCollector,
     ) -> Result<(), ReadError> {
-        let mut rows = offsets.groups.iter();
-        let first = self.running.memory.log.files.first();
-        let (true, Some(first)) = (rows.any(|row| row.next.why.id == "cleaned"), first) else {
+        let skips_deleted_messages = offsets
+            .groups
+            .iter()
+            .any(|row| row.next.why.id == "cleaned");
+        if !skips_deleted_messages {
+            return Ok(());
+        }
+        let Some(oldest_file) = self.running.memory.log.files.first() else {
             return Ok(());
         };
         // Estimate the last write to the newest deleted file from the first message of the oldest
         // remaining file.
-        let written = self.running.first_store_time(first)?;
-        let (Some(written), Some(at)) = (written.filter(|_| first.from > 0), offsets.at) else {
-            return Ok(());
-        };
-        if written.saturating_add(self.ages.reserved) > at {
-            let facts = facts! { hours = self.settings.file_reserved_time, written = written };
-            let place = Location::whole(&layout::commit_log_dir(), 0);
-            notes.add(
+        let write_time = self.running.first_store_time(oldest_file)?;
+        if oldest_file.from > 0
+            && let Some(write_time) = write_time
+            && let Some(startup_time) = offsets.at
+            && write_time.saturating_add(self.ages.reserved) > startup_time
+        {
+            let facts = facts! { hours = self.settings.file_reserved_time, written = write_time };
+            let location = Location::whole(&layout::commit_log_dir(), 0);
+            findings.add(
                 ids::POSITIONS_DISK_WAS_FULL,
                 Severity::Warning,
-                place,
+                location,
                 facts,
             );
         }
@@ -154,50 +158,64 @@ impl<'r> UnreadMessageRetention<'r> {
     pub fn add_deadlines_and_findings(
         &mut self,
         offsets: &mut ConsumerOffsets,
-        notes: &mut FindingCollector,
+        findings: &mut FindingCollector,
     ) -> Result<(), ReadError> {
-        let at = offsets.at;
         for row in &mut offsets.groups {
-            let Some(next) = row.next.offset else {
+            let Some(next_offset) = row.next.offset else {
                 continue;
             };
-            row.log_offset = self.running.log_offset(&row.topic, row.queue_id, next)?;
-            if let Some((place, at)) = row.log_offset.zip(at) {
-                row.kept = self.retention_left(place, at)?;
+            row.log_offset = self
+                .running
+                .log_offset(&row.topic, row.queue_id, next_offset)?;
+            if let (Some(log_offset), Some(startup_time)) = (row.log_offset, offsets.at) {
+                row.kept = self.retention_left(log_offset, startup_time)?;
             }
         }
-        self.report_early_deletion(offsets, notes)?;
-        let Some(expired) = at.map(|at| self.expired_files(at)).transpose()?.flatten() else {
+        self.report_early_deletion(offsets, findings)?;
+        if let Some(startup_time) = offsets.at {
+            self.report_expired_files(&offsets.groups, startup_time, findings)?;
+        }
+        Ok(())
+    }
+
+    /// Reports the log files that have expired at startup. The finding is a warning if a group has
+    /// not read all of their messages.
+    fn report_expired_files(
+        &mut self,
+        rows: &[GroupProgress],
+        startup_time: i64,
+        findings: &mut FindingCollector,
+    ) -> Result<(), ReadError> {
+        let Some(expired) = self.expired_files(startup_time)? else {
             return Ok(());
         };
+        let suggested_hours = self.ages.hours_to_keep_another_week(0, startup_time)?;
         let mut facts = facts! {
-            files = expired.files, hours = self.settings.file_reserved_time,
-            when = Fact::one_of(&["04"], &self.settings.delete_when),
+            files = expired.files,
+            hours = self.settings.file_reserved_time,
+            when = Fact::one_of(&[DEFAULT_DELETE_WHEN], &self.settings.delete_when),
+            enough = Fact::word(suggested_hours.to_string()),
         };
-        // Suggest a retention time that keeps the oldest file for one more week.
-        let age = self.ages.last_write_time(0)?.zip(at);
-        let age = age.and_then(|(written, at)| at.saturating_sub(written).checked_div(HOUR));
-        let enough = age.unwrap_or(0).saturating_add(7 * 24).to_string();
-        facts.insert("enough".into(), Fact::word(enough));
         let mut unread = Vec::new();
-        for group in offsets.groups.chunk_by(|a, b| a.group == b.group) {
-            unread.extend(self.unread_by_group(group, expired.end)?);
+        for group_rows in rows.chunk_by(|a, b| a.group == b.group) {
+            unread.extend(self.unread_by_group(group_rows, expired.end)?);
         }
-        let worst = unread.iter().max_by_key(|group| group.messages);
-        let (id, severity) = match worst {
-            Some(_) => (ids::POSITIONS_UNREAD_GOES, Severity::Warning),
-            None => (ids::POSITIONS_OLD_GOES, Severity::Info),
+        let location = Location::whole(&layout::commit_log_dir(), 0);
+        let Some(worst) = unread.iter().max_by_key(|group| group.messages) else {
+            findings.add(ids::POSITIONS_OLD_GOES, Severity::Info, location, facts);
+            return Ok(());
         };
-        if let Some(worst) = worst {
-            facts.extend(facts! {
-                groups = unread.len(), group = Fact::group(worst.group), messages = worst.messages,
-                first = worst.first.unwrap_or(0), last = worst.last.unwrap_or(0),
-            });
-        }
-        notes.add(
-            id,
-            severity,
-            Location::whole(&layout::commit_log_dir(), 0),
+        facts.extend(facts! {
+            groups = unread.len(),
+            group = Fact::group(worst.group),
+            messages = worst.messages,
+            first = worst.first.unwrap_or(0),
+            last = worst.last.unwrap_or(0),
+        });
+        findings.add(
+            ids::POSITIONS_UNREAD_GOES,
+            Severity::Warning,
+            location,
             facts,
         );
         Ok(())

@@ -3,7 +3,7 @@
 //! range leaves an event in `OFFSET_MOVED_EVENT`.
 
 use super::resume;
-use crate::contents::consumer_offsets::{ConsumerOffsets, QueueEnds};
+use crate::contents::consumer_offsets::{ConsumerOffsets, GroupProgress, QueueEnds};
 use crate::decode::num::pos_of;
 use crate::facts;
 use crate::recovery::finding_collector::FindingCollector;
@@ -19,75 +19,151 @@ const DEAD_LETTER_PREFIX: &str = "%DLQ%";
 const OFFSET_MOVED_TOPIC: &str = "OFFSET_MOVED_EVENT";
 const HOUR: i64 = 3_600_000;
 
-/// Reports dead letters, offset-moved events and a growing number of retries. `last_write` is the
-/// store time of the last message.
+/// Reports dead letters, offset-moved events and a growing number of retries.
 pub fn report_failing_consumers(
     running: &RunningBroker<'_>,
     offsets: &ConsumerOffsets,
-    last_write: i64,
-    notes: &mut FindingCollector,
+    findings: &mut FindingCollector,
 ) -> Result<(), ReadError> {
-    let log_begins = running.memory.log.files.first();
-    let log_begins = log_begins
-        .map(|file| running.first_store_time(file))
-        .transpose()?;
+    let last_write = super::last_store_time(&offsets.topics);
+    let first_write = match running.memory.log.files.first() {
+        Some(file) => running.first_store_time(file)?,
+        None => None,
+    };
     // A trend in the retries can be measured only if the log covers the last two hours.
-    let two_hours = log_begins
-        .flatten()
-        .is_some_and(|first| first <= last_write.saturating_sub(2 * HOUR));
+    let covers_two_hours =
+        first_write.is_some_and(|time| time <= last_write.saturating_sub(2 * HOUR));
     for queues in offsets.topics.chunk_by(|a, b| a.topic == b.topic) {
-        let Some(topic) = queues.first().map(|queue| queue.topic.as_str()) else {
+        let Some(name) = queues.first().map(|queue| queue.topic.as_str()) else {
             continue;
         };
-        let place = Location::whole(&layout::consume_queue_dir().join(topic), 0);
-        let since = |time| count_stored_since(running, queues, time);
-        let hours_ago = |hours: i64| last_write.saturating_sub(hours.saturating_mul(HOUR));
-        if let Some(group) = topic.strip_prefix(DEAD_LETTER_PREFIX) {
-            let mut spans = Vec::new();
-            for queue in queues {
-                let (min, max) = (queue.min_offset, queue.max_offset);
-                spans.extend(resume::message_span(
-                    running,
-                    topic,
-                    queue.queue_id,
-                    min,
-                    max,
-                )?);
-            }
-            let messages = spans.iter().map(|span| span.messages);
-            let messages = messages.fold(0u64, u64::saturating_add);
-            if messages > 0 {
-                let facts = facts! {
-                    group = Fact::group(group), topic = Fact::topic(topic), messages = messages, lately = since(hours_ago(1))?,
-                    first = spans.iter().filter_map(|span| span.first_time).min().unwrap_or(0),
-                    last = spans.iter().filter_map(|span| span.last_time).max().unwrap_or(0),
-                };
-                notes.add(ids::POSITIONS_DEAD_LETTERS, Severity::Warning, place, facts);
-            }
-        } else if topic == OFFSET_MOVED_TOPIC {
-            let notices = since(i64::MIN)?;
-            if notices > 0 {
-                let last = queues.iter().filter_map(|queue| queue.last_update).max();
-                let facts = facts! { notices = notices, lately = since(hours_ago(1))?, last = last.unwrap_or(0) };
-                notes.add(ids::POSITIONS_MOVED_NOTICES, Severity::Info, place, facts);
-            }
-        } else if let Some(group) = topic.strip_prefix(resume::RETRY_PREFIX)
-            && two_hours
-        {
-            let last_hour = since(hours_ago(1))?;
-            let before = since(hours_ago(2))?.saturating_sub(last_hour);
-            if last_hour > before {
-                let own = offsets.groups.iter();
-                let own = own.filter(|row| row.group == group && row.topic == topic);
-                let waiting = own.filter_map(|row| row.diff).filter(|diff| *diff > 0);
-                let facts = facts! {
-                    group = Fact::group(group), lately = last_hour, before = before, waiting = waiting.fold(0i64, i64::saturating_add),
-                };
-                notes.add(ids::POSITIONS_RETRIES_GROW, Severity::Warning, place, facts);
-            }
+        let topic = Topic {
+            running,
+            name,
+            queues,
+            last_write,
+        };
+        if let Some(group) = name.strip_prefix(DEAD_LETTER_PREFIX) {
+            topic.report_dead_letters(group, findings)?;
+        } else if name == OFFSET_MOVED_TOPIC {
+            topic.report_offset_moved_events(findings)?;
+        } else if covers_two_hours && let Some(group) = name.strip_prefix(resume::RETRY_PREFIX) {
+            topic.report_growing_retries(group, &offsets.groups, findings)?;
         }
     }
     Ok(())
+}
+
+/// The queues of one topic on the running broker.
+struct Topic<'t> {
+    running: &'t RunningBroker<'t>,
+    name: &'t str,
+    queues: &'t [QueueEnds],
+    /// The store time of the last message in any topic.
+    last_write: i64,
+}
+
+impl Topic<'_> {
+    fn location(&self) -> Location {
+        Location::whole(&layout::consume_queue_dir().join(self.name), 0)
+    }
+
+    /// Counts the messages that were stored in the `hours` hours up to the broker's last write.
+    fn count_in_last_hours(&self, hours: i64) -> Result<u64, ReadError> {
+        let since = self.last_write.saturating_sub(hours.saturating_mul(HOUR));
+        count_stored_since(self.running, self.queues, since)
+    }
+
+    /// Reports the messages in this topic, which is the dead-letter topic of `group`.
+    fn report_dead_letters(
+        &self,
+        group: &str,
+        findings: &mut FindingCollector,
+    ) -> Result<(), ReadError> {
+        let mut spans = Vec::new();
+        for queue in self.queues {
+            spans.extend(resume::message_span(
+                self.running,
+                self.name,
+                queue.queue_id,
+                queue.min_offset,
+                queue.max_offset,
+            )?);
+        }
+        let messages = spans
+            .iter()
+            .map(|span| span.messages)
+            .fold(0, u64::saturating_add);
+        if messages > 0 {
+            let facts = facts! {
+                group = Fact::group(group),
+                topic = Fact::topic(self.name),
+                messages = messages,
+                lately = self.count_in_last_hours(1)?,
+                first = spans.iter().filter_map(|span| span.first_time).min().unwrap_or(0),
+                last = spans.iter().filter_map(|span| span.last_time).max().unwrap_or(0),
+            };
+            findings.add(
+                ids::POSITIONS_DEAD_LETTERS,
+                Severity::Warning,
+                self.location(),
+                facts,
+            );
+        }
+        Ok(())
+    }
+
+    fn report_offset_moved_events(&self, findings: &mut FindingCollector) -> Result<(), ReadError> {
+        let events = count_stored_since(self.running, self.queues, i64::MIN)?;
+        if events > 0 {
+            let facts = facts! {
+                notices = events,
+                lately = self.count_in_last_hours(1)?,
+                last = super::last_store_time(self.queues),
+            };
+            findings.add(
+                ids::POSITIONS_MOVED_NOTICES,
+                Severity::Info,
+                self.location(),
+                facts,
+            );
+        }
+        Ok(())
+    }
+
+    /// Warns if this topic, which is the retry topic of `group`, received more messages in the
+    /// last hour than in the hour before.
+    fn report_growing_retries(
+        &self,
+        group: &str,
+        rows: &[GroupProgress],
+        findings: &mut FindingCollector,
+    ) -> Result<(), ReadError> {
+        let last_hour = self.count_in_last_hours(1)?;
+        let hour_before = self.count_in_last_hours(2)?.saturating_sub(last_hour);
+        if last_hour <= hour_before {
+            return Ok(());
+        }
+        let lag = rows
+            .iter()
+            .filter(|row| row.group == group && row.topic == self.name)
+            .filter_map(|row| row.diff)
+            .filter(|lag| *lag > 0)
+            .fold(0, i64::saturating_add);
+        let facts = facts! {
+            group = Fact::group(group),
+            lately = last_hour,
+            before = hour_before,
+            waiting = lag,
+        };
+        findings.add(
+            ids::POSITIONS_RETRIES_GROW,
+            Severity::Warning,
+            self.location(),
+            facts,
+        );
+        Ok(())
+    }
 }
 
 /// Counts the messages in these queues that were stored at or after `time`.

@@ -14,6 +14,26 @@ pub struct TopicQueueCounts {
     pub listed: i32,
 }
 
+impl TopicQueueCounts {
+    /// Reads the counts from a topic's entry in `topics.json`.
+    fn parse(config: &Value, release: &Release) -> Self {
+        let queue_count = |key| {
+            let count = config.get(key).and_then(fastjson::int);
+            count.unwrap_or(DEFAULT_QUEUES).clamp(0, MAX_QUEUES)
+        };
+        let read = queue_count("readQueueNums");
+        let write = queue_count("writeQueueNums");
+        Self {
+            read,
+            listed: if release.is_since("5.0.0") {
+                read.max(write)
+            } else {
+                write
+            },
+        }
+    }
+}
+
 /// The committed offsets, by group and topic, and then by queue id.
 pub type CommittedOffsets = BTreeMap<(String, String), BTreeMap<i32, i64>>;
 
@@ -27,39 +47,24 @@ pub struct ConfigTables {
 
 impl ConfigTables {
     /// Builds the tables from the files that the broker loads.
-    pub fn of(loaded: &[LoadedConfig], release: &Release) -> Self {
-        let json = |name| {
-            let file = loaded.iter().find(|file| file.name == name);
+    pub fn of(config_files: &[LoadedConfig], release: &Release) -> Self {
+        let contents_of = |name| {
+            let file = config_files.iter().find(|file| file.name == name);
             file.map(|file| &file.said)
         };
         let members = |name, table| {
-            let table = json(name).and_then(|json| json.get(table));
+            let table = contents_of(name).and_then(|json| json.get(table));
             table.and_then(Value::as_object).into_iter().flatten()
         };
-        let topic = |config: &Value| {
-            let number = |key| {
-                let number = config.get(key).and_then(fastjson::int);
-                number.unwrap_or(DEFAULT_QUEUES).clamp(0, MAX_QUEUES)
-            };
-            let read = number("readQueueNums");
-            let write = number("writeQueueNums");
-            TopicQueueCounts {
-                read,
-                listed: if release.is_since("5.0.0") {
-                    read.max(write)
-                } else {
-                    write
-                },
-            }
-        };
+
         Self {
             topics: members(layout::TOPICS, "topicConfigTable")
-                .map(|(name, config)| (name.clone(), topic(config)))
+                .map(|(name, config)| (name.clone(), TopicQueueCounts::parse(config, release)))
                 .collect(),
             groups: members(layout::GROUPS, "subscriptionGroupTable")
                 .map(|(name, _)| name.clone())
                 .collect(),
-            positions: json(layout::CONSUMER_OFFSETS)
+            positions: contents_of(layout::CONSUMER_OFFSETS)
                 .map(parse_committed_offsets)
                 .unwrap_or_default(),
         }

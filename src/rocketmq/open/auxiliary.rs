@@ -12,7 +12,7 @@
 use crate::decode::Cursor;
 use crate::decode::num::{pos_of, u64_of};
 use crate::facts;
-use crate::recovery::{Facts, Finding, Location, Severity};
+use crate::recovery::{Finding, Location, Severity};
 use crate::rocketmq::format::auxiliary::{AuxiliaryStore, is_dledger_data};
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::format::{batch_queue, dledger, timer};
@@ -33,31 +33,26 @@ impl AuxiliaryFiles {
         sizes.fold(0, u64::saturating_add)
     }
 
-    fn finding_arguments(&self) -> Facts {
-        facts! { path = &self.folder, files = self.files.len(), bytes = self.total_size() }
+    /// Returns a finding that gives the size of this store and points to its first file.
+    fn finding(&self, id: &str, severity: Severity) -> Finding {
+        let location = self
+            .files
+            .first()
+            .map(|(path, size)| Location::whole(path, *size));
+        let bytes = self.total_size();
+        let facts = facts! { path = &self.folder, files = self.files.len(), bytes = bytes };
+        Finding::new(id, severity, location, facts)
+    }
+
+    fn has_compaction_data(&self) -> bool {
+        self.files
+            .iter()
+            .any(|(path, size)| *size > 0 && !path.name().starts_with("position-checkpoint"))
     }
 }
 
 /// Returns the findings about each kind of auxiliary store that is present.
 pub fn findings(store: &Store, layout: &Layout, settings: &Settings) -> Vec<Finding> {
-    let mut kinds: Vec<AuxiliaryFiles> = Vec::new();
-    for (path, role) in layout.files() {
-        let FileRole::Beside(kind) = role else {
-            continue;
-        };
-        let size = store.get(path).map_or(0, |file| file.size());
-        match kinds.iter_mut().find(|auxiliary| auxiliary.kind == *kind) {
-            Some(auxiliary) => auxiliary.files.push((path.clone(), size)),
-            None => kinds.push(AuxiliaryFiles {
-                kind: *kind,
-                folder: top_level_folder(path),
-                files: vec![(path.clone(), size)],
-            }),
-        }
-    }
-    let both_forms = layout
-        .files()
-        .any(|(_, role)| matches!(role, FileRole::Queue { .. }));
     let mut findings = Vec::new();
     if settings.transient_store_pool {
         findings.push(Finding::new(
@@ -67,26 +62,61 @@ pub fn findings(store: &Store, layout: &Layout, settings: &Settings) -> Vec<Find
             facts! {},
         ));
     }
-    // Do not warn about consume queues in RocksDB if their recovery is simulated for this release.
-    let are_simulated = settings.has_rocksdb_queues() && settings.release.policy().rocksdb_queues;
-    kinds.retain(|auxiliary| !(are_simulated && auxiliary.kind == AuxiliaryStore::RocksDbQueues));
-    // Do not warn about a RocksDB copy of the queue files if `rocksdbCQDoubleWriteEnable` explains
-    // why it exists. That copy is simulated, disabled, or reported below as an unsupported setting.
-    let is_explained =
-        both_forms && settings.double_write.enable.is_some() || settings.writes_twice();
-    kinds.retain(|auxiliary| match auxiliary.kind {
-        AuxiliaryStore::RocksDbQueues => !is_explained,
-        AuxiliaryStore::QueueExtension => !settings.consume_queue_ext,
-        _ => true,
-    });
     findings.extend(unsimulated_double_write_finding(settings));
-    for auxiliary in &kinds {
-        // Read errors are ignored here, because they only make the counts in a finding too low.
-        findings.extend(auxiliary_store_findings(
-            store, auxiliary, settings, both_forms,
-        ));
+    let has_queue_files = layout
+        .files()
+        .any(|(_, role)| matches!(role, FileRole::Queue { .. }));
+    for auxiliary in group_files_by_kind(store, layout) {
+        if !is_explained_by_settings(auxiliary.kind, settings, has_queue_files) {
+            findings.extend(auxiliary_store_findings(
+                store,
+                &auxiliary,
+                settings,
+                has_queue_files,
+            ));
+        }
     }
     findings
+}
+
+fn group_files_by_kind(store: &Store, layout: &Layout) -> Vec<AuxiliaryFiles> {
+    let mut groups: Vec<AuxiliaryFiles> = Vec::new();
+    for (path, role) in layout.files() {
+        let FileRole::Beside(kind) = role else {
+            continue;
+        };
+        let size = store.get(path).map_or(0, |file| file.size());
+        match groups.iter_mut().find(|group| group.kind == *kind) {
+            Some(group) => group.files.push((path.clone(), size)),
+            None => groups.push(AuxiliaryFiles {
+                kind: *kind,
+                folder: top_level_folder(path),
+                files: vec![(path.clone(), size)],
+            }),
+        }
+    }
+    groups
+}
+
+/// Returns true if the settings account for an auxiliary store, so that it needs no finding.
+fn is_explained_by_settings(
+    kind: AuxiliaryStore,
+    settings: &Settings,
+    has_queue_files: bool,
+) -> bool {
+    match kind {
+        AuxiliaryStore::RocksDbQueues => {
+            let is_simulated =
+                settings.has_rocksdb_queues() && settings.release.policy().rocksdb_queues;
+            // `rocksdbCQDoubleWriteEnable` explains a RocksDB copy of the queue files. That copy is
+            // simulated, disabled, or reported as an unsupported setting.
+            let is_copy = (has_queue_files && settings.double_write.enable.is_some())
+                || settings.writes_twice();
+            is_simulated || is_copy
+        }
+        AuxiliaryStore::QueueExtension => settings.consume_queue_ext,
+        _ => false,
+    }
 }
 
 fn unsimulated_double_write_finding(settings: &Settings) -> Option<Finding> {
@@ -110,57 +140,43 @@ fn top_level_folder(path: &StorePath) -> StorePath {
     }
 }
 
+/// Returns the findings about one auxiliary store. Read errors are ignored, because they only make
+/// the counts in a finding too low.
 fn auxiliary_store_findings(
     store: &Store,
     auxiliary: &AuxiliaryFiles,
     settings: &Settings,
-    both_forms: bool,
+    has_queue_files: bool,
 ) -> Vec<Finding> {
-    let place = auxiliary
-        .files
-        .first()
-        .map(|(path, size)| Location::whole(path, *size));
-    let limiting_finding =
-        |id, severity, facts| vec![Finding::new(id, severity, place.clone(), facts).limiting()];
-    let mut facts = auxiliary.finding_arguments();
+    let note = |id| auxiliary.finding(id, Severity::Info);
+    let limiting_warning = |id| auxiliary.finding(id, Severity::Warning).limiting();
     match auxiliary.kind {
-        AuxiliaryStore::RocksDbQueues if both_forms => {
-            limiting_finding(ids::BESIDE_ROCKSDB_TOO, Severity::Warning, facts)
+        AuxiliaryStore::RocksDbQueues if has_queue_files => {
+            vec![limiting_warning(ids::BESIDE_ROCKSDB_TOO)]
         }
-        AuxiliaryStore::RocksDbQueues => {
-            limiting_finding(ids::BESIDE_ROCKSDB_QUEUES, Severity::Warning, facts)
-        }
-        AuxiliaryStore::RocksDb => {
-            vec![Finding::new(
-                ids::BESIDE_ROCKSDB,
-                Severity::Info,
-                place,
-                facts,
-            )]
-        }
+        AuxiliaryStore::RocksDbQueues => vec![limiting_warning(ids::BESIDE_ROCKSDB_QUEUES)],
+        AuxiliaryStore::RocksDb => vec![note(ids::BESIDE_ROCKSDB)],
         AuxiliaryStore::BatchQueue => {
-            let read = count_batch_entries_and_messages(store, auxiliary);
-            facts.extend(facts! { units = read.units, messages = read.messages });
-            limiting_finding(ids::BESIDE_BATCH_QUEUES, Severity::Warning, facts)
+            let BatchQueueTotals { units, messages } =
+                count_batch_entries_and_messages(store, auxiliary);
+            let mut finding = limiting_warning(ids::BESIDE_BATCH_QUEUES);
+            finding
+                .facts
+                .extend(facts! { units = units, messages = messages });
+            vec![finding]
         }
-        AuxiliaryStore::QueueExtension => vec![Finding::new(
-            ids::BESIDE_EXTENSION,
-            Severity::Info,
-            place,
-            facts,
-        )],
+        AuxiliaryStore::QueueExtension => vec![note(ids::BESIDE_EXTENSION)],
         AuxiliaryStore::DLedger => {
-            let read = count_dledger_entries(store);
-            facts.extend(facts! { entries = read.entries, end = read.end });
-            limiting_finding(ids::BESIDE_DLEDGER, Severity::Warning, facts)
+            let DLedgerTotals { entries, end } = count_dledger_entries(store);
+            let mut finding = limiting_warning(ids::BESIDE_DLEDGER);
+            finding
+                .facts
+                .extend(facts! { entries = entries, end = end });
+            vec![finding]
         }
         AuxiliaryStore::TimerWheel => {
             let mut findings = wrong_wheel_size_findings(auxiliary, settings);
-            let unsupported = timer_unsupported_reason(store);
-            findings.extend(unsupported.into_iter().flat_map(|id| {
-                let facts = facts.clone();
-                limiting_finding(id, Severity::Info, facts)
-            }));
+            findings.extend(timer_unsupported_reason(store).map(|id| note(id).limiting()));
             findings
         }
         // The timer's log and checkpoint have no effect without the timer wheel, so the wheel's
@@ -168,21 +184,10 @@ fn auxiliary_store_findings(
         AuxiliaryStore::TimerLog | AuxiliaryStore::TimerCheckpoint => Vec::new(),
         // `log_roots` reports commit log files in other folders when the store is opened.
         AuxiliaryStore::LogElsewhere => Vec::new(),
-        AuxiliaryStore::Compaction => {
-            let holds_data = |(path, size): &&(StorePath, u64)| {
-                *size > 0 && !path.name().starts_with("position-checkpoint")
-            };
-            if auxiliary.files.iter().any(|file| holds_data(&file)) {
-                limiting_finding(ids::BESIDE_COMPACTION, Severity::Warning, facts)
-            } else {
-                // Every 5.x broker creates `compaction/`, so the folder is not reported unless it
-                // holds data.
-                Vec::new()
-            }
-        }
-        AuxiliaryStore::TieredStorage => {
-            limiting_finding(ids::BESIDE_TIERED, Severity::Info, facts)
-        }
+        // Every 5.x broker creates `compaction/`, so the folder is reported only if it holds data.
+        AuxiliaryStore::Compaction if !auxiliary.has_compaction_data() => Vec::new(),
+        AuxiliaryStore::Compaction => vec![limiting_warning(ids::BESIDE_COMPACTION)],
+        AuxiliaryStore::TieredStorage => vec![note(ids::BESIDE_TIERED).limiting()],
     }
 }
 

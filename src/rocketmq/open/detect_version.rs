@@ -5,6 +5,7 @@
 //! distinguish 4.9.3 from 4.9.8, which is harmless because their rules are the same. Nor do they
 //! distinguish 4.9.3 from 4.9.1 and 4.9.2.
 
+use super::raw_message::{FRAME_LEN, decode_message};
 use crate::decode::Cursor;
 use crate::decode::num::{pos_of, u64_of, usize_of};
 use crate::recovery::Location;
@@ -18,6 +19,15 @@ use crate::store::{ReadError, ReadWindow, Store, StorePath};
 
 /// The number of messages that version detection samples from the newest non-empty commit log file.
 const SAMPLED_MESSAGES: usize = 200;
+
+/// The size of a Java `long`, and of each field of the checkpoint file.
+const LONG_LEN: u64 = 8;
+/// The position of `masterFlushedOffset` in the checkpoint file. `confirmPhyOffset` follows it.
+const MASTER_FLUSHED_OFFSET_AT: u64 = 24;
+/// The position of `logicsPhysicalOffset` in the checkpoint file.
+const LOGICS_PHYSICAL_OFFSET_AT: u64 = 40;
+/// The byte that ends a property.
+const PROPERTY_SEPARATOR: u8 = 2;
 
 /// Returns the releases that can have written the store, with the evidence.
 pub fn detect_version(store: &Store) -> Result<DetectedVersion<SupportedRelease>, ReadError> {
@@ -34,8 +44,8 @@ pub fn detect_version(store: &Store) -> Result<DetectedVersion<SupportedRelease>
 fn add_abort_evidence(store: &Store, hints: &mut Vec<VersionHint>) {
     let abort = layout::abort_file();
     let backup = layout::abort_backup_file();
-    let size = store.get(&abort).map(|file| file.size());
-    if let Some(size @ 1..) = size {
+    let abort_size = store.get(&abort).map(|file| file.size());
+    if let Some(size @ 1..) = abort_size {
         hints.push(VersionHint {
             bound: VersionBound::Since("5.0"),
             id: ids::RELEASE_ABORT_PID,
@@ -47,7 +57,7 @@ fn add_abort_evidence(store: &Store, hints: &mut Vec<VersionHint>) {
             id: ids::RELEASE_ABORT_BACKUP,
             place: Some(Location::whole(&backup, file.size())),
         });
-    } else if size == Some(0) {
+    } else if abort_size == Some(0) {
         hints.push(VersionHint {
             bound: VersionBound::Until("4.9"),
             id: ids::RELEASE_ABORT_EMPTY,
@@ -68,31 +78,36 @@ fn add_abort_evidence(store: &Store, hints: &mut Vec<VersionHint>) {
 /// use narrow down the release.
 fn add_checkpoint_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Result<(), ReadError> {
     let path = layout::checkpoint_file();
-    let Some(read) = read_checkpoint(store, &path)? else {
+    let Some(checkpoint) = read_checkpoint(store, &path)? else {
         return Ok(());
     };
-    if read.logics_physical_offset != 0 {
+    let logics_offset_field = Location::before(&path, LOGICS_PHYSICAL_OFFSET_AT, LONG_LEN);
+    if checkpoint.logics_physical_offset != 0 {
         hints.push(VersionHint {
             bound: VersionBound::Since("5.5"),
             id: ids::RELEASE_LOGICS_OFFSET,
-            place: Some(Location::before(&path, 40, 8)),
+            place: Some(logics_offset_field),
         });
         return Ok(());
     }
-    if read.confirm_phy_offset != 0 || read.master_flushed_offset != 0 {
+    if checkpoint.confirm_phy_offset != 0 || checkpoint.master_flushed_offset != 0 {
         hints.push(VersionHint {
             bound: VersionBound::Since("5.0"),
             id: ids::RELEASE_CONFIRM_OFFSET,
-            place: Some(Location::before(&path, 24, 16)),
+            place: Some(Location::before(
+                &path,
+                MASTER_FLUSHED_OFFSET_AT,
+                2 * LONG_LEN,
+            )),
         });
     }
-    if read.logics_msg_timestamp > 0 {
+    if checkpoint.logics_msg_timestamp > 0 {
         // 5.5 writes `logicsMsgTimestamp` and `logicsPhysicalOffset` in the same flush, so a
         // timestamp alone means an older release.
         hints.push(VersionHint {
             bound: VersionBound::Until("5.4"),
             id: ids::RELEASE_NO_LOGICS_OFFSET,
-            place: Some(Location::before(&path, 40, 8)),
+            place: Some(logics_offset_field),
         });
     }
     Ok(())
@@ -110,78 +125,84 @@ fn read_checkpoint(store: &Store, path: &StorePath) -> Result<Option<Checkpoint>
 /// Adds evidence from the newest messages: their format version, the terminator of their
 /// properties, and the property CRC.
 fn add_message_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Result<(), ReadError> {
+    let samples = sample_newest_messages(store)?;
+    let has_4x_bound = hints
+        .iter()
+        .any(|hint| matches!(hint.bound, VersionBound::Until("4.9")));
+    let has_lower_bound = hints
+        .iter()
+        .any(|hint| matches!(hint.bound, VersionBound::Since(_)));
+    let is_4x = has_4x_bound && !has_lower_bound;
+    let first_with = |predicate: fn(&MessageFeatures) -> bool| {
+        let (_, location) = samples.iter().find(|(features, _)| predicate(features))?;
+        Some(location.clone())
+    };
+    let mut add_hint = |bound, id, location| {
+        hints.push(VersionHint {
+            bound,
+            id,
+            place: Some(location),
+        })
+    };
+
+    if let Some(location) = first_with(|features| features.has_crc) {
+        add_hint(
+            VersionBound::Since("5.2"),
+            ids::RELEASE_PROPERTY_CRC,
+            location,
+        );
+    }
+    let closed = first_with(|features| features.properties_closed == Some(true));
+    let open = first_with(|features| features.properties_closed == Some(false));
+    // Properties end with a separator up to 4.9.0, and again since 5.2.
+    match (closed, open) {
+        (Some(location), None) if is_4x => add_hint(
+            VersionBound::Until("4.9.0"),
+            ids::RELEASE_PROPERTIES_CLOSED_EARLY,
+            location,
+        ),
+        (None, Some(location)) if !is_4x => add_hint(
+            VersionBound::Until("5.1"),
+            ids::RELEASE_PROPERTIES_OPEN,
+            location,
+        ),
+        (Some(location), _) if !is_4x => add_hint(
+            VersionBound::Since("5.2"),
+            ids::RELEASE_PROPERTIES_CLOSED,
+            location,
+        ),
+        _ => {}
+    }
+    if let Some(location) = first_with(|features| features.version == MessageVersion::V2) {
+        add_hint(VersionBound::Since("5.1"), ids::RELEASE_VERSION_2, location);
+    }
+    Ok(())
+}
+
+/// Returns the features and the locations of the first messages in the newest log file that has
+/// any.
+fn sample_newest_messages(store: &Store) -> Result<Vec<(MessageFeatures, Location)>, ReadError> {
     let dir = layout::commit_log_dir();
-    let mut entries = store.list(&dir).unwrap_or_default();
-    entries.reverse();
-    for entry in entries {
+    let mut samples = Vec::new();
+    for entry in store.list(&dir).unwrap_or_default().iter().rev() {
         let path = dir.join(&entry.name);
         let Some(file) = store.get(&path) else {
             continue;
         };
-        let mut samples = Vec::new();
         let mut window = ReadWindow::for_point_reads(&**file);
-        let mut at = 0u64;
-        while samples.len() < SAMPLED_MESSAGES {
-            let Some((features, len)) = read_message_features(&mut window, at, file.size())? else {
-                break;
-            };
-            samples.push((features, at));
-            at = at.saturating_add(len);
+        let mut position = 0u64;
+        while samples.len() < SAMPLED_MESSAGES
+            && let Some((features, len)) =
+                read_message_features(&mut window, position, file.size())?
+        {
+            samples.push((features, Location::before(&path, position, FRAME_LEN)));
+            position = position.saturating_add(len);
         }
-        if samples.is_empty() {
-            continue;
+        if !samples.is_empty() {
+            break;
         }
-        let is_4x = hints
-            .iter()
-            .any(|sign| matches!(sign.bound, VersionBound::Until("4.9")))
-            && !hints
-                .iter()
-                .any(|sign| matches!(sign.bound, VersionBound::Since(_)));
-        let with = |wanted: fn(&MessageFeatures) -> bool| {
-            let found = samples.iter().find(|(features, _)| wanted(features));
-            found.map(|(_, at)| Location::before(&path, *at, 8))
-        };
-        let mut sign = |bound, id, place: Option<Location>| {
-            if place.is_some() {
-                hints.push(VersionHint { bound, id, place });
-            }
-        };
-        sign(
-            VersionBound::Since("5.2"),
-            ids::RELEASE_PROPERTY_CRC,
-            with(|features| features.has_crc),
-        );
-        let closed = with(|features| features.properties_closed == Some(true));
-        let open = with(|features| features.properties_closed == Some(false));
-        // Properties end with a separator up to 4.9.0, and again since 5.2.
-        match (is_4x, closed, open) {
-            (true, closed, None) => {
-                sign(
-                    VersionBound::Until("4.9.0"),
-                    ids::RELEASE_PROPERTIES_CLOSED_EARLY,
-                    closed,
-                );
-            }
-            (false, None, open) => sign(
-                VersionBound::Until("5.1"),
-                ids::RELEASE_PROPERTIES_OPEN,
-                open,
-            ),
-            (false, closed, _) => sign(
-                VersionBound::Since("5.2"),
-                ids::RELEASE_PROPERTIES_CLOSED,
-                closed,
-            ),
-            (true, ..) => {}
-        }
-        sign(
-            VersionBound::Since("5.1"),
-            ids::RELEASE_VERSION_2,
-            with(|features| features.version == MessageVersion::V2),
-        );
-        return Ok(());
     }
-    Ok(())
+    Ok(samples)
 }
 
 /// Adds version evidence from the newest index file. Up to 4.7.0, `hashSlotCount` always equals the
@@ -214,41 +235,37 @@ struct MessageFeatures {
     has_crc: bool,
 }
 
-/// Returns the features and the length of the message at the position `at`, or `None` if it does
-/// not decode.
+/// Returns the features and the length of the message at `position`, or `None` if it does not
+/// decode.
 fn read_message_features(
     window: &mut ReadWindow<'_>,
-    at: u64,
-    size: u64,
+    position: u64,
+    file_size: u64,
 ) -> Result<Option<(MessageFeatures, u64)>, ReadError> {
-    let left = size.saturating_sub(at);
-    let head = window.bytes_at(at, 8)?;
-    let Ok(frame) = message::parse_size_and_magic(&mut Cursor::new(head, left), &mut ()) else {
+    let bytes_left = file_size.saturating_sub(position);
+    let mut frame_cursor = Cursor::new(window.bytes_at(position, usize_of(FRAME_LEN))?, bytes_left);
+    let Ok(frame) = message::parse_size_and_magic(&mut frame_cursor, &mut ()) else {
+        return Ok(None);
+    };
+    let Some(version) = MessageVersion::from_magic(frame.magic) else {
         return Ok(None);
     };
     let len = pos_of(i64::from(frame.total_size));
-    let Some(version) = MessageVersion::from_magic(frame.magic).filter(|_| len > 0 && len <= left)
-    else {
+    if len == 0 || len > bytes_left {
+        return Ok(None);
+    }
+    let mut cursor = Cursor::new(window.bytes_at(position, usize_of(len))?, bytes_left);
+    let Some((_, tail)) = decode_message(&mut cursor, version) else {
         return Ok(None);
     };
-    let bytes = window.bytes_at(at, usize_of(len))?;
-    let mut cursor = Cursor::new(bytes, left);
-    let tail = message::parse_size_and_magic(&mut cursor, &mut ())
-        .ok()
-        .and_then(|_| message::parse_header_and_body(&mut cursor, None, true, &mut ()).ok())
-        .and_then(|_| {
-            message::parse_topic_and_properties(&mut cursor, version, None, &mut ()).ok()
-        });
     if u64_of(cursor.pos()) != len {
         return Ok(None);
     }
-    let Some(tail) = tail else {
-        return Ok(None);
-    };
+    let properties = tail.properties;
     let features = MessageFeatures {
         version,
-        properties_closed: tail.properties.last().map(|last| *last == 2),
-        has_crc: memchr::memmem::find(tail.properties, b"__CRC32#\x01").is_some(),
+        properties_closed: properties.last().map(|byte| *byte == PROPERTY_SEPARATOR),
+        has_crc: memchr::memmem::find(properties, b"__CRC32#\x01").is_some(),
     };
     Ok(Some((features, len)))
 }

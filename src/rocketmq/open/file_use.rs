@@ -29,7 +29,9 @@ pub(crate) fn required_access(
 ) -> RequiredFileAccess {
     let name = path.name();
     let abort = store.get(&layout::abort_file());
+    let has_numeric_name = name.bytes().all(|byte| byte.is_ascii_digit());
     match path.as_str() {
+        // The empty path is the store's root, in which the broker creates a missing `abort`.
         "" if abort.is_none() => RequiredFileAccess::Written,
         "" => RequiredFileAccess::Extended,
         // Since 5.1 the broker writes its process id into `abort`.
@@ -42,11 +44,7 @@ pub(crate) fn required_access(
         _ if store.is_dir(path) && is_queue_folder(path) => RequiredFileAccess::Extended,
         _ if store.is_dir(path) => RequiredFileAccess::Scanned,
         _ if path.parent() == layout::index_dir() && !needs_index => RequiredFileAccess::Optional,
-        _ if name.bytes().all(|byte| byte.is_ascii_digit())
-            || OPENED_FOR_WRITING.contains(&name) =>
-        {
-            RequiredFileAccess::Written
-        }
+        _ if has_numeric_name || OPENED_FOR_WRITING.contains(&name) => RequiredFileAccess::Written,
         _ if path.parent() == layout::config_dir() && name.contains(".json") => {
             RequiredFileAccess::Saved
         }

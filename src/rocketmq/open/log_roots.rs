@@ -56,84 +56,90 @@ pub fn merge_log_folders(
         input.rooted_at(root)
     };
     let folders = find_commit_log_folders(input, root);
-    let own = root.join("commitlog");
+    let default_folder = root.join("commitlog");
     let mut findings = Vec::new();
-    let chosen: Vec<&CommitLogFolder> = match setting {
+    let log_folders = match setting {
         Some(setting) => folders_named_by_setting(&folders, setting, &mut findings),
-        None if folders.iter().any(|folder| folder.path == own) => {
-            findings.extend(sibling_log_folder_findings(&folders, root, &own));
-            return (store, findings);
+        None if folders.iter().any(|folder| folder.path == default_folder) => {
+            return (
+                store,
+                sibling_log_folder_findings(&folders, root, &default_folder),
+            );
         }
         None => folders.iter().collect(),
     };
-    let mut joined: BTreeSet<&str> = BTreeSet::new();
-    let mut from: Vec<&str> = Vec::new();
-    for folder in &chosen {
-        if folder
-            .names
-            .iter()
-            .any(|name| joined.contains(name.as_str()))
-        {
-            findings.push(folder_finding(
-                ids::LOG_COPY,
-                Severity::Warning,
-                folder,
-                root,
-            ));
-            continue;
-        }
-        joined.extend(folder.names.iter().map(String::as_str));
-        from.push(folder.path.as_str());
-        for name in &folder.names {
-            let path = folder.path.join(name);
-            if let Some(file) = input.get(&path).cloned() {
-                if let Some(inside) = path.below(root) {
-                    store.remove(&StorePath::new(inside));
-                }
-                store.insert(layout::commit_log_dir().join(name), file);
-            }
+    let mut merged_names: BTreeSet<String> = BTreeSet::new();
+    let mut merged_folders: Vec<&str> = Vec::new();
+    for folder in log_folders {
+        if merged_names.is_disjoint(&folder.names) {
+            merged_names.extend(folder.names.iter().cloned());
+            merged_folders.push(folder.path.as_str());
+            move_into_log_dir(&mut store, input, root, folder);
+        } else {
+            let finding = folder_finding(ids::LOG_COPY, Severity::Warning, folder, root);
+            findings.push(finding);
         }
     }
-    if from.iter().any(|path| *path != own.as_str()) {
-        findings.push(Finding::new(
-            ids::LOG_ROOTS,
-            Severity::Info,
-            None,
-            facts! { folders = Fact::text(from.join(", ")), count = from.len(), files = joined.len() },
-        ));
+    if merged_folders
+        .iter()
+        .any(|path| *path != default_folder.as_str())
+    {
+        let facts = facts! {
+            folders = Fact::text(merged_folders.join(", ")),
+            count = merged_folders.len(),
+            files = merged_names.len(),
+        };
+        findings.push(Finding::new(ids::LOG_ROOTS, Severity::Info, None, facts));
     }
     (store, findings)
+}
+
+/// Moves the files of `folder` into the `commitlog/` of `store`, which is the part of `input` under
+/// `root`.
+fn move_into_log_dir(store: &mut Store, input: &Store, root: &StorePath, folder: &CommitLogFolder) {
+    for name in &folder.names {
+        let path = folder.path.join(name);
+        let Some(file) = input.get(&path) else {
+            continue;
+        };
+        if let Some(path_in_store) = path.below(root) {
+            store.remove(&StorePath::new(path_in_store));
+        }
+        store.insert(layout::commit_log_dir().join(name), file.clone());
+    }
 }
 
 /// Returns the folders that contain log files, inside or outside the store, except those that
 /// belong to another store.
 fn find_commit_log_folders(input: &Store, root: &StorePath) -> Vec<CommitLogFolder> {
-    let holds_other_data = |path: &StorePath| {
-        let parts: Vec<&str> = path.as_str().split('/').collect();
-        let inside = path.below(root).unwrap_or("");
-        let inside: Vec<&str> = inside.split('/').chain(["0", "0"]).collect();
-        parts
-            .iter()
-            .any(|part| ["consumequeue", "index", "config"].contains(part))
-            || matches!(AuxiliaryStore::from_path(&inside), Some(kind) if kind != AuxiliaryStore::LogElsewhere)
-    };
-    let belongs = |path: &StorePath| {
+    let is_in_other_store = |path: &StorePath| {
         let parent = path.parent();
-        parent == *root || lacks_queues_index_and_checkpoint(input, &parent)
+        parent != *root && !lacks_queues_index_and_checkpoint(input, &parent)
     };
-    let folders = input
+    input
         .dirs()
-        .filter(|path| !holds_other_data(path) && belongs(path));
-    folders
+        .filter(|path| !is_for_other_data(path, root) && !is_in_other_store(path))
         .filter_map(|path| {
             let names = log_file_names(input, path);
-            let first = path.join(names.first()?);
-            begins_with_a_record(input, &first).then(|| CommitLogFolder {
+            let first_file = path.join(names.first()?);
+            begins_with_a_record(input, &first_file).then(|| CommitLogFolder {
                 path: path.clone(),
                 names,
             })
         })
         .collect()
+}
+
+/// Returns true if a folder's path shows that it holds queues, the index, configuration or an
+/// auxiliary store.
+fn is_for_other_data(folder: &StorePath, root: &StorePath) -> bool {
+    let is_reserved_name = |part| ["consumequeue", "index", "config"].contains(&part);
+    // Auxiliary stores are recognised by the paths of files, so append placeholder names.
+    let path_in_store = folder.below(root).unwrap_or("");
+    let file_path: Vec<&str> = path_in_store.split('/').chain(["0", "0"]).collect();
+    folder.as_str().split('/').any(is_reserved_name)
+        || AuxiliaryStore::from_path(&file_path)
+            .is_some_and(|kind| kind != AuxiliaryStore::LogElsewhere)
 }
 
 fn log_file_names(input: &Store, folder: &StorePath) -> BTreeSet<String> {
@@ -165,18 +171,18 @@ fn folders_named_by_setting<'f>(
     setting: &str,
     findings: &mut Vec<Finding>,
 ) -> Vec<&'f CommitLogFolder> {
-    let mut chosen: Vec<&CommitLogFolder> = Vec::new();
+    let mut matched: Vec<&CommitLogFolder> = Vec::new();
     for path in setting.split(',').map(str::trim) {
-        let parts_in_common = |folder: &CommitLogFolder| {
+        let common_suffix_len = |folder: &CommitLogFolder| {
             let configured = path.rsplit(['/', '\\']).filter(|part| !part.is_empty());
-            let there = folder.path.as_str().rsplit('/');
-            configured.zip(there).take_while(|(a, b)| a == b).count()
+            let actual = folder.path.as_str().rsplit('/');
+            configured.zip(actual).take_while(|(a, b)| a == b).count()
         };
-        let free = folders
+        let unmatched = folders
             .iter()
-            .filter(|folder| !chosen.iter().any(|taken| taken.path == folder.path));
-        match free.max_by_key(|folder| parts_in_common(folder)) {
-            Some(folder) if parts_in_common(folder) > 0 => chosen.push(folder),
+            .filter(|folder| !matched.iter().any(|other| other.path == folder.path));
+        match unmatched.max_by_key(|folder| common_suffix_len(folder)) {
+            Some(folder) if common_suffix_len(folder) > 0 => matched.push(folder),
             _ => findings.push(
                 Finding::new(
                     ids::LOG_ROOT_MISSING,
@@ -188,7 +194,7 @@ fn folders_named_by_setting<'f>(
             ),
         }
     }
-    chosen
+    matched
 }
 
 /// Reports the folders next to `commitlog/` that contain log files. A folder that shares a file

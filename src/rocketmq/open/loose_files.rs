@@ -5,12 +5,14 @@
 //! placed is reported.
 
 use super::file_kind::{FileKind, identify_file, offset_in_name};
+use super::raw_message::{FRAME_LEN, decode_message};
 use crate::decode::Cursor;
-use crate::decode::num::{long_of, pos_of};
+use crate::decode::num::{long_of, pos_of, usize_of};
 use crate::facts;
 use crate::recovery::{Fact, Finding, Location, Severity};
+use crate::rocketmq::format::consume_queue::{self, UNIT, UNIT_U64};
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
-use crate::rocketmq::format::{consume_queue, message};
+use crate::rocketmq::format::message::{self, MessageVersion};
 use crate::rocketmq::ids;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 use std::collections::BTreeSet;
@@ -73,37 +75,51 @@ fn place_files(store: &mut Store, is_selected: impl Fn(&StorePath) -> bool) -> V
         }
     }
     // If two files claim one place, the one that has the right name gets it. The other is a copy.
+    // Queue files come last, because they are placed by the messages in the log.
     files.sort_by_key(|(kind, path, _)| match kind {
-        FileKind::At(place) => (0, place.name() != path.name()),
+        FileKind::At(target) => (0, target.name() != path.name()),
         FileKind::Unwritten { .. } => (1, false),
         FileKind::Queue => (2, false),
     });
-    let mut log = None;
+    let mut cached_log = None;
     for (kind, path, file) in files {
-        let place = match kind {
-            FileKind::At(place) => Some(place),
-            FileKind::Unwritten { start } => {
-                let fits = |(_, other): &LogFile| other.size() == file.size();
-                let is_log = log_files(store).iter().any(fits);
-                is_log.then(|| layout::commit_log_dir().join(&layout::file_name(start)))
-            }
+        let target = match kind {
+            FileKind::At(target) => Some(target),
+            FileKind::Unwritten { start } => unwritten_file_path(store, start, file.size()),
             FileKind::Queue => {
-                let log = log.get_or_insert_with(|| log_files(store));
-                let place = queue_file_path(log, path.name(), &*file);
-                match &place {
-                    Ok(Some(_)) => {}
-                    Ok(None) => findings.push(unplaced_finding(&path, file.size())),
-                    Err(error) => findings.push(unread_finding(&path, error)),
-                }
-                place.unwrap_or_default()
+                let log = cached_log.get_or_insert_with(|| log_files(store));
+                queue_file_path_or_report(log, &path, &*file, &mut findings)
             }
         };
-        if let Some(place) = place.filter(|place| store.get(place).is_none()) {
+        if let Some(target) = target
+            && store.get(&target).is_none()
+        {
             store.remove(&path);
-            store.insert(place, file);
+            store.insert(target, file);
         }
     }
     findings
+}
+
+/// Returns the path of an unwritten file in the commit log, if it has the size of a log file.
+fn unwritten_file_path(store: &Store, start: i64, size: u64) -> Option<StorePath> {
+    let has_log_file_size = log_files(store).iter().any(|(_, file)| file.size() == size);
+    has_log_file_size.then(|| layout::commit_log_dir().join(&layout::file_name(start)))
+}
+
+/// Returns the path of a queue file, or adds a finding about why it has none.
+fn queue_file_path_or_report(
+    log: &[LogFile],
+    path: &StorePath,
+    file: &dyn ReadAt,
+    findings: &mut Vec<Finding>,
+) -> Option<StorePath> {
+    match queue_file_path(log, path.name(), file) {
+        Ok(Some(target)) => return Some(target),
+        Ok(None) => findings.push(unplaced_finding(path, file.size())),
+        Err(error) => findings.push(unread_finding(path, &error)),
+    }
+    None
 }
 
 fn placed_finding<'r>(roles: impl Iterator<Item = &'r FileRole>) -> Option<Finding> {
@@ -148,65 +164,66 @@ fn queue_file_path(
     file: &dyn ReadAt,
 ) -> Result<Option<StorePath>, ReadError> {
     let mut window = ReadWindow::growing(file);
-    let mut reads = 0usize;
-    for at in (0..file.size()).step_by(20) {
-        let bytes = window.bytes_at(at, 20)?;
+    let mut messages_read = 0usize;
+    for entry_position in (0..file.size()).step_by(usize_of(UNIT_U64)) {
+        let bytes = window.bytes_at(entry_position, usize_of(UNIT_U64))?;
         let entry = consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ());
         let Some(entry) = entry.ok().filter(|entry| entry.is_valid()) else {
             continue;
         };
-        let holds = |(start, file): &&LogFile| {
+        let contains_message = |(start, file): &&LogFile| {
             entry.offset >= *start && entry.end() <= start.saturating_add(long_of(file.size()))
         };
-        let Some((log_start, log_file)) = log.iter().find(holds) else {
+        let Some((log_start, log_file)) = log.iter().find(contains_message) else {
             continue;
         };
-        let position = pos_of(entry.offset.saturating_sub(*log_start));
-        if let Some((queue, queue_offset)) = queue_of_message(&**log_file, position, entry.size)? {
-            let start = queue_offset.saturating_mul(20).saturating_sub(long_of(at));
+        let message_position = pos_of(entry.offset.saturating_sub(*log_start));
+        if let Some((queue, queue_offset)) =
+            queue_of_message(&**log_file, message_position, entry.size)?
+        {
+            let entry_start = queue_offset.saturating_mul(UNIT.into());
+            let start = entry_start.saturating_sub(long_of(entry_position));
             let is_aligned = start >= 0 && pos_of(start).is_multiple_of(file.size());
             if is_aligned || offset_in_name(name) == Some(start) {
                 return Ok(Some(queue.folder().join(&layout::file_name(start))));
             }
         }
-        reads = reads.saturating_add(1);
-        if reads == MAX_MESSAGE_READS {
+        messages_read = messages_read.saturating_add(1);
+        if messages_read == MAX_MESSAGE_READS {
             break;
         }
     }
     Ok(None)
 }
 
-/// Returns the queue and the queue offset of the message at position `at`, if it is `size` bytes
-/// long and has a topic.
+/// Returns the queue and the queue offset of the message at `position`, if it is `size` bytes long
+/// and its topic can be the name of a folder.
 fn queue_of_message(
     file: &dyn ReadAt,
-    at: u64,
+    position: u64,
     size: i32,
 ) -> Result<Option<(layout::QueueKey, i64)>, ReadError> {
     let mut window = ReadWindow::for_point_reads(file);
-    let head = window.bytes_at(at, 8)?;
-    let frame = message::parse_size_and_magic(&mut Cursor::whole(head), &mut ());
-    let frame = frame.ok().filter(|frame| frame.total_size == size);
-    let Some(version) = frame.and_then(|frame| message::MessageVersion::from_magic(frame.magic))
-    else {
+    let frame_bytes = window.bytes_at(position, usize_of(FRAME_LEN))?;
+    let version = match message::parse_size_and_magic(&mut Cursor::whole(frame_bytes), &mut ()) {
+        Ok(frame) if frame.total_size == size => MessageVersion::from_magic(frame.magic),
+        _ => None,
+    };
+    let Some(version) = version else {
         return Ok(None);
     };
-    let bytes = window.bytes_at(at, usize::try_from(size).unwrap_or(0))?;
-    let decode = || {
-        let mut cursor = Cursor::whole(bytes);
-        message::parse_size_and_magic(&mut cursor, &mut ()).ok()?;
-        let head = message::parse_header_and_body(&mut cursor, None, true, &mut ()).ok()?;
-        let tail = message::parse_topic_and_properties(&mut cursor, version, None, &mut ()).ok()?;
-        let is_name =
-            !tail.topic.is_empty() && !tail.topic.iter().any(|byte| b"\0/".contains(byte));
-        let queue = layout::QueueKey {
-            topic: message::decode_text(tail.topic).into_owned(),
-            id: head.queue_id,
-        };
-        is_name.then_some((queue, head.queue_offset))
+    let bytes = window.bytes_at(position, usize::try_from(size).unwrap_or(0))?;
+    let Some((head, tail)) = decode_message(&mut Cursor::whole(bytes), version) else {
+        return Ok(None);
     };
-    Ok(decode())
+    if tail.topic.is_empty() || tail.topic.iter().any(|byte| b"\0/".contains(byte)) {
+        return Ok(None);
+    }
+    let queue = layout::QueueKey {
+        topic: message::decode_text(tail.topic).into_owned(),
+        id: head.queue_id,
+    };
+    Ok(Some((queue, head.queue_offset)))
 }
 
 #[doc(hidden)]

@@ -3,6 +3,7 @@
 //! | module | purpose |
 //! |---|---|
 //! | `file_kind` | recognises a single file by its contents or its name |
+//! | `raw_message` | decodes single messages before the settings are known |
 //! | [`loose_files`] | places files that were provided without their folders |
 //! | [`log_roots`] | merges a commit log that is spread over several folders |
 //! | `preflight` | checks the lock file, the ports and other settings that can prevent startup |
@@ -26,6 +27,7 @@ pub mod log_roots;
 pub mod loose_files;
 pub mod parts;
 pub(crate) mod preflight;
+mod raw_message;
 pub(crate) mod replication;
 
 #[doc(hidden)]

@@ -28,43 +28,45 @@ pub fn findings(store: &Store, options: &RecoveryOptions, release: &Release) -> 
 /// Repeats the checks that `BrokerStartup` makes before it creates the broker.
 fn check_settings(options: &RecoveryOptions, release: &Release) -> Option<Finding> {
     let settings = file::resolve_effective_settings(options, &Settings::default());
-    let is_on = |key| settings.get(key) == Some("true");
+    if settings
+        .get(NAME_SERVERS)
+        .is_some_and(|servers| !accepts_name_servers(servers, release))
+    {
+        let expected = "HOST:PORT;HOST:PORT".to_owned();
+        return Some(Finding::invalid_setting(NAME_SERVERS, expected));
+    }
+    // A missing `brokerId` defaults to 0, the master's id, only if the role comes from
+    // `broker.conf`. Otherwise the id is unknown.
+    let broker_id = settings.get("brokerId").and_then(java::parse_long);
+    let has_master_id = broker_id.map_or(options.is_set_by_config_file("brokerRole"), |id| id <= 0);
+    let is_slave = settings.get("brokerRole") == Some("SLAVE");
+    let has_controller = settings.get("enableControllerMode") == Some("true");
+    if is_slave && has_master_id && !has_controller {
+        return Some(Finding::unmet_setting_dependency(
+            "brokerRole=SLAVE",
+            "brokerId > 0",
+        ));
+    }
+    let has_dledger = settings.get("enableDLegerCommitLog") == Some("true");
+    if has_controller && has_dledger && release.is_since("5.1.1") {
+        return Some(Finding::unmet_setting_dependency(
+            "enableControllerMode=true",
+            "enableDLegerCommitLog=false",
+        ));
+    }
+    None
+}
+
+/// Returns true if the broker accepts this value of `namesrvAddr`. Since 5.0 it may be blank.
+fn accepts_name_servers(servers: &str, release: &Release) -> bool {
     let is_address = |address: &str| {
         let port = address
             .rsplit_once(':')
             .and_then(|(_, port)| java::parse_int(port));
         port.is_some_and(|port| u16::try_from(port).is_ok())
     };
-    let is_checked = |servers: &&str| !servers.trim().is_empty() || !release.is_since("5.0.0");
-    let servers = settings.get(NAME_SERVERS).filter(is_checked);
-    // A missing `brokerId` defaults to 0, the master's id, only if the role comes from
-    // `broker.conf`. Otherwise the id is unknown.
-    let id = settings.get("brokerId").and_then(java::parse_long);
-    let has_master_id = id.map_or(options.is_set_by_config_file("brokerRole"), |id| id <= 0);
-    if servers.is_some_and(|servers| !servers.trim_end_matches(';').split(';').all(is_address)) {
-        Some(Finding::invalid_setting(
-            NAME_SERVERS,
-            "HOST:PORT;HOST:PORT".to_owned(),
-        ))
-    } else if settings.get("brokerRole") == Some("SLAVE")
-        && has_master_id
-        && !is_on("enableControllerMode")
-    {
-        Some(Finding::unmet_setting_dependency(
-            "brokerRole=SLAVE",
-            "brokerId > 0",
-        ))
-    } else if is_on("enableControllerMode")
-        && is_on("enableDLegerCommitLog")
-        && release.is_since("5.1.1")
-    {
-        Some(Finding::unmet_setting_dependency(
-            "enableControllerMode=true",
-            "enableDLegerCommitLog=false",
-        ))
-    } else {
-        None
-    }
+    (servers.trim().is_empty() && release.is_since("5.0.0"))
+        || servers.trim_end_matches(';').split(';').all(is_address)
 }
 
 /// Reports a `broker.conf` that enables DLedger without naming its peers, on a store that has never

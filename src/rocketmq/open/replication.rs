@@ -26,10 +26,10 @@ pub(crate) fn role_and_premise(
     use PremiseState::{Given, Inferred, Read, Unknown};
     let effective = file::resolve_effective_settings(options, settings);
     // `brokerId` is not consulted, because `BrokerStartup` resets it to 0 unless the role is SLAVE.
-    let [configured, _, peers] = ROLE.map(|key| effective.get(key));
+    let [configured_role, _broker_id, peers] = ROLE.map(|key| effective.get(key));
     let is_dledger = layout::dledger_dir(store).is_some();
     let has_one_peer = peers.is_some_and(|peers| !peers.trim_end_matches(';').contains(';'));
-    let (role, state, id) = match (options.replicas, configured) {
+    let (role, premise_state, text_id) = match (options.replicas, configured_role) {
         (Some(1), _) => (ReplicationRole::OnlyCopy, Given, "role.only-copy"),
         _ if is_dledger && has_one_peer => (ReplicationRole::OnlyCopy, Read, "role.only-copy"),
         // DLedger acknowledges a message only when a majority has it. A leader that the other nodes
@@ -47,7 +47,7 @@ pub(crate) fn role_and_premise(
         (None, _) => (ReplicationRole::Unknown, Unknown, "role.unknown"),
     };
     let facts = facts! { n = u64::from(options.replicas.unwrap_or(0)) };
-    (role, Premise::with_facts(state, id, facts))
+    (role, Premise::with_facts(premise_state, text_id, facts))
 }
 
 /// Returns true for a broker configured as a permanent slave, without DLedger or a controller to

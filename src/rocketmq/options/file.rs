@@ -108,6 +108,12 @@ pub(crate) fn legacy_setting_name(setting: &str, release: &Release) -> Option<&'
     (!release.is_since(RENAMED_IN)).then_some(old)
 }
 
+/// Replaces the old, misspelled name of a setting with the current one.
+fn current_setting_name(key: &str) -> &str {
+    let renamed = RENAMED_SETTINGS.iter().find(|(old, _)| *old == key);
+    renamed.map_or(key, |(_, new)| new)
+}
+
 /// Returns `request` with its version set to the detected `release`, so that `broker.conf` is
 /// interpreted as that release would do. The request is unchanged if it already names a version or
 /// has no settings file.
@@ -158,31 +164,33 @@ pub(crate) fn resolve_effective_settings(
         inferred,
         resolved: EffectiveSettings::default(),
     };
-    let (mut unknown, mut given) = (Vec::new(), BTreeMap::new());
+    let mut unrecognised_lines = Vec::new();
+    let mut passed_through = BTreeMap::new();
     for (key, value) in &options.settings {
-        match intended_setting(key).filter(|_| options.is_set_by_config_file(key)) {
-            Some(setting) if reader.key_in_this_version(setting) == Some(key) => {
-                reader.read_line(setting, value)
+        let is_from_file = options.is_set_by_config_file(key);
+        if is_from_file && let Some(setting) = intended_setting(key) {
+            if reader.key_in_this_version(setting) == Some(key) {
+                reader.read_line(setting, value);
+            } else {
+                unrecognised_lines.push((key, setting, value));
             }
-            Some(setting) => unknown.push((key, setting, value)),
-            // Skip a malformed line or an invalid thread pool size. Such a line sets nothing, and a
-            // separate check reports that it stops the broker.
-            None if options.is_set_by_config_file(key)
-                && (has_malformed_unicode_escape(value)
-                    || is_nonpositive_pool_size(key, value)) => {}
-            None => {
-                // If both spellings of a setting are given, the old one sorts first and wins. The
-                // old one must win, because a repair plan for an old broker version uses it.
-                let renamed = RENAMED_SETTINGS.iter().find(|(old, _)| old == key);
-                let key = renamed.map_or(key.as_str(), |(_, new)| new);
-                given
-                    .entry(key.to_owned())
-                    .or_insert_with(|| value.trim().to_owned());
-            }
+            continue;
         }
+        // Skip a malformed line or an invalid thread pool size. Such a line sets nothing, and a
+        // separate check reports that it stops the broker.
+        if is_from_file
+            && (has_malformed_unicode_escape(value) || is_nonpositive_pool_size(key, value))
+        {
+            continue;
+        }
+        // If both spellings of a setting are given, the old one sorts first and wins. The old one
+        // must win, because a repair plan for an old broker version uses it.
+        passed_through
+            .entry(current_setting_name(key).to_owned())
+            .or_insert_with(|| value.trim().to_owned());
     }
-    reader.resolved.settings.extend(given);
-    for (key, setting, value) in unknown {
+    reader.resolved.settings.extend(passed_through);
+    for (key, setting, value) in unrecognised_lines {
         if reader.resolved.get(setting).is_none() {
             reader.read_unknown_key(key, setting, value);
         }
@@ -246,8 +254,8 @@ impl SettingsReader<'_> {
             Some(number) => self.set(setting, &number),
             None => {
                 self.use_default(setting, default);
-                let differs = java::parse_long(value.trim()) != Some(default);
-                self.report_bad_value(setting, default.to_string(), differs);
+                let differs_from_default = java::parse_long(value.trim()) != Some(default);
+                self.report_bad_value(setting, default.to_string(), differs_from_default);
             }
         }
     }

@@ -107,8 +107,8 @@ impl HazardCollector<'_, '_> {
             "releases".into(),
             Fact::word(format_release_ranges(&releases)),
         );
-        let places = affected.map_or_else(Vec::new, |affected| affected.places.clone());
-        let first_place = places.first().cloned();
+        let locations = affected.map_or_else(Vec::new, |affected| affected.places.clone());
+        let first_location = locations.first().cloned();
         let depends_on = causes.iter().find_map(|rule| {
             Some(StepReference {
                 step: self.last_step_applying_rule(rule)?.number,
@@ -119,11 +119,11 @@ impl HazardCollector<'_, '_> {
             hazard: Some(Hazard {
                 releases: release_names(&releases),
                 messages: affected.map(|affected| affected.messages),
-                places,
+                places: locations,
                 ..Hazard::default()
             }),
             depends_on,
-            ..Finding::new(id, Severity::Warning, first_place, facts)
+            ..Finding::new(id, Severity::Warning, first_location, facts)
         }
     }
 
@@ -206,37 +206,50 @@ impl HazardCollector<'_, '_> {
     /// Reports queues that are rebuilt from the middle of the log. Their earlier entries are
     /// replaced by blank ones.
     fn report_leading_blank_entries(&mut self) {
-        let log = &self.broker.log;
-        let dispatched = &self.broker.observations.dispatched;
-        let began = match self.broker.scan.mode {
-            _ if self.broker.dledger.is_some() => [dispatched.load, dispatched.start]
-                .iter()
-                .find(|count| count.messages > 0)
-                .map(|count| count.first.saturating_sub(num::long_of(dledger::BODY_AT))),
-            Some(RecoveryMode::Normal) => Some(self.broker.observations.queues_max),
-            _ => log
-                .files
-                .get(self.broker.scan.start)
-                .map(|start| start.from),
-        };
-        let (began, min) = (began.unwrap_or(0), log.min_offset());
-        if began <= min {
+        let rebuild_start = self.queue_rebuild_start().unwrap_or(0);
+        let log_start = self.broker.log.min_offset();
+        if rebuild_start <= log_start {
             return;
         }
-        let filled = self.steps_with_rule(&rules::DISPATCH_PRE_BLANK);
-        let filled =
-            filled.filter_map(|step| Some((entry_count_of_step(step)?, step.facts.get("queue")?)));
-        let filled: Vec<(u64, &Fact)> = filled.filter(|(units, _)| *units > 0).collect();
-        let Some((_, queue)) = filled.first() else {
+        let padded_queues: Vec<(u64, &Fact)> = self
+            .steps_with_rule(&rules::DISPATCH_PRE_BLANK)
+            .filter_map(|step| Some((entry_count_of_step(step)?, step.facts.get("queue")?)))
+            .filter(|(entries, _)| *entries > 0)
+            .collect();
+        let Some(&(_, first_queue)) = padded_queues.first() else {
             return;
         };
-        let units = filled
+        let blank_entries = padded_queues
             .iter()
-            .fold(0u64, |sum, (units, _)| sum.saturating_add(*units));
-        let mut facts = facts! { queues = filled.len(), units = units, start = began, min = min };
-        facts.insert("queue".into(), (*queue).clone());
+            .fold(0u64, |sum, (entries, _)| sum.saturating_add(*entries));
+        let mut facts = facts! { queues = padded_queues.len(), units = blank_entries, start = rebuild_start, min = log_start };
+        facts.insert("queue".into(), first_queue.clone());
         let causes = [&rules::DISPATCH_PRE_BLANK];
         self.add_hazard(ids::HAZARD_FRONT, &causes, all_releases(), None, facts);
+    }
+
+    /// Returns the log offset from which startup rebuilds the queues.
+    fn queue_rebuild_start(&self) -> Option<i64> {
+        let StartupContext {
+            log,
+            scan,
+            observations,
+            dledger,
+            ..
+        } = self.broker;
+        if dledger.is_some() {
+            let phases = [observations.dispatched.load, observations.dispatched.start];
+            let first_phase = phases.iter().find(|phase| phase.messages > 0)?;
+            return Some(
+                first_phase
+                    .first
+                    .saturating_sub(num::long_of(dledger::BODY_AT)),
+            );
+        }
+        if scan.mode == Some(RecoveryMode::Normal) {
+            return Some(observations.queues_max);
+        }
+        log.files.get(scan.start).map(|file| file.from)
     }
 
     /// Reports queue entries whose messages DLedger truncated. These entries will point into the

@@ -18,7 +18,7 @@ use crate::rocketmq::rules;
 use crate::rocketmq::startup::StartupContext;
 use crate::rocketmq::startup::common::mapped_file_queue::MappedFile;
 use crate::rocketmq::startup::common::observations::{AffectedMessages, QueueEntryDigest};
-use crate::rocketmq::startup::queues::consume_queues::QueueEntryReader;
+use crate::rocketmq::startup::queues::consume_queues::{ConsumeQueue, QueueEntryReader};
 use crate::rocketmq::startup::record::check_message::RecordCheckResult;
 use crate::rocketmq::startup::record::dispatch_request::{DispatchRequest, belongs_to_a_queue};
 use crate::rocketmq::startup::record::log_scanner::LogScanner;
@@ -165,6 +165,13 @@ struct ScannedMessage<'r> {
     topic: &'r str,
 }
 
+/// The missing or misplaced message with the highest queue offset in its queue.
+struct LastUnqueuedMessage {
+    queue_offset: i64,
+    log_offset: i64,
+    location: Location,
+}
+
 /// Compares the scanned messages with the recovered queues, and returns those that are missing or
 /// misplaced.
 pub fn find_unqueued(
@@ -173,51 +180,61 @@ pub fn find_unqueued(
 ) -> Result<UnqueuedByReason, ReadError> {
     let mut unqueued = UnqueuedByReason::default();
     let scan = &broker.scan;
-    let (Some(first), Some(to)) = (scan.files.first(), scan.end()) else {
+    let (Some(first_file), Some(scan_end)) = (scan.files.first(), scan.end()) else {
         return Ok(unqueued);
     };
     let mut queues = RecoveredQueueReader::new(broker);
-    let scanned = first.from..to;
+    let scanned_range = first_file.from..scan_end;
     // Stop early if the queues have exactly the entries that the scan expects. DLedger's recovery
     // scan decodes no messages, so with DLedger the expected entries are unknown.
     if broker.dledger.is_none()
-        && queues.digest_of_entries_into_range(&scanned)? == scan.to_be_queued
+        && queues.digest_of_entries_into_range(&scanned_range)? == scan.to_be_queued
     {
         return Ok(unqueued);
     }
-    // For each queue, the missing or misplaced message with the highest queue offset.
-    let mut furthest: BTreeMap<String, (i64, i64, Location)> = BTreeMap::new();
+
+    let mut last_by_queue: BTreeMap<String, LastUnqueuedMessage> = BTreeMap::new();
     for_each_scanned_message(broker, |message| {
-        let request = message.request;
         let reason = match queues.match_entry(&message)? {
             EntryMatch::AtQueueOffset => return Ok(()),
             EntryMatch::Elsewhere => UnqueuedReason::Misplaced,
             EntryMatch::Nowhere => unqueued_reason(broker, end, message.offset),
         };
-        let queue = format!("{}/{}", message.topic, request.queue_id);
+        let queue = format!("{}/{}", message.topic, message.request.queue_id);
         unqueued.add(reason, &queue, message.offset, || message.place.clone());
-        let last = (request.queue_offset, message.offset, message.place);
-        furthest
-            .entry(queue)
-            .and_modify(|known| {
-                if known.0 <= last.0 {
-                    *known = last.clone();
-                }
-            })
-            .or_insert(last);
+        let queue_offset = message.request.queue_offset;
+        if last_by_queue
+            .get(&queue)
+            .is_none_or(|last| last.queue_offset <= queue_offset)
+        {
+            let last = LastUnqueuedMessage {
+                queue_offset,
+                log_offset: message.offset,
+                location: message.place,
+            };
+            last_by_queue.insert(queue, last);
+        }
         Ok(())
     })?;
     if end.kind == EndKind::Started {
-        for (queue, (queue_offset, offset, place)) in furthest {
-            let key = queue.rsplit_once('/');
-            let key = key.map_or_else(String::new, |(topic, id)| format!("{topic}-{id}"));
-            let next = broker.topic_queue_table.get(&key).copied().unwrap_or(0);
-            if next <= queue_offset {
-                unqueued.add(UnqueuedReason::OffsetAgain, &queue, offset, || place);
+        for (queue, last) in last_by_queue {
+            if next_queue_offset(broker, &queue) <= last.queue_offset {
+                unqueued.add(UnqueuedReason::OffsetAgain, &queue, last.log_offset, || {
+                    last.location
+                });
             }
         }
     }
     Ok(unqueued)
+}
+
+/// Returns the queue offset that the broker will assign to the next message of `queue`, which has
+/// the form `topic/id`.
+fn next_queue_offset(broker: &StartupContext<'_>, queue: &str) -> i64 {
+    let key = queue
+        .rsplit_once('/')
+        .map_or_else(String::new, |(topic, id)| format!("{topic}-{id}"));
+    broker.topic_queue_table.get(&key).copied().unwrap_or(0)
 }
 
 /// Returns why the scanned message at the log offset `offset` ends up in no queue.
@@ -229,24 +246,24 @@ fn unqueued_reason(broker: &StartupContext<'_>, end: &StartupEnd, offset: i64) -
     if end.kind == EndKind::Hangs && reput_from.is_some_and(|from| offset >= from) {
         return UnqueuedReason::NotReached;
     }
-    let policy = broker.settings.release.policy();
-    let queues_max = broker.observations.dispatch_from;
-    let is_after_queues = offset >= queues_max;
-    match (broker.scan.mode, policy.normal_dispatch) {
-        (Some(RecoveryMode::Abnormal) | None, _) if broker.settings.duplication_enable => {
+    if broker.scan.mode != Some(RecoveryMode::Normal) {
+        return if broker.settings.duplication_enable {
             UnqueuedReason::HeldBack
-        }
-        (Some(RecoveryMode::Abnormal) | None, _) => UnqueuedReason::Refused,
-        (Some(RecoveryMode::Normal), _) if !is_after_queues => UnqueuedReason::OtherQueueAhead,
-        (Some(RecoveryMode::Normal), NormalDispatch::BehindQueues) if offset == queues_max => {
-            UnqueuedReason::LeftOut
-        }
-        (Some(RecoveryMode::Normal), NormalDispatch::Nothing)
-            if policy.reput_start != ReputStart::FurthestQueue =>
-        {
+        } else {
+            UnqueuedReason::Refused
+        };
+    }
+    let dispatch_from = broker.observations.dispatch_from;
+    if offset < dispatch_from {
+        return UnqueuedReason::OtherQueueAhead;
+    }
+    let policy = broker.settings.release.policy();
+    match policy.normal_dispatch {
+        NormalDispatch::BehindQueues if offset == dispatch_from => UnqueuedReason::LeftOut,
+        NormalDispatch::Nothing if policy.reput_start != ReputStart::FurthestQueue => {
             UnqueuedReason::LagStays
         }
-        (Some(RecoveryMode::Normal), _) => UnqueuedReason::Refused,
+        _ => UnqueuedReason::Refused,
     }
 }
 
@@ -255,29 +272,33 @@ fn for_each_scanned_message(
     broker: &StartupContext<'_>,
     mut visit: impl FnMut(ScannedMessage<'_>) -> Result<(), ReadError>,
 ) -> Result<(), ReadError> {
+    let check_crc = false;
+    let read_body = true;
+    let options = broker.record_validation_options(check_crc, read_body);
     for scanned in &broker.scan.files {
         let Some(file) = broker.store.get(&scanned.path) else {
             continue;
         };
-        let good = scanned.kept_bytes(broker.scan.end());
-        let mut scanner = LogScanner::new(&**file, 0..good);
-        let check = broker.record_validation_options(false, true);
-        let mut at = 0;
+        let kept_bytes = scanned.kept_bytes(broker.scan.end());
+        let mut scanner = LogScanner::new(&**file, 0..kept_bytes);
+
+        let mut position = 0;
         // The end of the current DLedger entry, which need not hold a message.
         let mut entry_end = None;
-        while at < good {
+        while position < kept_bytes {
             if broker.settings.dledger_commit_log
-                && let Some(entry) =
-                    dledger::parse_valid_entry_header(scanner.window.bytes_at(at, dledger::HEADER)?)
+                && let Some(entry) = dledger::parse_valid_entry_header(
+                    scanner.window.bytes_at(position, dledger::HEADER)?,
+                )
             {
-                entry_end = Some(at.saturating_add(pos_of(entry.size.into())));
-                at = at.saturating_add(dledger::BODY_AT);
+                entry_end = Some(position.saturating_add(pos_of(entry.size.into())));
+                position = position.saturating_add(dledger::BODY_AT);
                 continue;
             }
-            let (request, bytes) = match scanner.check_at(at, &check)? {
+            let (request, bytes) = match scanner.check_at(position, &options)? {
                 (RecordCheckResult::Message(request), bytes) => (request, bytes),
-                _ if let Some(end) = entry_end.filter(|end| *end > at) => {
-                    at = end;
+                _ if let Some(end) = entry_end.filter(|end| *end > position) => {
+                    position = end;
                     continue;
                 }
                 // The recovery scan accepted these bytes. They can fail here only if that scan was
@@ -288,13 +309,13 @@ fn for_each_scanned_message(
             let topic = request.topic(bytes);
             if belongs_to_a_queue(&request) && !broker.special_queues.is_unsimulated(&topic) {
                 visit(ScannedMessage {
-                    offset: scanned.from.wrapping_add(long_of(at)),
-                    place: Location::before(&scanned.path, at, length),
+                    offset: scanned.from.wrapping_add(long_of(position)),
+                    place: Location::before(&scanned.path, position, length),
                     topic: &topic,
                     request: &request,
                 })?;
             }
-            at = at.saturating_add(length.max(1));
+            position = position.saturating_add(length.max(1));
         }
     }
     Ok(())
@@ -310,6 +331,30 @@ enum EntryMatch {
 fn first_entry_at_or_after(place: i64) -> i64 {
     let unit = i64::from(UNIT);
     java_div(place.saturating_add(unit).saturating_sub(1), unit)
+}
+
+/// Returns the file of `queue` whose written part contains `byte_offset`, with its index.
+fn file_with_written_byte(queue: &ConsumeQueue, byte_offset: i64) -> Option<(usize, &MappedFile)> {
+    let files = &queue.files.files;
+    let contains_offset = |file: &MappedFile| {
+        // Integer overflow can make the write position negative.
+        let wrote = i64::from(file.wrote.max(0));
+        (file.from..file.from.saturating_add(wrote)).contains(&byte_offset)
+    };
+    // Try first the file that would hold the byte if all files were contiguous, which is the usual
+    // case.
+    let queue_start = files.first().map_or(0, |file| file.from);
+    let file_size = i64::from(queue.files.file_size).max(1);
+    if let Ok(index) = usize::try_from(java_div(byte_offset.wrapping_sub(queue_start), file_size))
+        && let Some(file) = files.get(index)
+        && contains_offset(file)
+    {
+        return Some((index, file));
+    }
+    files
+        .iter()
+        .enumerate()
+        .find(|(_, file)| contains_offset(file))
 }
 
 /// Reads single entries of the recovered queues.
@@ -336,49 +381,71 @@ impl<'b, 's> RecoveredQueueReader<'b, 's> {
     /// log.
     fn digest_of_entries_into_range(
         &mut self,
-        log: &Range<i64>,
+        log_range: &Range<i64>,
     ) -> Result<QueueEntryDigest, ReadError> {
+        let broker = self.broker;
         let mut digest = QueueEntryDigest::default();
-        for no in 0..self.broker.queues.len() {
-            let (begin, end) = self.entry_range(no);
-            let Some(queue) = self.broker.queues.get(no) else {
+        for queue_index in 0..broker.queues.len() {
+            let Some(queue) = broker.queues.get(queue_index) else {
                 continue;
             };
-            let queue_hash = QueueEntryDigest::queue_hash(queue.key.topic.as_bytes(), queue.key.id);
-            let known = queue.count_cached_entries_from_offset(log.start, &self.broker.disk);
-            let mut next = match begin.saturating_add(known) == end {
-                true => begin,
-                false => self.first_entry_from_log_offset(no, log.start, begin..end)?,
+            let (begin, end) = self.entry_range(queue_index);
+            // No search is needed if the cached summaries show that no entry points before the
+            // range.
+            let cached_entries =
+                queue.count_cached_entries_from_offset(log_range.start, &broker.disk);
+            let first = if begin.saturating_add(cached_entries) == end {
+                begin
+            } else {
+                self.first_entry_from_log_offset(queue_index, log_range.start, begin..end)?
             };
-            'files: for file in &queue.files.files {
-                next = next.max(first_entry_at_or_after(file.from));
-                let file_end =
-                    first_entry_at_or_after(file.from.saturating_add(i64::from(file.wrote)));
-                if next.checked_mul(i64::from(UNIT)) == Some(file.from)
-                    && let Some(front) =
-                        queue.cached_summary_if_before_offset(log.end, file.file, &self.broker.disk)
-                    && next.saturating_add(front.units.into()) <= end.min(file_end)
-                {
-                    digest.merge(front.places);
-                    next = next.saturating_add(front.units.into());
-                }
-                let mut units = QueueEntryReader::new(self.broker.disk.reader(file.file));
-                let at = next.saturating_mul(i64::from(UNIT));
-                units.at = pos_of(at.saturating_sub(file.from));
-                while next < end.min(file_end)
-                    && let Some(unit) = units.next()?
-                {
-                    if unit.offset >= log.end {
-                        break 'files;
-                    }
-                    if unit.size > 0 && unit != Unit::BLANK {
-                        digest.add(queue_hash, next, unit.offset);
-                    }
-                    next = next.saturating_add(1);
-                }
-            }
+            self.add_entries_to_digest(&mut digest, queue, first..end, log_range.end)?;
         }
         Ok(digest)
+    }
+
+    /// Adds the entries of `queue` at `queue_offsets` to `digest`. It stops at the first entry that
+    /// points to `log_end` or later.
+    fn add_entries_to_digest(
+        &self,
+        digest: &mut QueueEntryDigest,
+        queue: &ConsumeQueue,
+        queue_offsets: Range<i64>,
+        log_end: i64,
+    ) -> Result<(), ReadError> {
+        let disk = &self.broker.disk;
+        let entry_size = i64::from(UNIT);
+        let queue_hash = QueueEntryDigest::queue_hash(queue.key.topic.as_bytes(), queue.key.id);
+        let mut next = queue_offsets.start;
+        for file in &queue.files.files {
+            next = next.max(first_entry_at_or_after(file.from));
+            let written_end = file.from.saturating_add(i64::from(file.wrote));
+            let end = queue_offsets.end.min(first_entry_at_or_after(written_end));
+            // A cached summary covers the first entries of a file, which then need not be read.
+            let is_at_file_start = next.checked_mul(entry_size) == Some(file.from);
+            if is_at_file_start
+                && let Some(summary) =
+                    queue.cached_summary_if_before_offset(log_end, file.file, disk)
+                && next.saturating_add(summary.units.into()) <= end
+            {
+                digest.merge(summary.places);
+                next = next.saturating_add(summary.units.into());
+            }
+            let mut entries = QueueEntryReader::new(disk.reader(file.file));
+            entries.at = pos_of(next.saturating_mul(entry_size).saturating_sub(file.from));
+            while next < end
+                && let Some(entry) = entries.next()?
+            {
+                if entry.offset >= log_end {
+                    return Ok(());
+                }
+                if entry.size > 0 && entry != Unit::BLANK {
+                    digest.add(queue_hash, next, entry.offset);
+                }
+                next = next.saturating_add(1);
+            }
+        }
+        Ok(())
     }
 
     /// Returns the first entry of the last file of queue `no`, if that file has one.
@@ -403,26 +470,29 @@ impl<'b, 's> RecoveredQueueReader<'b, 's> {
     /// offset, then the queue's last known shift, and only then searches the queue.
     fn match_entry(&mut self, message: &ScannedMessage<'_>) -> Result<EntryMatch, ReadError> {
         let ScannedMessage { request, topic, .. } = message;
-        let Some(no) = self.broker.queues.find(topic.as_bytes(), request.queue_id) else {
+        let Some(queue_index) = self.broker.queues.find(topic.as_bytes(), request.queue_id) else {
             return Ok(EntryMatch::Nowhere);
         };
-        let wanted = request.commit_log_offset;
-        let is_at = |unit: Option<Unit>| {
-            unit.is_some_and(|unit| unit.offset == wanted && unit.size == request.msg_size)
+        let log_offset = request.commit_log_offset;
+        let points_to_message = |entry: Option<Unit>| {
+            entry.is_some_and(|entry| entry.offset == log_offset && entry.size == request.msg_size)
         };
-        if is_at(self.read_queue_entry(no, request.queue_offset)?) {
+        if points_to_message(self.read_queue_entry(queue_index, request.queue_offset)?) {
             return Ok(EntryMatch::AtQueueOffset);
         }
-        let shift = self.shifts.get(&no).copied().unwrap_or(0);
-        let number = request.queue_offset.wrapping_add(shift);
-        if shift != 0 && is_at(self.read_queue_entry(no, number)?) {
+        let shift = self.shifts.get(&queue_index).copied().unwrap_or(0);
+        let shifted_offset = request.queue_offset.wrapping_add(shift);
+        if shift != 0 && points_to_message(self.read_queue_entry(queue_index, shifted_offset)?) {
             return Ok(EntryMatch::Elsewhere);
         }
-        let (begin, end) = self.entry_range(no);
-        let number = self.first_entry_from_log_offset(no, wanted, begin..end)?;
-        if number < end && is_at(self.read_queue_entry(no, number)?) {
-            let shift = number.wrapping_sub(request.queue_offset);
-            self.shifts.insert(no, shift);
+        let (begin, end) = self.entry_range(queue_index);
+        let actual_offset =
+            self.first_entry_from_log_offset(queue_index, log_offset, begin..end)?;
+        if actual_offset < end
+            && points_to_message(self.read_queue_entry(queue_index, actual_offset)?)
+        {
+            let shift = actual_offset.wrapping_sub(request.queue_offset);
+            self.shifts.insert(queue_index, shift);
             return Ok(EntryMatch::Elsewhere);
         }
         Ok(EntryMatch::Nowhere)
@@ -452,48 +522,33 @@ impl<'b, 's> RecoveredQueueReader<'b, 's> {
         Ok(low)
     }
 
-    /// Reads the entry at the queue offset `number` of the queue with the index `no`, or returns
-    /// `None` if it is not written. Each queue keeps one read window.
-    fn read_queue_entry(&mut self, no: usize, number: i64) -> Result<Option<Unit>, ReadError> {
-        let Some(queue) = self.broker.queues.get(no) else {
+    /// Reads the entry at `queue_offset`, or returns `None` if it is not written. Each queue keeps
+    /// one read window.
+    fn read_queue_entry(
+        &mut self,
+        queue_index: usize,
+        queue_offset: i64,
+    ) -> Result<Option<Unit>, ReadError> {
+        let Some(queue) = self.broker.queues.get(queue_index) else {
             return Ok(None);
         };
-        let at = number.wrapping_mul(i64::from(UNIT));
-        let files = &queue.files.files;
-        let holds = |file: &&MappedFile| {
-            // Integer overflow can make the write position negative.
-            let wrote = i64::from(file.wrote.max(0));
-            (file.from..file.from.saturating_add(wrote)).contains(&at)
-        };
-        // Try first the file that would hold the entry if all files were contiguous, which is the
-        // usual case.
-        let begin = files.first().map_or(0, |file| file.from);
-        let likely = java_div(
-            at.wrapping_sub(begin),
-            i64::from(queue.files.file_size).max(1),
-        );
-        let likely = usize::try_from(likely).ok();
-        let found = likely.filter(|which| files.get(*which).as_ref().is_some_and(holds));
-        let Some(which) = found.or_else(|| files.iter().position(|file| holds(&file))) else {
-            return Ok(None);
-        };
-        let Some(file) = files.get(which) else {
+        let byte_offset = queue_offset.wrapping_mul(i64::from(UNIT));
+        let Some((file_index, file)) = file_with_written_byte(queue, byte_offset) else {
             return Ok(None);
         };
         let disk = &self.broker.disk;
-        let queues = self.broker.queues.len();
-        let open = || {
-            (
-                which,
-                ReadWindow::with_share_of_memory_budget(disk.reader(file.file), queues),
-            )
-        };
-        let window = self.windows.entry(no).or_insert_with(open);
-        if window.0 != which {
+        let queue_count = self.broker.queues.len();
+        let open = || ReadWindow::with_share_of_memory_budget(disk.reader(file.file), queue_count);
+        let (open_file_index, window) = self
+            .windows
+            .entry(queue_index)
+            .or_insert_with(|| (file_index, open()));
+        if *open_file_index != file_index {
+            *open_file_index = file_index;
             *window = open();
         }
-        let position = pos_of(at.wrapping_sub(file.from));
-        let bytes = window.1.bytes_at(position, usize_of(UNIT_U64))?;
+        let position = pos_of(byte_offset.wrapping_sub(file.from));
+        let bytes = window.bytes_at(position, usize_of(UNIT_U64))?;
         Ok(consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ()).ok())
     }
 }

@@ -27,29 +27,11 @@ pub struct DeletedTopics<'s> {
 }
 
 impl<'s> DeletedTopics<'s> {
-    /// Reads the configured topics. They are trusted if the broker has no need for the file's
-    /// backup, and if they include a user topic and every other one that has a queue.
+    /// Reads the configured topics of the input store.
     pub fn new(input: &'s Store, release: SupportedRelease) -> Result<Self, ReadError> {
-        let loaded = config::load(input, release)?;
-        let file = loaded.iter().find(|file| {
-            file.name == layout::TOPICS
-                && file
-                    .taken
-                    .as_ref()
-                    .is_some_and(|path| path.name() == file.name)
-        });
-        let table = file.and_then(|file| file.said.get("topicConfigTable")?.as_object());
-        let folders = input.list(&layout::consume_queue_dir()).unwrap_or_default();
-        let mut queued = folders
-            .iter()
-            .filter(|topic| !topics::is_internal(&topic.name))
-            .peekable();
-        let table = table.filter(|table| {
-            queued.peek().is_some() && queued.all(|topic| table.contains_key(&topic.name))
-        });
         Ok(Self {
             input,
-            configured: table.map(|table| table.keys().cloned().collect()),
+            configured: trusted_configured_topics(input, release)?,
             recreated: BTreeMap::new(),
             has_restarted: BTreeMap::new(),
         })
@@ -72,33 +54,36 @@ impl<'s> DeletedTopics<'s> {
         if queue.original.numbers().is_empty() {
             // A power failure can undo both the queues and the configuration of a new topic, so its
             // truncated messages still count.
-            let is_unknown = !is_truncated
+            let is_unconfigured = !is_truncated
                 && self
                     .configured
                     .as_ref()
-                    .is_some_and(|known| !known.contains(topic));
-            let is_older = self
+                    .is_some_and(|configured| !configured.contains(topic));
+            let precedes_recreation = self
                 .recreated
                 .get(topic)
-                .is_some_and(|new| record.offset < *new);
-            return Ok((is_unknown || is_older) && queue.ready.number_of(record.offset)?.is_none());
+                .is_some_and(|recreated_at| record.offset < *recreated_at);
+            return Ok((is_unconfigured || precedes_recreation)
+                && queue.ready.number_of(record.offset)?.is_none());
         }
-        let first = queue
-            .original
-            .entry(0)?
-            .filter(|first| first.offset > record.offset);
-        let Some(first) = first else {
-            return Ok(false);
-        };
-        if let Some(known) = self.has_restarted.get(&queue.key) {
-            return Ok(*known);
+        match queue.original.entry(0)? {
+            Some(first_entry) if first_entry.offset > record.offset => {
+                self.has_restarted_at(&queue.key, first_entry.offset)
+            }
+            _ => Ok(false),
         }
-        let has_restarted = self.begins_queue(&queue.key, first.offset)?;
-        self.has_restarted.insert(queue.key.clone(), has_restarted);
+    }
+
+    /// Returns true if `queue` was created again with the message at the log offset `offset`. The
+    /// answer is remembered for the queue and for its topic.
+    fn has_restarted_at(&mut self, queue: &QueueKey, offset: i64) -> Result<bool, ReadError> {
+        if let Some(cached) = self.has_restarted.get(queue) {
+            return Ok(*cached);
+        }
+        let has_restarted = self.begins_queue(queue, offset)?;
+        self.has_restarted.insert(queue.clone(), has_restarted);
         if has_restarted {
-            self.recreated
-                .entry(queue.key.topic.clone())
-                .or_insert(first.offset);
+            self.recreated.entry(queue.topic.clone()).or_insert(offset);
         }
         Ok(has_restarted)
     }
@@ -124,4 +109,31 @@ impl<'s> DeletedTopics<'s> {
                         .is_some_and(|topic| message::decode_text(topic) == queue.topic)
             }))
     }
+}
+
+/// Returns the topics in `topics.json` if they can be trusted: the broker has no need for the
+/// file's backup, some user topic has a queue, and the file lists every such topic.
+fn trusted_configured_topics(
+    input: &Store,
+    release: SupportedRelease,
+) -> Result<Option<BTreeSet<String>>, ReadError> {
+    let config_files = config::load(input, release)?;
+    let topics_file = config_files.iter().find(|file| {
+        let is_primary = file
+            .taken
+            .as_ref()
+            .is_some_and(|path| path.name() == file.name);
+        file.name == layout::TOPICS && is_primary
+    });
+    let table = topics_file.and_then(|file| file.said.get("topicConfigTable")?.as_object());
+    let mut user_folders = input.list(&layout::consume_queue_dir()).unwrap_or_default();
+    user_folders.retain(|folder| !topics::is_internal(&folder.name));
+    let Some(table) = table else {
+        return Ok(None);
+    };
+    let is_trusted = !user_folders.is_empty()
+        && user_folders
+            .iter()
+            .all(|folder| table.contains_key(&folder.name));
+    Ok(is_trusted.then(|| table.keys().cloned().collect()))
 }

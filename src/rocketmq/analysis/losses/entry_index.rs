@@ -78,29 +78,29 @@ impl<'s> QueueEntryLookup<'s> {
         Ok(())
     }
 
-    /// Indexes the entries of one queue file that point to a message before `log_end`. `numbers`
-    /// are the queue offsets of the file's entries.
+    /// Indexes the entries of one queue file that point to a message before `log_end`.
+    /// `queue_offsets` are those of the file's entries.
     fn index_entries(
         &mut self,
         file: &dyn ReadAt,
-        numbers: Range<i64>,
+        queue_offsets: Range<i64>,
         log_end: i64,
     ) -> Result<(), ReadError> {
         let mut window = ReadWindow::growing(file);
-        let mut zeros_from = None;
-        let end = entry_position(numbers.end.saturating_sub(numbers.start));
-        for (number, at) in numbers.zip((0..).map(entry_position)) {
-            if zeros_from.is_some_and(|zeros| zeros <= at) {
+        let mut trailing_zeros_start = None;
+        let end_position = entry_position(queue_offsets.end.saturating_sub(queue_offsets.start));
+        for (queue_offset, position) in queue_offsets.zip((0..).map(entry_position)) {
+            if trailing_zeros_start.is_some_and(|zeros_start| zeros_start <= position) {
                 break;
             }
-            let bytes = window.bytes_at(at, usize_of(UNIT_U64))?;
+            let bytes = window.bytes_at(position, usize_of(UNIT_U64))?;
             match consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ()) {
-                Ok(unit) if points_to_message(unit) && unit.end() <= log_end => {
-                    self.add_to_ascending_ranges(number, unit)
+                Ok(entry) if points_to_message(entry) && entry.end() <= log_end => {
+                    self.add_to_ascending_ranges(queue_offset, entry)
                 }
                 // Most of a queue's last file is unwritten, so skip its trailing zeros.
-                Ok(Unit { size: 0, .. }) if zeros_from.is_none() => {
-                    zeros_from = Some(end_of_data_before(file, at, end)?);
+                Ok(Unit { size: 0, .. }) if trailing_zeros_start.is_none() => {
+                    trailing_zeros_start = Some(end_of_data_before(file, position, end_position)?);
                 }
                 _ => {}
             }

@@ -8,45 +8,66 @@ use crate::recovery::edit::Edit;
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 
+struct LogFile<'l> {
+    path: &'l StorePath,
+    /// The log offset that the file's name states, if it is a number.
+    named_start: Option<i64>,
+    size: i64,
+}
+
+impl LogFile<'_> {
+    /// Returns true if this file would directly follow or precede one of `log_files` if it began at
+    /// the log offset `start`.
+    fn is_adjacent_at(&self, start: i64, log_files: &[Self]) -> bool {
+        log_files.iter().any(|other| {
+            other.named_start.is_some_and(|other_start| {
+                other_start.saturating_add(other.size) == start
+                    || start.saturating_add(self.size) == other_start
+            })
+        })
+    }
+}
+
+fn log_files<'l>(store: &Store, layout: &'l Layout) -> Vec<LogFile<'l>> {
+    layout
+        .files()
+        .filter_map(|(path, role)| match role {
+            FileRole::CommitLog { start } => Some(LogFile {
+                path,
+                named_start: *start,
+                size: long_of(store.get(path)?.size()),
+            }),
+            _ => None,
+        })
+        .collect()
+}
+
 /// Returns the edits that give each misnamed log file the start offset stored in its messages. A
 /// file is renamed only if the new name is free and makes the file adjacent to another log file.
 pub(crate) fn misnamed_file_rename_edits(store: &Store) -> Result<Vec<Edit>, ReadError> {
     let layout = Layout::of(store);
-    let log: Vec<(Option<i64>, i64, &StorePath)> = layout
-        .files()
-        .filter_map(|(path, role)| match role {
-            FileRole::CommitLog { start } => Some((*start, long_of(store.get(path)?.size()), path)),
-            _ => None,
-        })
-        .collect();
-    let is_adjacent = |start: i64, length: i64| {
-        log.iter().any(|(other, other_length, _)| {
-            other.is_some_and(|other| {
-                other.saturating_add(*other_length) == start
-                    || start.saturating_add(length) == other
-            })
-        })
-    };
+    let files = log_files(store, &layout);
     let mut edits = Vec::new();
-    for (named, length, path) in &log {
+    for file in &files {
+        let is_adjacent_at = |start| file.is_adjacent_at(start, &files);
         // A name that makes the file adjacent to another log file is correct, so the file need not
         // be read.
-        if named.is_some_and(|start| is_adjacent(start, *length)) {
+        if file.named_start.is_some_and(is_adjacent_at) {
             continue;
         }
-        let Some(file) = store.get(path) else {
+        let Some(data) = store.get(file.path) else {
             continue;
         };
-        let stored_start = start_offset_from_messages(&**file, path)
-            .map_err(|error| error.in_file(path.as_str()))?;
-        let Some(start) = stored_start.filter(|start| is_adjacent(*start, *length)) else {
+        let stored_start = start_offset_from_messages(&**data, file.path)
+            .map_err(|error| error.in_file(file.path.as_str()))?;
+        let Some(start) = stored_start.filter(|start| is_adjacent_at(*start)) else {
             continue;
         };
-        let to = layout::commit_log_dir().join(&layout::file_name(start));
-        if store.get(&to).is_none() {
+        let new_path = layout::commit_log_dir().join(&layout::file_name(start));
+        if store.get(&new_path).is_none() {
             edits.push(Edit::Rename {
-                path: (*path).clone(),
-                to,
+                path: file.path.clone(),
+                to: new_path,
             });
         }
     }

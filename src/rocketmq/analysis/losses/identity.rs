@@ -43,51 +43,66 @@ fn hash(value: impl Hash) -> u64 {
     FixedState::default().hash_one(value)
 }
 
-impl MessageForm {
-    /// Returns `None` if the record has no `UNIQ_KEY`.
-    pub fn of(record: &Record<'_>) -> Option<Self> {
-        let [
-            mut key,
-            mut keys,
-            mut tag,
-            mut real_topic,
-            mut level,
-            mut due,
-        ] = [None; 6];
-        let mut is_put_back = false;
-        for (name, value) in message::properties(record.properties) {
+/// The properties that identify a message and show how the broker has handled it.
+#[derive(Default)]
+struct IdentityProperties<'r> {
+    uniq_key: Option<&'r [u8]>,
+    keys: Option<&'r [u8]>,
+    tag: Option<&'r [u8]>,
+    real_topic: Option<&'r [u8]>,
+    delay_level: Option<&'r [u8]>,
+    due_time: Option<&'r [u8]>,
+    /// True if the broker has put the message into its staging topic again.
+    is_restaged: bool,
+}
+
+impl<'r> IdentityProperties<'r> {
+    fn parse(bytes: &'r [u8]) -> Self {
+        let mut properties = Self::default();
+        for (name, value) in message::properties(bytes) {
             match name {
-                b"UNIQ_KEY" => key = Some(value),
-                b"KEYS" => keys = Some(value),
-                b"TAGS" => tag = Some(value),
-                b"REAL_TOPIC" => real_topic = Some(value),
-                b"DELAY" => level = Some(value),
-                b"TIMER_OUT_MS" => due = Some(value),
+                b"UNIQ_KEY" => properties.uniq_key = Some(value),
+                b"KEYS" => properties.keys = Some(value),
+                b"TAGS" => properties.tag = Some(value),
+                b"REAL_TOPIC" => properties.real_topic = Some(value),
+                b"DELAY" => properties.delay_level = Some(value),
+                b"TIMER_OUT_MS" => properties.due_time = Some(value),
                 b"TIMER_ROLL_TIMES"
                 | b"TRANSACTION_CHECK_TIMES"
-                | b"TRAN_PREPARED_QUEUE_OFFSET" => {
-                    is_put_back = true;
-                }
+                | b"TRAN_PREPARED_QUEUE_OFFSET" => properties.is_restaged = true,
                 _ => {}
             }
         }
+        properties
+    }
+}
+
+impl MessageForm {
+    /// Returns what `record` shows about its message, or `None` if it has no `UNIQ_KEY`.
+    pub fn of(record: &Record<'_>) -> Option<Self> {
+        let properties = IdentityProperties::parse(record.properties);
         let topic = message::decode_text(record.topic.unwrap_or_default());
         let is_staged = topics::is_deferred_delivery_topic(&topic);
-        let destination = match real_topic {
-            Some(real) if topics::is_internal(&topic) => message::decode_text(real),
+        let destination = match properties.real_topic {
+            Some(real_topic) if topics::is_internal(&topic) => message::decode_text(real_topic),
             _ => topic.clone(),
         };
         let sys_flag = record.stored.sys_flag;
         let is_committed = message::transaction(sys_flag) == Transaction::Commit;
-        let was_staged = real_topic.is_some() || due.is_some() || is_committed;
+        let was_staged =
+            properties.real_topic.is_some() || properties.due_time.is_some() || is_committed;
         Some(Self {
-            uniq_key: hash(key?),
-            content: hash((record.body_crc, keys, tag)),
+            uniq_key: hash(properties.uniq_key?),
+            content: hash((record.body_crc, properties.keys, properties.tag)),
             destination: (!topics::is_internal(&destination)).then(|| hash(&destination)),
-            due: hash((level, due)),
+            due: hash((properties.delay_level, properties.due_time)),
             staging_topic: is_staged.then(|| hash(&topic)),
             is_compressed: message::is_compressed(sys_flag),
-            is_broker_copy: if is_staged { is_put_back } else { was_staged },
+            is_broker_copy: if is_staged {
+                properties.is_restaged
+            } else {
+                was_staged
+            },
             is_retry: topics::is_retry_or_dead_letter(&destination),
         })
     }

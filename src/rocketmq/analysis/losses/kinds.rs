@@ -112,49 +112,61 @@ impl<'v> LossClassifier<'v> {
     /// Classifies and reports a lost message. A delayed, timer or half message is held back,
     /// because a later copy may follow in the log. `record` is `None` if it is destroyed.
     pub fn add(&mut self, loss: Loss, record: Option<&Record<'_>>) {
-        let properties = record.map_or(&[][..], |record| record.properties);
-        let form = record.and_then(MessageForm::of);
-        if !topics::is_deferred_delivery_topic(&loss.topic) {
-            return if topics::is_internal(&loss.topic) {
-                self.emit(loss, LossKind::Internal)
-            } else {
-                let topic = loss.topic.clone();
-                self.emit_user_loss(UserLoss::new(loss, form.as_ref(), &topic, properties));
-            };
+        if topics::is_deferred_delivery_topic(&loss.topic) {
+            self.add_staged(loss, record);
+        } else if topics::is_internal(&loss.topic) {
+            self.emit(loss, LossKind::Internal);
+        } else {
+            let properties = record.map_or(&[][..], |record| record.properties);
+            let form = record.and_then(MessageForm::of);
+            let topic = loss.topic.clone();
+            self.emit_user_loss(UserLoss::new(loss, form.as_ref(), &topic, properties));
         }
+    }
+
+    /// Holds back the loss of a delayed, timer or half message. It is reported at once if it is
+    /// bookkeeping, or if a later copy could not be recognised.
+    fn add_staged(&mut self, loss: Loss, record: Option<&Record<'_>>) {
+        let properties = record.map_or(&[][..], |record| record.properties);
         let real_topic = property_value(properties, "REAL_TOPIC")
             .map(message::decode_text)
             .unwrap_or_default();
         let is_recall = property_value(properties, "TIMER_DEL_UNIQKEY").is_some();
-        if is_recall
-            || topics::is_internal(&real_topic) && !topics::is_deferred_delivery_topic(&real_topic)
-        {
-            return self.emit(loss, LossKind::Internal);
+        let ends_in_internal_topic =
+            topics::is_internal(&real_topic) && !topics::is_deferred_delivery_topic(&real_topic);
+        if is_recall || ends_in_internal_topic {
+            self.emit(loss, LossKind::Internal);
+            return;
         }
-        let offset = loss.slot.offset();
-        let Some((form, record)) = form.zip(record) else {
-            let is_done = match loss.topic.as_str() {
-                topics::HALF => self.decided.contains(&offset),
-                topics::SCHEDULE => self
-                    .delivered
-                    .get(&loss.slot.queue_number())
-                    .is_some_and(|delivered| offset < *delivered),
-                _ => false,
+        let (Some(record), Some(form)) = (record, record.and_then(MessageForm::of)) else {
+            let kind = if self.has_left_staging_topic(&loss) {
+                LossKind::Internal
+            } else {
+                LossKind::User
             };
-            return self.emit(
-                loss,
-                if is_done {
-                    LossKind::Internal
-                } else {
-                    LossKind::User
-                },
-            );
+            self.emit(loss, kind);
+            return;
         };
+        let queue_offset = loss.slot.offset();
         let is_half = loss.topic == topics::HALF;
         let pending = UserLoss::new(loss, Some(&form), &real_topic, properties);
         let key = self.staged.insert(form, record.offset, pending);
         if is_half {
-            self.halves.insert(offset, key);
+            self.halves.insert(queue_offset, key);
+        }
+    }
+
+    /// Returns true if the queue offset of a lost half or delayed message shows that the broker has
+    /// already decided or delivered it.
+    fn has_left_staging_topic(&self, loss: &Loss) -> bool {
+        let queue_offset = loss.slot.offset();
+        match loss.topic.as_str() {
+            topics::HALF => self.decided.contains(&queue_offset),
+            topics::SCHEDULE => self
+                .delivered
+                .get(&loss.slot.queue_number())
+                .is_some_and(|delivered| queue_offset < *delivered),
+            _ => false,
         }
     }
 

@@ -54,19 +54,19 @@ use std::ops::Range;
 /// The number of bytes read between two progress reports.
 const PROGRESS_INTERVAL_BYTES: u64 = 8 << 20;
 
-/// Passes each lost message to `visit`. `original` is the input store, and `started` is a recovery
-/// of it or of an edited copy. A recovery that fails in `load()` loses nothing.
+/// Passes each lost message to `visit`. `original` is the input store, and `recovery` ran on it or
+/// on an edited copy. A recovery that fails in `load()` loses nothing.
 ///
 /// Returns the number of queue entries that point to bytes that a consumer cannot decode. At such
 /// an entry the consumer discards the rest of its pull, or continues decoding at the wrong byte.
 pub fn losses(
     original: &Store,
-    started: &RecoveryResult,
+    recovery: &RecoveryResult,
     settings: &Settings,
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<u64, ReadError> {
-    Ok(scan_losses(original, started, settings, visit, progress)?.blocking)
+    Ok(scan_losses(original, recovery, settings, visit, progress)?.blocking)
 }
 
 /// What is wrong with the queues once the broker is ready, apart from lost messages.
@@ -88,54 +88,56 @@ pub(crate) struct QueueDefects {
 /// Passes each lost message to `visit`, like [`losses`], and returns all defects of the queues.
 pub(crate) fn scan_losses(
     input: &Store,
-    started: &RecoveryResult,
+    recovery: &RecoveryResult,
     settings: &Settings,
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<QueueDefects, ReadError> {
-    let Some(last) = started.stages.last() else {
+    let Some(last_stage) = recovery.stages.last() else {
         return Ok(QueueDefects::default());
     };
-    let memory = started.memory.downcast_ref::<BrokerStateAfterStartup>();
+    let memory = recovery.memory.downcast_ref::<BrokerStateAfterStartup>();
     let renames = file_names::misnamed_file_rename_edits(input)?;
-    let original = &normalized_input(input, &renames, memory, settings)?;
+    let normalized = &normalized_input(input, &renames, memory, settings)?;
 
+    // Queues in RocksDB are compared as if they were files.
     let rocksdb_files = memory.map_or_else(Vec::new, |memory| {
-        memory.rocksdb_queues_as_files(&last.after)
+        memory.rocksdb_queues_as_files(&last_stage.after)
     });
-    let mut ready = last.after.to_store();
-    let mut written = write_position_by_file(&started.outcome);
+    let mut recovered = last_stage.after.to_store();
+    let mut write_positions = write_position_by_file(&recovery.outcome);
     for (path, entries, write_position) in &rocksdb_files {
-        ready.insert(path.clone(), entries.clone());
-        written.insert(path, *write_position);
+        recovered.insert(path.clone(), entries.clone());
+        write_positions.insert(path, *write_position);
     }
 
-    let log = compared_log_range(input, original, &ready, &written);
-    let mut queues = open_queues_before_and_after(original, &ready, &written, log.end)?;
-    if log.skips_old_files {
-        queues.forget_entries_before(log.start)?;
+    let log_range = compared_log_range(input, normalized, &recovered, &write_positions);
+    let mut queues =
+        open_queues_before_and_after(normalized, &recovered, &write_positions, log_range.end)?;
+    if log_range.skips_old_files {
+        queues.forget_entries_before(log_range.start)?;
     }
-    let visit = &mut |loss| visit(with_input_location(loss, input, &renames));
+    let mut report_loss = |loss| visit(with_input_location(loss, input, &renames));
 
     let mut finder = LossFinder {
-        log_start: log.start,
-        skips_old_files: log.skips_old_files,
-        log_end: log.end,
+        log_start: log_range.start,
+        skips_old_files: log_range.skips_old_files,
+        log_end: log_range.end,
         corrupt: CorruptRanges::default(),
-        served: RecoveredLog::new(original, &ready),
-        special_queues: RocksDbAndBatchQueues::detect(&Layout::of(original), settings),
+        served: RecoveredLog::new(normalized, &recovered),
+        special_queues: RocksDbAndBatchQueues::detect(&Layout::of(normalized), settings),
         max_overshoot: i64::from(settings.mapped_file_size_commit_log),
         undelivered: memory.map(|memory| &memory.undelivered),
-        deleted_topics: DeletedTopics::new(original, settings.release)?,
+        deleted_topics: DeletedTopics::new(normalized, settings.release)?,
         unidentified_tail: Vec::new(),
         defects: QueueDefects::default(),
         kinds: LossClassifier::new(
-            config::read_delay_queue_offsets(original, settings.release)?,
-            visit,
+            config::read_delay_queue_offsets(normalized, settings.release)?,
+            &mut report_loss,
         ),
     };
-    let log_bytes = started.outcome.ledger.total.bytes;
-    let data_end = finder.scan_records(original, &mut queues, log_bytes, progress)?;
+    let log_bytes = recovery.outcome.ledger.total.bytes;
+    let data_end = finder.scan_records(normalized, &mut queues, log_bytes, progress)?;
     finder.scan_queues(&mut queues, data_end, memory)?;
     Ok(finder.defects)
 }
@@ -186,9 +188,7 @@ fn compared_log_range(
     ready: &Store,
     written: &BTreeMap<&StorePath, u64>,
 ) -> ComparedLogRange {
-    let start = records::commit_log_files(original)
-        .first()
-        .map_or(0, |(start, _)| *start);
+    let start = records::log_start(original);
     let ready_files = records::commit_log_files(ready);
     // A file that the broker has not loaded has no write position, and does not extend the log.
     let file_ends = ready_files
@@ -217,55 +217,55 @@ pub struct MisplacedRecord {
 /// neighbour in the queue looks wrong too, because then the records are right and the queue's
 /// entries have shifted.
 pub fn misplaced(original: &Store) -> Result<Vec<MisplacedRecord>, ReadError> {
-    let none_ready = Store::new(original.name());
-    let mut queues = open_queues_before_and_after(original, &none_ready, &BTreeMap::new(), 0)?;
-    let log_start = records::commit_log_files(original)
-        .first()
-        .map_or(0, |(start, _)| *start);
+    // Only the input is examined, so the recovered side of each queue stays empty.
+    let empty_store = Store::new(original.name());
+    let mut queues = open_queues_before_and_after(original, &empty_store, &BTreeMap::new(), 0)?;
+    let log_start = records::log_start(original);
     let mut corrupt = CorruptRanges::default();
-    let mut misplaced: Vec<MisplacedRecord> = Vec::new();
+    let mut suspects = Vec::new();
     records::scan_log(original, RecordDetail::Fields, &mut |item| {
-        let record = match item {
-            ScanItem::Corrupt(range) => {
-                corrupt.add(range);
-                return Ok(());
+        match item {
+            ScanItem::Corrupt(range) => corrupt.add(range),
+            ScanItem::Record(record) => {
+                if record.belongs_in_queue()
+                    && let Some((queue, queue_offset)) =
+                        queues.identify_queue_of_record(&record, &corrupt, log_start)?
+                    && queue.add_message(queue_offset, &record)
+                    && names_other_slot(&record, &queue.key, queue_offset)
+                {
+                    suspects.push(MisplacedRecord {
+                        place: record.place.clone(),
+                        offset: record.offset,
+                        queue: queue.key.clone(),
+                        queue_offset,
+                    });
+                }
             }
-            ScanItem::Record(record) => record,
-        };
-        if !record.belongs_in_queue() {
-            return Ok(());
-        }
-        let Some((queue, queue_offset)) =
-            queues.identify_queue_of_record(&record, &corrupt, log_start)?
-        else {
-            return Ok(());
-        };
-        let stored = (record.stored.queue_id, record.stored.queue_offset);
-        let is_elsewhere = stored != (queue.key.id, queue_offset)
-            || (record.has_valid_lengths && record.topic != Some(queue.key.topic.as_bytes()));
-        if queue.add_message(queue_offset, &record) && is_elsewhere {
-            misplaced.push(MisplacedRecord {
-                place: record.place.clone(),
-                offset: record.offset,
-                queue: queue.key.clone(),
-                queue_offset,
-            });
         }
         Ok(())
     })?;
-    let last_known: BTreeSet<(QueueKey, i64)> = misplaced
+    Ok(without_queue_neighbours(suspects))
+}
+
+/// Returns true if the record stores a queue or a queue offset other than the given ones.
+fn names_other_slot(record: &Record<'_>, queue: &QueueKey, queue_offset: i64) -> bool {
+    record.stored.queue_id != queue.id
+        || record.stored.queue_offset != queue_offset
+        || (record.has_valid_lengths && !record.is_in_topic(&queue.topic))
+}
+
+/// Removes the records that are next to another of `records` in their queue.
+fn without_queue_neighbours(mut records: Vec<MisplacedRecord>) -> Vec<MisplacedRecord> {
+    let slots: BTreeSet<(QueueKey, i64)> = records
         .iter()
-        .map(|one| (one.queue.clone(), one.queue_offset))
+        .map(|record| (record.queue.clone(), record.queue_offset))
         .collect();
-    let is_misplaced = |queue: &QueueKey, offset| last_known.contains(&(queue.clone(), offset));
-    misplaced.retain(|one| {
-        let (before, after) = (
-            one.queue_offset.saturating_sub(1),
-            one.queue_offset.saturating_add(1),
-        );
-        !is_misplaced(&one.queue, before) && !is_misplaced(&one.queue, after)
+    records.retain(|record| {
+        let is_listed = |queue_offset| slots.contains(&(record.queue.clone(), queue_offset));
+        !is_listed(record.queue_offset.saturating_sub(1))
+            && !is_listed(record.queue_offset.saturating_add(1))
     });
-    Ok(misplaced)
+    records
 }
 
 /// Returns the write position of each file when the broker is ready. Files that the broker does not
@@ -279,27 +279,27 @@ pub(crate) fn write_position_by_file(outcome: &Outcome) -> BTreeMap<&StorePath, 
 /// Indexes the queue files of the input and of the recovered store. A recovered entry counts
 /// only if it is before its file's write position and points before `log_end`.
 fn open_queues_before_and_after<'s>(
-    original: &'s Store,
-    ready: &'s Store,
-    written: &BTreeMap<&StorePath, u64>,
+    input: &'s Store,
+    recovered: &'s Store,
+    write_positions: &BTreeMap<&StorePath, u64>,
     log_end: i64,
 ) -> Result<RecordQueueResolver<'s>, ReadError> {
-    let (input_files, recovered_files) = (queue_files(original), queue_files(ready));
+    let input_files = queue_files(input);
+    let recovered_files = queue_files(recovered);
     let mut queues =
         RecordQueueResolver::with_files(input_files.len().saturating_add(recovered_files.len()));
     for (path, key, start) in input_files {
-        if let (Some(data), Some(queue)) = (original.get(&path), queues.get_or_create(&key)) {
+        if let (Some(data), Some(queue)) = (input.get(&path), queues.get_or_create(&key)) {
             let entries = &mut queue.original;
             entries.add_file(&path, start, &**data, data.size(), i64::MAX)?;
         }
     }
     queues.mark_existing_queues_as_input();
     for (path, key, start) in recovered_files {
-        if let (Some(data), Some(queue)) = (ready.get(&path), queues.get_or_create(&key)) {
-            let written = written.get(&path).copied().unwrap_or(0);
-            queue
-                .ready
-                .add_file(&path, start, &**data, written, log_end)?;
+        if let (Some(data), Some(queue)) = (recovered.get(&path), queues.get_or_create(&key)) {
+            let write_position = write_positions.get(&path).copied().unwrap_or(0);
+            let entries = &mut queue.ready;
+            entries.add_file(&path, start, &**data, write_position, log_end)?;
         }
     }
     Ok(queues)
@@ -344,6 +344,22 @@ struct LossFinder<'a, 's> {
     kinds: LossClassifier<'a>,
 }
 
+/// The last message of a queue that a record or a queue entry is evidence of.
+#[derive(Clone, Copy)]
+struct KnownMessage {
+    queue_offset: i64,
+    /// The log offset at which the message ends.
+    end: i64,
+}
+
+impl KnownMessage {
+    /// Stands in for the predecessor of a queue's first message, in a log that begins at 0.
+    const BEFORE_FIRST: Self = Self {
+        queue_offset: -1,
+        end: 0,
+    };
+}
+
 impl<'s> LossFinder<'_, 's> {
     /// Reads the log, and reports the lost messages that still have a record. Returns the offset at
     /// which the last corrupt or unwritten range begins.
@@ -355,7 +371,7 @@ impl<'s> LossFinder<'_, 's> {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<i64, ReadError> {
         let mut data_end = 0;
-        let mut read = 0u64;
+        let mut bytes_read = 0u64;
         records::scan_log(original, RecordDetail::Fields, &mut |item| {
             match item {
                 ScanItem::Corrupt(range) => {
@@ -365,10 +381,12 @@ impl<'s> LossFinder<'_, 's> {
                 ScanItem::Record(record) => {
                     self.read_transaction_decisions(original, &record)?;
                     self.report_record_if_lost(original, queues, &record)?;
-                    read = read.saturating_add(record.place.length);
-                    if read % PROGRESS_INTERVAL_BYTES < record.place.length {
+                    bytes_read = bytes_read.saturating_add(record.place.length);
+                    let crossed_interval =
+                        bytes_read % PROGRESS_INTERVAL_BYTES < record.place.length;
+                    if crossed_interval {
                         progress(Progress {
-                            bytes: read.min(log_bytes),
+                            bytes: bytes_read.min(log_bytes),
                             of: log_bytes,
                         });
                     }
@@ -411,14 +429,16 @@ impl<'s> LossFinder<'_, 's> {
         queues: &mut RecordQueueResolver<'s>,
         record: &Record<'_>,
     ) -> Result<(), ReadError> {
-        if record.has_valid_lengths && record.has_intact_body && !record.belongs_in_queue() {
+        let is_intact = record.has_valid_lengths && record.has_intact_body;
+        if is_intact && !record.belongs_in_queue() {
+            // A filler takes the place of destroyed messages, so its range may explain a queue gap.
             if message::is_repair_filler(record.stored.sys_flag) {
                 self.corrupt.add(record.offset..record.end());
             }
             return Ok(());
         }
         self.kinds.supersede_pending_by_record(record);
-        let Some((queue, offset)) =
+        let Some((queue, queue_offset)) =
             queues.identify_queue_of_record(record, &self.corrupt, self.log_start)?
         else {
             self.corrupt.add(record.offset..record.end());
@@ -426,49 +446,56 @@ impl<'s> LossFinder<'_, 's> {
             return Ok(());
         };
         self.unidentified_tail.clear();
-        let is_before_end = record.end() <= self.log_end;
-        if self
-            .deleted_topics
-            .contains(queue, record, !is_before_end)?
-        {
+        let is_truncated = record.end() > self.log_end;
+        if self.deleted_topics.contains(queue, record, is_truncated)? {
             return Ok(());
         }
         // The message that a filler replaces was lost before this startup, which therefore cannot
         // lose it.
         let is_filler = record.stored.sys_flag == message::FILLER_FLAG;
-        if !queue.add_message(offset, record) || is_filler {
+        if !queue.add_message(queue_offset, record) || is_filler {
             return Ok(());
         }
-        let number = queue.ready.number_of(record.offset)?;
-        let is_reached = self.special_queues.is_unsimulated(&queue.key.topic) || number.is_some();
-        let undelivered = self.undelivered;
-        let is_delivered = undelivered.is_none_or(|lost| !lost.contains(&record.offset));
+        self.report_unless_served(original, queue, record, queue_offset)
+    }
+
+    /// Reports the message at `queue_offset` as lost, unless the recovered broker serves it with
+    /// its original body and key properties.
+    fn report_unless_served(
+        &mut self,
+        original: &Store,
+        queue: &mut QueueBeforeAndAfterRecovery<'s>,
+        record: &Record<'_>,
+        queue_offset: i64,
+    ) -> Result<(), ReadError> {
+        let entry_number = queue.ready.number_of(record.offset)?;
+        let is_reachable =
+            self.special_queues.is_unsimulated(&queue.key.topic) || entry_number.is_some();
+        let is_undelivered = self
+            .undelivered
+            .is_some_and(|offsets| offsets.contains(&record.offset));
         let has_identity =
             !record.has_zeroed_key_properties() || self.served.has_restored_properties(record)?;
-        if is_reached
-            && is_before_end
-            && is_delivered
-            && (has_identity || is_followed_by_filler(original, record)?)
-            && self.served.has_original_body(record)?
-        {
-            if let Some(number) = number {
-                self.note_served_record(queue, record, offset, number)?;
-            }
-            return Ok(());
-        }
-        let fate = if !is_before_end {
+        let fate = if record.end() > self.log_end {
             LossFate::Cut
-        } else if !is_reached {
+        } else if !is_reachable {
             LossFate::Unreachable
-        } else if !is_delivered {
+        } else if is_undelivered {
             LossFate::Undelivered
         } else {
+            let has_usable_properties = has_identity || is_followed_by_filler(original, record)?;
+            if has_usable_properties && self.served.has_original_body(record)? {
+                if let Some(entry_number) = entry_number {
+                    self.note_served_record(queue, record, queue_offset, entry_number)?;
+                }
+                return Ok(());
+            }
             LossFate::Damaged
         };
         let loss = Loss {
             fate,
             readable: record.has_valid_lengths && record.has_intact_body && has_identity,
-            ..loss_of_record(&queue.key, offset, record)
+            ..loss_of_record(&queue.key, queue_offset, record)
         };
         self.kinds.add(loss, Some(record));
         Ok(())
@@ -534,24 +561,21 @@ impl<'s> LossFinder<'_, 's> {
         original: &Store,
         record: &Record<'_>,
     ) -> Result<(), ReadError> {
-        let may_matter = || {
-            self.kinds.has_undecided_half_messages()
-                || self.corrupt.bytes_between(self.log_start, record.offset) > 0
-        };
-        if !record.is_in_topic(topics::OP) || !record.has_intact_body || !may_matter() {
+        if !record.is_in_topic(topics::OP) || !record.has_intact_body {
             return Ok(());
         }
-        let Location {
-            file,
-            offset,
-            length,
-            ..
-        } = &record.place;
-        if let Some(data) = original.get(file) {
-            let mut window = ReadWindow::for_point_reads(&**data).at_most(length.saturating_add(8));
-            let start = record.offset.saturating_sub(long_of(*offset));
-            if let Some(op) = records::read_record_at(&mut window, file, start, record.offset)? {
-                self.kinds.apply_transaction_op_record(op.body());
+        let may_decide_lost_message = self.kinds.has_undecided_half_messages()
+            || self.corrupt.bytes_between(self.log_start, record.offset) > 0;
+        let location = &record.place;
+        if may_decide_lost_message && let Some(file) = original.get(&location.file) {
+            // Reading a record includes the size and magic code of the next one.
+            let read_limit = location.length.saturating_add(records::FRAME_LEN);
+            let mut window = ReadWindow::for_point_reads(&**file).at_most(read_limit);
+            let file_start = record.offset.saturating_sub(long_of(location.offset));
+            if let Some(op_record) =
+                records::read_record_at(&mut window, &location.file, file_start, record.offset)?
+            {
+                self.kinds.apply_transaction_op_record(op_record.body());
             }
         }
         Ok(())
@@ -565,15 +589,17 @@ impl<'s> LossFinder<'_, 's> {
         known_log_end: i64,
     ) -> Result<(), ReadError> {
         let runs = std::mem::take(&mut queue.runs);
-        // The queue offset and the log end of the last known message. If the front of the log is
-        // deleted, the queue's start is unknown.
-        let mut last_known = (self.log_start == 0).then_some((-1, 0));
+        // If the front of the log is deleted, the queue's start is unknown.
+        let mut last_known = (self.log_start == 0).then_some(KnownMessage::BEFORE_FIRST);
         let mut before = None;
         for next in runs.iter().map(Some).chain([None]) {
             self.report_orphaned_entries(queue, before, next, known_log_end, &mut last_known)?;
             if let Some(next) = next {
                 self.report_offset_gap(queue, last_known, next.offsets.start, next.first)?;
-                last_known = Some((next.offsets.end.saturating_sub(1), next.end));
+                last_known = Some(KnownMessage {
+                    queue_offset: next.offsets.end.saturating_sub(1),
+                    end: next.end,
+                });
             }
             before = next;
         }
@@ -589,97 +615,118 @@ impl<'s> LossFinder<'_, 's> {
         before: Option<&ConsecutiveMessages>,
         next: Option<&ConsecutiveMessages>,
         mut known_log_end: i64,
-        last_known: &mut Option<(i64, i64)>,
+        last_known: &mut Option<KnownMessage>,
     ) -> Result<(), ReadError> {
         let (numbers, shift) = queue.numbers_between(before, next)?;
-        let mut last = before.map_or(-1, |before| before.last);
+        let mut previous_offset = before.map_or(-1, |before| before.last);
         // A damaged file name can imply a huge range of entry numbers, so visit only the entries
         // that exist.
-        let inside = |run: Range<i64>| run.start.max(numbers.start)..run.end.min(numbers.end);
-        let runs: Vec<Range<i64>> = queue
+        let existing_numbers: Vec<Range<i64>> = queue
             .original
             .ascending_entry_ranges()
-            .map(inside)
+            .map(|run| run.start.max(numbers.start)..run.end.min(numbers.end))
             .collect();
-        for number in runs.into_iter().flatten() {
-            let Some(unit) = queue.original.entry(number)? else {
+        for number in existing_numbers.into_iter().flatten() {
+            let Some(entry) = queue.original.entry(number)? else {
                 continue;
             };
-            let end = next.map_or(known_log_end.saturating_add(self.max_overshoot), |next| {
-                next.first
-            });
-            let fits = |offset: i64| last < offset && offset < end;
-            let after = queue.original.entry(number.saturating_add(1))?;
+            let offset_limit = match next {
+                Some(next) => next.first,
+                None => known_log_end.saturating_add(self.max_overshoot),
+            };
+            let is_plausible = |offset: i64| previous_offset < offset && offset < offset_limit;
             // An entry is corrupt if its log offset is not lower than that of the next entry.
-            let is_too_far =
-                after.is_some_and(|after| fits(after.offset) && after.offset <= unit.offset);
-            if !fits(unit.offset) || is_too_far {
-                continue;
-            }
-            last = unit.offset;
-            known_log_end = known_log_end.max(unit.end());
-            let offset = number.saturating_add(shift);
-            let is_cleaned = unit.offset < self.log_start;
-            if !is_cleaned && !self.corrupt.contains(unit.offset) {
-                continue;
-            }
-            self.report_offset_gap(queue, *last_known, offset, unit.offset)?;
-            *last_known = Some((offset, unit.end()));
-            if is_cleaned && self.skips_old_files {
-                continue;
-            }
-            if self
-                .served
-                .has_restored_message(&queue.key, offset, unit.offset)?
-                && queue.ready.number_of(unit.offset)?.is_some()
-            {
-                continue;
-            }
-            let fate = if is_cleaned {
-                LossFate::Cleaned
-            } else if self.served.contains_offset(unit.offset)
-                && queue.ready.number_of(unit.offset)?.is_some()
-            {
-                LossFate::Damaged
-            } else {
-                LossFate::Gone
-            };
-            self.report_loss_without_record(Loss {
-                fate,
-                evidence: LossEvidence::Unit,
-                physical_offset: Some(unit.offset),
-                size: Some(pos_of(i64::from(unit.size))),
-                place: queue.original.location(number),
-                ..loss_without_details(&queue.key, offset)
+            let next_entry = queue.original.entry(number.saturating_add(1))?;
+            let is_out_of_order = next_entry.is_some_and(|next_entry| {
+                is_plausible(next_entry.offset) && next_entry.offset <= entry.offset
             });
+            if !is_plausible(entry.offset) || is_out_of_order {
+                continue;
+            }
+            previous_offset = entry.offset;
+            known_log_end = known_log_end.max(entry.end());
+
+            if entry.offset < self.log_start || self.corrupt.contains(entry.offset) {
+                let queue_offset = number.saturating_add(shift);
+                self.report_offset_gap(queue, *last_known, queue_offset, entry.offset)?;
+                *last_known = Some(KnownMessage {
+                    queue_offset,
+                    end: entry.end(),
+                });
+                self.report_orphaned_entry(queue, entry, number, queue_offset)?;
+            }
         }
         Ok(())
     }
 
+    /// Reports the message of the input queue's entry `number`, which points to a corrupt or
+    /// deleted part of the log, unless a repair has restored the message.
+    fn report_orphaned_entry(
+        &mut self,
+        queue: &mut QueueBeforeAndAfterRecovery<'s>,
+        entry: Unit,
+        number: i64,
+        queue_offset: i64,
+    ) -> Result<(), ReadError> {
+        let is_deleted = entry.offset < self.log_start;
+        if is_deleted && self.skips_old_files {
+            return Ok(());
+        }
+        let is_restored =
+            self.served
+                .has_restored_message(&queue.key, queue_offset, entry.offset)?;
+        if is_restored && queue.ready.number_of(entry.offset)?.is_some() {
+            return Ok(());
+        }
+        let fate = if is_deleted {
+            LossFate::Cleaned
+        } else if self.served.contains_offset(entry.offset)
+            && queue.ready.number_of(entry.offset)?.is_some()
+        {
+            LossFate::Damaged
+        } else {
+            LossFate::Gone
+        };
+        self.report_loss_without_record(Loss {
+            fate,
+            evidence: LossEvidence::Unit,
+            physical_offset: Some(entry.offset),
+            size: Some(pos_of(i64::from(entry.size))),
+            place: queue.original.location(number),
+            ..loss_without_details(&queue.key, queue_offset)
+        });
+        Ok(())
+    }
+
     /// Counts the recovered queue entries that point to undecodable bytes or to a filler record
-    /// written by a repair. `begins` is the first queue offset that the broker serves.
+    /// written by a repair. `min_offset` is the first queue offset that the broker serves.
     fn count_defective_entries(
         &mut self,
         queue: &mut QueueBeforeAndAfterRecovery<'s>,
-        begins: Option<i64>,
+        min_offset: Option<i64>,
     ) -> Result<(), ReadError> {
-        let (mut blocking, mut fillers) = (0u64, 0u64);
+        let mut blocking = 0u64;
+        let mut fillers = 0u64;
         for number in queue.unverified_entries().into_iter().flatten() {
-            let unit = queue.ready.entry(number)?;
-            let is_served = |unit: &Unit| match unit.offset {
-                0 => begins.is_none_or(|begins| begins <= number),
-                offset => offset >= self.log_start && unit.end() <= self.log_end,
-            };
-            let Some(unit) = unit.filter(is_served) else {
+            let Some(entry) = queue.ready.entry(number)? else {
                 continue;
             };
-            if !self.served.is_decodable(unit)? {
+            // The broker answers a read at log offset 0 even if retention has deleted that file.
+            let is_served = match entry.offset {
+                0 => min_offset.is_none_or(|min_offset| min_offset <= number),
+                offset => offset >= self.log_start && entry.end() <= self.log_end,
+            };
+            if !is_served {
+                continue;
+            }
+            if !self.served.is_decodable(entry)? {
                 blocking = blocking.saturating_add(1);
-            } else if self.served.is_filler(unit)? {
+            } else if self.served.is_filler(entry)? {
                 fillers = fillers.saturating_add(1);
             }
         }
-        let (topic, defects) = (queue.key.topic.as_str(), &mut self.defects);
+        let topic = queue.key.topic.as_str();
+        let defects = &mut self.defects;
         defects.blocking = defects.blocking.saturating_add(blocking);
         if [topics::HALF, topics::OP].contains(&topic) {
             defects.blocking_transactions = defects.blocking_transactions.saturating_add(blocking);
@@ -690,50 +737,48 @@ impl<'s> LossFinder<'_, 's> {
         Ok(())
     }
 
-    /// Reports messages that are known only from a gap in the queue offsets. They must have been in
-    /// a corrupt range of the log.
+    /// Reports the messages between `last_known` and the next known message of the queue. They are
+    /// known only from the gap in the queue offsets, and must have been in a corrupt range of the
+    /// log.
     fn report_offset_gap(
         &mut self,
         queue: &mut QueueBeforeAndAfterRecovery<'s>,
-        last_known: Option<(i64, i64)>,
-        offset: i64,
-        place: i64,
+        last_known: Option<KnownMessage>,
+        next_queue_offset: i64,
+        next_log_offset: i64,
     ) -> Result<(), ReadError> {
-        let Some((last, end)) = last_known else {
+        let Some(last_known) = last_known else {
             return Ok(());
         };
+        let gap = last_known.queue_offset.saturating_add(1)..next_queue_offset;
+        let gap_len = gap.end.saturating_sub(gap.start);
         // If the corrupt ranges are too small to hold the skipped queue offsets, no message is
         // missing: the stored queue offset is corrupt.
-        let capacity =
-            self.corrupt.bytes_between(end.max(self.log_start), place) / records::MIN_RECORD_SIZE;
-        let missing = last.saturating_add(1)..offset;
-        if missing.is_empty() || missing.end.saturating_sub(missing.start) > capacity {
+        let corrupt_bytes = self
+            .corrupt
+            .bytes_between(last_known.end.max(self.log_start), next_log_offset);
+        if gap.is_empty() || gap_len > corrupt_bytes / records::MIN_RECORD_SIZE {
             return Ok(());
         }
+
         // Find the recovered entries by log offset, because a recovery that skips a message shifts
         // all later entries down by one.
-        let after = queue.ready.number_of(place)?.unwrap_or(missing.end);
-        let mut number = after.saturating_sub(missing.end.saturating_sub(missing.start));
-        for offset in missing {
-            while number < after
-                && queue
-                    .ready
-                    .entry(number)?
-                    .is_none_or(|unit| unit.offset < end)
-            {
+        let end_number = queue.ready.number_of(next_log_offset)?.unwrap_or(gap.end);
+        let mut number = end_number.saturating_sub(gap_len);
+        let precedes_gap = |entry: Unit| entry.offset < last_known.end;
+        for queue_offset in gap {
+            while number < end_number && queue.ready.entry(number)?.is_none_or(precedes_gap) {
                 number = number.saturating_add(1);
             }
-            let unit = queue.ready.entry(number)?.filter(|_| number < after);
-            let is_served = match unit {
-                Some(unit) => self
+            if let Some(entry) = queue.ready.entry(number)?
+                && number < end_number
+                && self
                     .served
-                    .has_restored_message(&queue.key, offset, unit.offset)?,
-                None => false,
-            };
-            if is_served {
+                    .has_restored_message(&queue.key, queue_offset, entry.offset)?
+            {
                 number = number.saturating_add(1);
             } else {
-                self.report_loss_without_record(loss_without_details(&queue.key, offset));
+                self.report_loss_without_record(loss_without_details(&queue.key, queue_offset));
             }
         }
         Ok(())

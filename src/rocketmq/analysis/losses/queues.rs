@@ -50,6 +50,68 @@ pub struct ConsecutiveMessages {
     pub end: i64,
 }
 
+/// An entry of an input queue that points to a record.
+#[derive(Clone, Copy)]
+struct PointingEntry {
+    queue_index: usize,
+    queue_offset: i64,
+    /// How many of the record's topic, queue id and queue offset match the entry.
+    matching_fields: u32,
+}
+
+impl PointingEntry {
+    /// Returns true if at most one of the record's three fields contradicts the entry.
+    fn mostly_matches(self) -> bool {
+        self.matching_fields >= 2
+    }
+
+    /// Returns the queue index and the queue offset.
+    fn slot(self) -> (usize, i64) {
+        (self.queue_index, self.queue_offset)
+    }
+}
+
+/// What the earlier records of a queue imply for the queue offset of a new record.
+struct QueueExpectation {
+    /// The queue offset that comes next, if it is known.
+    next_offset: Option<i64>,
+    /// The number of corrupt bytes between the queue's last record and the new one.
+    corrupt_bytes: i64,
+}
+
+impl QueueExpectation {
+    fn after(
+        last_run: Option<&ConsecutiveMessages>,
+        record: &Record<'_>,
+        corrupt: &CorruptRanges,
+        log_start: i64,
+    ) -> Self {
+        // Before a queue's first record, the next offset is 0 if the log begins at 0, and unknown
+        // otherwise.
+        let first_offset = (log_start == 0).then_some(0);
+        Self {
+            next_offset: last_run.map(|run| run.offsets.end).or(first_offset),
+            corrupt_bytes: corrupt.bytes_between(last_run.map_or(0, |run| run.end), record.offset),
+        }
+    }
+
+    /// Returns true if both offsets that the record stores belong to an earlier message.
+    fn is_stale_copy(&self, record: &Record<'_>) -> bool {
+        self.next_offset
+            .is_some_and(|next| (0..next).contains(&record.stored.queue_offset))
+            && (0..record.offset).contains(&record.stored.physical_offset)
+    }
+
+    /// Returns true if the corrupt bytes can hold all messages that `queue_offset` skips.
+    fn allows(&self, queue_offset: i64) -> bool {
+        queue_offset >= 0
+            && self.next_offset.is_none_or(|next| {
+                let skipped = queue_offset.saturating_sub(next);
+                skipped >= 0 && self.corrupt_bytes >= skipped.saturating_mul(MIN_RECORD_SIZE)
+            })
+    }
+}
+
 /// The highest commit log offset that any queue points to, and the highest among the other queues.
 /// Together they give the highest offset with any one queue excluded.
 pub struct TwoHighestLogOffsets {
@@ -174,6 +236,8 @@ impl<'s> RecordQueueResolver<'s> {
         Ok(named.and_then(|(no, offset)| Some((self.queues.get_mut(no)?, offset))))
     }
 
+    /// Returns the queue index and the queue offset of a record. It weighs the record's header, the
+    /// entries that point to it and the queue's previous record, the strongest evidence first.
     fn resolve_queue_and_offset(
         &mut self,
         record: &Record<'_>,
@@ -181,88 +245,82 @@ impl<'s> RecordQueueResolver<'s> {
         log_start: i64,
     ) -> Result<Option<(usize, i64)>, ReadError> {
         let stored = record.stored;
-        let offset = stored.queue_offset;
         let topic = record.topic.map(message::decode_text).unwrap_or_default();
-        let claimed = self.find_queue_index(&topic, stored.queue_id);
+        let claimed_queue = self.find_queue_index(&topic, stored.queue_id);
         if record.has_valid_lengths && !record.belongs_in_queue() {
             // A prepared or rolled-back message is in no queue. If a queue entry points to this
             // record anyway, its `sysFlag` is damaged.
-            let unit = self.entry_pointing_to(record, &topic, claimed)?;
-            return Ok(unit
-                .filter(|(agree, ..)| *agree >= 2)
-                .map(|(_, no, offset)| (no, offset)));
+            let entry = self.entry_pointing_to(record, &topic, claimed_queue)?;
+            return Ok(entry
+                .filter(|entry| entry.mostly_matches())
+                .map(PointingEntry::slot));
         }
-        let last = claimed.and_then(|no| self.queues.get(no)?.runs.last());
-        let last = last.map(|last| (last.offsets.end, last.end));
-        // Before a queue's first record, the next offset is 0 if the log begins at 0, and unknown
-        // otherwise.
-        let (next, end) = last.or((log_start == 0).then_some((0, 0))).unzip();
-        let corrupt_bytes = corrupt.bytes_between(end.unwrap_or(0), record.offset);
-        if last.is_some() && next == Some(offset) && corrupt_bytes == 0 {
-            return Ok(claimed.map(|no| (no, offset)));
+        let last_run = claimed_queue.and_then(|index| self.queues.get(index)?.runs.last());
+        let expectation = QueueExpectation::after(last_run, record, corrupt, log_start);
+        let is_next =
+            claimed_queue.is_some() && expectation.next_offset == Some(stored.queue_offset);
+        if is_next && last_run.is_some() && expectation.corrupt_bytes == 0 {
+            return Ok(claimed_queue.map(|index| (index, stored.queue_offset)));
         }
-        let unit = self.entry_pointing_to(record, &topic, claimed)?;
-        let is_valid_queue =
-            !topic.is_empty() && (claimed.is_some() || is_queue_id(stored.queue_id));
+        let entry = self.entry_pointing_to(record, &topic, claimed_queue)?;
         // A corrupt entry of another queue can point to this record by accident. Ignore such an
         // entry if the record has the next offset of the queue that its header names.
-        let is_next = claimed.is_some() && next == Some(offset);
-        let is_convincing = |no: usize, agree: u32| agree >= 2 && (!is_next || claimed == Some(no));
-        if let Some((_, no, offset)) = unit.filter(|(agree, no, _)| is_convincing(*no, *agree)) {
-            return Ok(Some((no, offset)));
+        if let Some(entry) = entry
+            && entry.mostly_matches()
+            && (!is_next || claimed_queue == Some(entry.queue_index))
+        {
+            return Ok(Some(entry.slot()));
         }
-        let is_copy = next.is_some_and(|next| (0..next).contains(&offset))
-            && (0..record.offset).contains(&stored.physical_offset);
-        if is_copy {
+        if expectation.is_stale_copy(record) {
             return Ok(None);
         }
-        let is_offset_plausible = offset >= 0
-            && next.is_none_or(|next| {
-                let missing = offset.saturating_sub(next);
-                missing >= 0 && corrupt_bytes >= missing.saturating_mul(MIN_RECORD_SIZE)
-            });
-        if is_valid_queue && is_offset_plausible {
-            return Ok(Some((
-                self.index_or_create(&topic, stored.queue_id),
-                offset,
-            )));
+        let names_valid_queue =
+            !topic.is_empty() && (claimed_queue.is_some() || is_queue_id(stored.queue_id));
+        if names_valid_queue && expectation.allows(stored.queue_offset) {
+            let index = self.index_or_create(&topic, stored.queue_id);
+            return Ok(Some((index, stored.queue_offset)));
         }
-        if let Some((_, no, offset)) = unit.filter(|(agree, ..)| *agree == 1) {
-            return Ok(Some((no, offset)));
+        if let Some(entry) = entry
+            && entry.matching_fields == 1
+        {
+            return Ok(Some(entry.slot()));
         }
-        if let Some(no) = self.queue_expecting_record(record, &topic, corrupt) {
-            return Ok(Some((no, offset)));
+        if let Some(index) = self.queue_expecting_record(record, &topic, corrupt) {
+            return Ok(Some((index, stored.queue_offset)));
         }
-        if let Some((_, no, offset)) = unit {
-            return Ok(Some((no, offset)));
-        }
-        let next = next.filter(|_| is_valid_queue);
-        Ok(next.map(|next| (self.index_or_create(&topic, stored.queue_id), next)))
+        Ok(match (entry, expectation.next_offset) {
+            (Some(entry), _) => Some(entry.slot()),
+            (None, Some(next_offset)) if names_valid_queue => {
+                Some((self.index_or_create(&topic, stored.queue_id), next_offset))
+            }
+            (None, _) => None,
+        })
     }
 
     /// Finds the entry of the input queues that points to a record. If several do, the entry that
-    /// best matches the record's topic, queue id and queue offset wins. Returns the number of
-    /// matching fields, the index of the queue and the queue offset.
+    /// best matches the record's topic, queue id and queue offset wins.
     fn entry_pointing_to(
         &mut self,
         record: &Record<'_>,
         topic: &str,
-        claimed: Option<usize>,
-    ) -> Result<Option<(u32, usize, i64)>, ReadError> {
+        claimed_queue: Option<usize>,
+    ) -> Result<Option<PointingEntry>, ReadError> {
+        const ALL_FIELDS: u32 = 3;
         // Usually the record's own queue has the entry, which avoids searching thousands of other
         // queues.
-        if let Some(no) = claimed
-            && let Some(queue) = self.queues.get_mut(no)
-            && let Some((agree @ 3, offset)) = queue.count_fields_matching_entry(record, topic)?
+        if let Some(index) = claimed_queue
+            && let Some(queue) = self.queues.get_mut(index)
+            && let Some(entry) = queue.entry_pointing_to(record, topic, index)?
+            && entry.matching_fields == ALL_FIELDS
         {
-            return Ok(Some((agree, no, offset)));
+            return Ok(Some(entry));
         }
-        let mut best: Option<(u32, usize, i64)> = None;
-        for (no, queue) in self.queues.iter_mut().enumerate().take(self.input_queues) {
-            if let Some((agree, offset)) = queue.count_fields_matching_entry(record, topic)?
-                && best.is_none_or(|(most, ..)| agree > most)
+        let mut best: Option<PointingEntry> = None;
+        for (index, queue) in self.queues.iter_mut().enumerate().take(self.input_queues) {
+            if let Some(entry) = queue.entry_pointing_to(record, topic, index)?
+                && best.is_none_or(|best| entry.matching_fields > best.matching_fields)
             {
-                best = Some((agree, no, offset));
+                best = Some(entry);
             }
         }
         Ok(best)
@@ -279,54 +337,58 @@ impl<'s> RecordQueueResolver<'s> {
         corrupt: &CorruptRanges,
     ) -> Option<usize> {
         let stored = record.stored;
-        let logged = || self.queues.iter().filter(|queue| !queue.runs.is_empty());
-        let topic_is_known = logged().any(|queue| queue.key.topic == topic);
-        let missing = |queue: &QueueBeforeAndAfterRecovery<'_>| {
-            let last = queue.runs.last()?;
-            let missing = stored.queue_offset.checked_sub(last.offsets.end)?;
-            let corrupt_bytes = corrupt.bytes_between(last.end, record.offset);
-            let fits = missing == 0
-                || (missing > 0
-                    && topic.is_empty()
-                    && corrupt_bytes >= missing.saturating_mul(MIN_RECORD_SIZE));
+        let is_known_topic = self
+            .queues
+            .iter()
+            .any(|queue| !queue.runs.is_empty() && queue.key.topic == topic);
+        let mut candidates = Vec::new();
+        for (index, queue) in self.queues.iter().enumerate() {
             let is_named =
-                queue.key.topic == topic || (queue.key.id == stored.queue_id && !topic_is_known);
-            (fits && is_named).then_some(missing)
-        };
-        let all = self.queues.iter().enumerate();
-        let mut waiting: Vec<(i64, usize)> = all
-            .filter_map(|(no, queue)| Some((missing(queue)?, no)))
-            .collect();
-        waiting.sort_unstable();
-        match waiting.as_slice() {
-            [first] => Some(first.1),
-            [first, second, ..] if first.0 < second.0 => Some(first.1),
+                queue.key.topic == topic || (!is_known_topic && queue.key.id == stored.queue_id);
+            if is_named
+                && let Some(last_run) = queue.runs.last()
+                && let Some(skipped) = stored.queue_offset.checked_sub(last_run.offsets.end)
+            {
+                let corrupt_bytes = corrupt.bytes_between(last_run.end, record.offset);
+                let may_skip =
+                    topic.is_empty() && corrupt_bytes >= skipped.saturating_mul(MIN_RECORD_SIZE);
+                if skipped == 0 || (skipped > 0 && may_skip) {
+                    candidates.push((skipped, index));
+                }
+            }
+        }
+        candidates.sort_unstable();
+        match *candidates.as_slice() {
+            [(_, index)] => Some(index),
+            [(fewest, index), (second_fewest, _), ..] if fewest < second_fewest => Some(index),
             _ => None,
         }
     }
 }
 
 impl QueueBeforeAndAfterRecovery<'_> {
-    /// Looks for this queue's input entry that points to the record. Returns how many of the
-    /// record's topic, queue id and queue offset match that entry, and the entry's queue offset.
-    fn count_fields_matching_entry(
+    /// Returns this queue's input entry that points to the record. `queue_index` is the queue's
+    /// own.
+    fn entry_pointing_to(
         &mut self,
         record: &Record<'_>,
         topic: &str,
-    ) -> Result<Option<(u32, i64)>, ReadError> {
+        queue_index: usize,
+    ) -> Result<Option<PointingEntry>, ReadError> {
         let Some(number) = self.original.number_of(record.offset)? else {
             return Ok(None);
         };
-        let offset = number.saturating_add(self.queue_offset_minus_entry_number()?);
+        let queue_offset = number.saturating_add(self.queue_offset_minus_entry_number()?);
         let matches_by_field = [
             self.key.topic == topic,
             self.key.id == record.stored.queue_id,
-            offset == record.stored.queue_offset,
+            queue_offset == record.stored.queue_offset,
         ];
-        Ok(Some((
-            matches_by_field.into_iter().map(u32::from).sum(),
-            offset,
-        )))
+        Ok(Some(PointingEntry {
+            queue_index,
+            queue_offset,
+            matching_fields: matches_by_field.into_iter().map(u32::from).sum(),
+        }))
     }
 
     /// Marks the recovered entry `number` as verified if its size field equals `size`, the size of
@@ -398,29 +460,30 @@ impl QueueBeforeAndAfterRecovery<'_> {
 
     /// Records that the log has the message at a queue offset. Returns false if that offset is
     /// already recorded.
-    pub fn add_message(&mut self, offset: i64, record: &Record<'_>) -> bool {
-        let at = self
+    pub fn add_message(&mut self, queue_offset: i64, record: &Record<'_>) -> bool {
+        let index = self
             .runs
-            .partition_point(|logged| logged.offsets.start <= offset);
-        let next = offset.saturating_add(1);
-        let end = record.end();
-        let before = at.checked_sub(1).and_then(|at| self.runs.get_mut(at));
-        match before {
-            Some(logged) if logged.offsets.contains(&offset) => return false,
-            Some(logged) if logged.offsets.end == offset => {
-                logged.offsets.end = next;
-                logged.last = record.offset;
-                logged.end = end;
+            .partition_point(|run| run.offsets.start <= queue_offset);
+        let next_offset = queue_offset.saturating_add(1);
+        let previous_run = index
+            .checked_sub(1)
+            .and_then(|previous| self.runs.get_mut(previous));
+        match previous_run {
+            Some(run) if run.offsets.contains(&queue_offset) => return false,
+            Some(run) if run.offsets.end == queue_offset => {
+                run.offsets.end = next_offset;
+                run.last = record.offset;
+                run.end = record.end();
             }
-            _ => self.runs.insert(
-                at,
-                ConsecutiveMessages {
-                    offsets: offset..next,
+            _ => {
+                let run = ConsecutiveMessages {
+                    offsets: queue_offset..next_offset,
                     first: record.offset,
                     last: record.offset,
-                    end,
-                },
-            ),
+                    end: record.end(),
+                };
+                self.runs.insert(index, run);
+            }
         }
         true
     }

@@ -33,6 +33,13 @@ pub const MIN_RECORD_SIZE: i64 = 91;
 /// messages of up to 4 MiB.
 const MAX_RECORD_SIZE: u64 = 64 << 20;
 
+/// The length of the size and the magic code, with which every record begins.
+pub(super) const FRAME_LEN: u64 = 8;
+/// The stored length of an IPv4 address with its port.
+const IPV4_HOST_LEN: i32 = 8;
+/// The stored length of an IPv6 address with its port.
+const IPV6_HOST_LEN: i32 = 20;
+
 /// One item that a scan of the log yields.
 pub enum ScanItem<'r> {
     Record(Record<'r>),
@@ -237,75 +244,94 @@ pub fn commit_log_files(store: &Store) -> Vec<(i64, StorePath)> {
     files
 }
 
-/// Scans one file, and returns the log offset at which it ends.
+/// Returns the log offset of the first commit log file, or 0 if there is none.
+pub(crate) fn log_start(store: &Store) -> i64 {
+    commit_log_files(store)
+        .first()
+        .map_or(0, |(start, _)| *start)
+}
+
+/// Visits the records and corrupt ranges of the file that begins at the log offset `start`, and
+/// returns the log offset at which the file ends.
 fn scan_file(
     store: &Store,
     path: &StorePath,
     start: i64,
-    needs: RecordDetail,
+    detail: RecordDetail,
     visit: &mut dyn FnMut(ScanItem<'_>) -> Result<(), ReadError>,
 ) -> Result<i64, ReadError> {
     let Some(file) = store.get(path) else {
         return Ok(start);
     };
     let size = file.size();
-    let offset = |at: u64| start.saturating_add(long_of(at));
-    let error = |error: ReadError| error.in_file(path.as_str());
+    let log_offset = |position: u64| start.saturating_add(long_of(position));
+    let in_file = |error: ReadError| error.in_file(path.as_str());
     let mut window = ReadWindow::scan(&**file);
-    let mut at = 0u64;
+    let mut position = 0u64;
     let mut corrupt_from: Option<u64> = None;
     let mut summaries =
-        (needs != RecordDetail::Bytes).then(|| RecordSummaries::of(&**file, 0..size));
-    while at.saturating_add(8) <= size {
+        (detail != RecordDetail::Bytes).then(|| RecordSummaries::of(&**file, 0..size));
+    while position.saturating_add(FRAME_LEN) <= size {
         // Do not use a summary right after a corrupt range. A record there is accepted only if its
         // `physicalOffset` field is correct.
         if let Some(summaries) = summaries.as_mut()
             && corrupt_from.is_none()
-            && let Some(summary) = summaries.at(at)
-            && needs.is_covered_by(summary)
+            && let Some(summary) = summaries.at(position)
+            && detail.is_covered_by(summary)
         {
-            let record = Record::from_summary(summary, path, at, offset(at));
-            at = at.saturating_add(record.place.length);
+            let record = Record::from_summary(summary, path, position, log_offset(position));
+            position = position.saturating_add(record.place.length);
             visit(ScanItem::Record(record))?;
             continue;
         }
         let candidate = RecordCandidate {
             path,
-            at,
-            offset: offset(at),
-            left: size.saturating_sub(at),
+            at: position,
+            offset: log_offset(position),
+            left: size.saturating_sub(position),
             follows_record: corrupt_from.is_none(),
         };
-        match probe_record(&mut window, &candidate).map_err(error)? {
+        match probe_record(&mut window, &candidate).map_err(in_file)? {
             RecordProbeResult::Filler => break,
             RecordProbeResult::Record(mut record) => {
-                if needs == RecordDetail::Fields {
+                if detail == RecordDetail::Fields {
                     record.bytes = &[];
                 }
                 if let Some(from) = corrupt_from.take() {
-                    visit(ScanItem::Corrupt(offset(from)..offset(at)))?;
+                    visit(ScanItem::Corrupt(log_offset(from)..log_offset(position)))?;
                 }
-                at = at.saturating_add(pos_of(record.size));
+                position = position.saturating_add(pos_of(record.size));
                 visit(ScanItem::Record(record))?;
             }
             RecordProbeResult::Nothing => {
-                let bytes = window.bytes_at(at, dledger::HEADER).map_err(error)?;
-                if let Some(own) =
-                    dledger::header_or_padding_len(bytes, candidate.offset, candidate.left)
-                {
-                    at = at.saturating_add(own);
+                if let Some(len) = dledger_framing_len(&mut window, &candidate).map_err(in_file)? {
+                    position = position.saturating_add(len);
                     continue;
                 }
-                corrupt_from.get_or_insert(at);
-                at = message::find_next_record(&mut window, at.saturating_add(1), size, start)
-                    .map_err(error)?;
+                corrupt_from.get_or_insert(position);
+                position =
+                    message::find_next_record(&mut window, position.saturating_add(1), size, start)
+                        .map_err(in_file)?;
             }
         }
     }
     if let Some(from) = corrupt_from {
-        visit(ScanItem::Corrupt(offset(from)..offset(size)))?;
+        visit(ScanItem::Corrupt(log_offset(from)..log_offset(size)))?;
     }
-    Ok(offset(size))
+    Ok(log_offset(size))
+}
+
+/// Returns the length of DLedger's entry header or padding, if one begins at `candidate`.
+fn dledger_framing_len(
+    window: &mut ReadWindow<'_>,
+    candidate: &RecordCandidate<'_>,
+) -> Result<Option<u64>, ReadError> {
+    let bytes = window.bytes_at(candidate.at, dledger::HEADER)?;
+    Ok(dledger::header_or_padding_len(
+        bytes,
+        candidate.offset,
+        candidate.left,
+    ))
 }
 
 /// A position at which a record may begin.
@@ -326,63 +352,78 @@ enum RecordProbeResult<'w> {
     Nothing,
 }
 
+/// Reads the bytes at `candidate`, and decides by the rules in the module's documentation whether
+/// they are a record.
 fn probe_record<'w>(
     window: &'w mut ReadWindow<'_>,
     candidate: &RecordCandidate<'_>,
 ) -> Result<RecordProbeResult<'w>, ReadError> {
-    let left = candidate.left;
-    let bytes = window.bytes_at(candidate.at, 8)?;
-    let Ok(frame) = message::parse_size_and_magic(&mut Cursor::new(bytes, left), &mut ()) else {
+    let bytes_left = candidate.left;
+    let frame_bytes = window.bytes_at(candidate.at, usize_of(FRAME_LEN))?;
+    let Ok(frame) =
+        message::parse_size_and_magic(&mut Cursor::new(frame_bytes, bytes_left), &mut ())
+    else {
         return Ok(RecordProbeResult::Nothing);
     };
     let size = pos_of(i64::from(frame.total_size));
-    if frame.magic == message::BLANK_MAGIC && size == left {
+    if frame.magic == message::BLANK_MAGIC && size == bytes_left {
         return Ok(RecordProbeResult::Filler);
     }
-    let fits = i64::from(frame.total_size) >= MIN_RECORD_SIZE && size <= left.min(MAX_RECORD_SIZE);
-    if !fits {
+    if i64::from(frame.total_size) < MIN_RECORD_SIZE || size > bytes_left.min(MAX_RECORD_SIZE) {
         return Ok(RecordProbeResult::Nothing);
     }
     let Some(version) = MessageVersion::from_magic(frame.magic) else {
         return Ok(RecordProbeResult::Nothing);
     };
-    // Also read the next record's size and magic code, which show whether this record's size is
-    // right.
-    let mut want = size.saturating_add(8);
-    loop {
-        let bytes = window.bytes_at(candidate.at, usize_of(want))?;
-        let need = match decode_parts(bytes, left, version) {
-            Err(more) => u64_of(more),
-            Ok(parts) => parts.sum.unwrap_or(0).saturating_add(8),
-        };
-        if need <= want {
-            break;
-        }
-        if need > MAX_RECORD_SIZE {
-            return Ok(RecordProbeResult::Nothing);
-        }
-        want = need;
-    }
-    let bytes = window.bytes_at(candidate.at, usize_of(want))?;
-    let Ok(parts) = decode_parts(bytes, left, version) else {
+    let Some(read_len) = len_to_decode(window, candidate, size, version)? else {
         return Ok(RecordProbeResult::Nothing);
     };
+    let bytes = window.bytes_at(candidate.at, usize_of(read_len))?;
+    let Ok(parts) = decode_parts(bytes, bytes_left, version) else {
+        return Ok(RecordProbeResult::Nothing);
+    };
+
     let record = build_record(bytes, frame, &parts, candidate);
     let stores_real_offset = record.stored.physical_offset == candidate.offset;
-    let is_record = (candidate.follows_record || stores_real_offset)
-        && (record.has_valid_lengths
-            || is_plausible_size(
-                bytes,
-                left,
-                &record,
-                parts.sum,
-                candidate.follows_record && stores_real_offset,
-            ));
-    Ok(if is_record {
-        RecordProbeResult::Record(record)
+    if !candidate.follows_record && !stores_real_offset {
+        return Ok(RecordProbeResult::Nothing);
+    }
+    let is_expected = candidate.follows_record && stores_real_offset;
+    if record.has_valid_lengths
+        || is_plausible_size(bytes, bytes_left, &record, parts.sum, is_expected)
+    {
+        Ok(RecordProbeResult::Record(record))
     } else {
-        RecordProbeResult::Nothing
-    })
+        Ok(RecordProbeResult::Nothing)
+    }
+}
+
+/// Returns how many bytes are needed to decode a record whose size field is `size`, or `None` if
+/// its field lengths ask for more than [`MAX_RECORD_SIZE`].
+#[inline(always)]
+fn len_to_decode(
+    window: &mut ReadWindow<'_>,
+    candidate: &RecordCandidate<'_>,
+    size: u64,
+    version: MessageVersion,
+) -> Result<Option<u64>, ReadError> {
+    // Also read the next record's size and magic code, which show whether this record's size is
+    // right.
+    let mut len = size.saturating_add(FRAME_LEN);
+    loop {
+        let bytes = window.bytes_at(candidate.at, usize_of(len))?;
+        let needed = match decode_parts(bytes, candidate.left, version) {
+            Err(needed) => u64_of(needed),
+            Ok(parts) => parts.sum.unwrap_or(0).saturating_add(FRAME_LEN),
+        };
+        if needed <= len {
+            return Ok(Some(len));
+        }
+        if needed > MAX_RECORD_SIZE {
+            return Ok(None);
+        }
+        len = needed;
+    }
 }
 
 /// Returns true if a record's size field is plausible although the field lengths do not add up to
@@ -390,38 +431,41 @@ fn probe_record<'w>(
 /// correct `physicalOffset`.
 fn is_plausible_size(
     bytes: &[u8],
-    left: u64,
+    bytes_left: u64,
     record: &Record<'_>,
-    sum: Option<u64>,
+    field_lengths_sum: Option<u64>,
     is_expected: bool,
 ) -> bool {
     let size = pos_of(record.size);
-    let frame_at = |at: u64| {
-        let after = bytes.get(usize_of(at)..).unwrap_or(&[]);
-        message::parse_size_and_magic(&mut Cursor::whole(after), &mut ()).ok()
+    let frame_at = |position: u64| {
+        let rest = bytes.get(usize_of(position)..).unwrap_or(&[]);
+        message::parse_size_and_magic(&mut Cursor::whole(rest), &mut ()).ok()
     };
-    let begins = |frame: Frame| {
+    let begins_record = |frame: Frame| {
         MessageVersion::is_message(frame.magic) || frame.magic == message::BLANK_MAGIC
     };
-    let is_nothing = |frame: Frame| frame.magic == 0 && frame.total_size == 0;
+    let is_unwritten = |frame: Frame| frame.magic == 0 && frame.total_size == 0;
     // The size field must be the corrupt one if the other fields end exactly where another record
     // or unwritten space begins. In the case of unwritten space, the body and the properties must
     // also be intact.
-    let ends_elsewhere = sum.and_then(frame_at).is_some_and(|frame| {
-        begins(frame)
-            || (is_nothing(frame)
+    let ends_elsewhere = field_lengths_sum.and_then(frame_at).is_some_and(|frame| {
+        begins_record(frame)
+            || (is_unwritten(frame)
                 && record.has_intact_body
                 && is_nonempty_without_zeros(record.properties))
     });
-    let end = usize_of(size.saturating_add(7)).min(bytes.len());
-    let holds_another = bytes
-        .get(5..end)
+    // Search for the magic code of any record that would begin after this one's first byte and
+    // before its end.
+    let search_start = usize_of(message::MAGIC_AT.saturating_add(1));
+    let search_end = usize_of(size.saturating_add(FRAME_LEN - 1)).min(bytes.len());
+    let contains_other_record = bytes
+        .get(search_start..search_end)
         .is_some_and(|inside| message::find_magic(inside).is_some());
     let log_continues = || match frame_at(size) {
-        Some(frame) => begins(frame) || is_nothing(frame),
-        None => size == left,
+        Some(frame) => begins_record(frame) || is_unwritten(frame),
+        None => size == bytes_left,
     };
-    !ends_elsewhere && !holds_another && (is_expected || log_continues())
+    !ends_elsewhere && !contains_other_record && (is_expected || log_continues())
 }
 
 /// The parts of a record that can be decoded.
@@ -438,32 +482,48 @@ struct DecodedParts<'w> {
 #[inline(always)]
 fn decode_parts(
     bytes: &[u8],
-    left: u64,
+    bytes_left: u64,
     version: MessageVersion,
 ) -> Result<DecodedParts<'_>, usize> {
-    let mut cursor = Cursor::new(bytes, left);
-    let more = |stop: CursorError| match stop {
+    let mut cursor = Cursor::new(bytes, bytes_left);
+    let needed_bytes = |error: CursorError| match error {
         CursorError::NeedMore { bytes } => bytes,
         CursorError::Underflow { .. } => usize::MAX,
     };
-    let stored = read_stored_fields(&mut cursor.clone()).map_err(more)?;
-    message::parse_size_and_magic(&mut cursor, &mut ()).map_err(more)?;
-    let head = match message::parse_header_and_body(&mut cursor, None, true, &mut ()) {
-        Err(RecordParseError::Stop(CursorError::NeedMore { bytes })) => return Err(bytes),
-        head => head.ok(),
-    };
-    let tail = match head
-        .map(|_| message::parse_topic_and_properties(&mut cursor, version, None, &mut ()))
-    {
-        Some(Err(RecordParseError::Stop(CursorError::NeedMore { bytes }))) => return Err(bytes),
-        tail => tail.and_then(Result::ok),
-    };
+    let stored_fields = read_stored_fields(&mut cursor.clone()).map_err(needed_bytes)?;
+    message::parse_size_and_magic(&mut cursor, &mut ()).map_err(needed_bytes)?;
+    let with_body = true;
+    let head = decoded_or_needed_bytes(message::parse_header_and_body(
+        &mut cursor,
+        None,
+        with_body,
+        &mut (),
+    ))?;
+    let mut tail = None;
+    if head.is_some() {
+        tail = decoded_or_needed_bytes(message::parse_topic_and_properties(
+            &mut cursor,
+            version,
+            None,
+            &mut (),
+        ))?;
+    }
     Ok(DecodedParts {
-        stored_fields: stored,
+        stored_fields,
         head,
         tail,
         sum: tail.map(|_| u64_of(cursor.pos())),
     })
+}
+
+/// Returns `None` for a damaged part of a record, and the number of bytes needed as the error for
+/// an incomplete one.
+#[inline(always)]
+fn decoded_or_needed_bytes<T>(part: Result<T, RecordParseError>) -> Result<Option<T>, usize> {
+    match part {
+        Err(RecordParseError::Stop(CursorError::NeedMore { bytes })) => Err(bytes),
+        part => Ok(part.ok()),
+    }
 }
 
 fn read_stored_fields(cursor: &mut Cursor<'_>) -> Result<StoredHeaderFields, CursorError> {
@@ -491,7 +551,7 @@ fn build_record<'w>(
     let size = pos_of(i64::from(frame.total_size));
     let has_valid_lengths = parts.sum == Some(size);
     let bytes = bytes.get(..usize_of(size)).unwrap_or(bytes);
-    let body = intact_body_crc(bytes, parts.stored_fields, has_valid_lengths);
+    let computed_crc = intact_body_crc(bytes, parts.stored_fields, has_valid_lengths);
     let topic = parts.tail.map(|tail| tail.topic);
     Record {
         place: Location::before(candidate.path, candidate.at, size),
@@ -503,12 +563,12 @@ fn build_record<'w>(
         topic: topic.filter(|topic| message::is_topic(topic)),
         properties: parts.tail.map_or(&[], |tail| tail.properties),
         has_valid_lengths,
-        has_intact_body: body.is_some(),
+        has_intact_body: computed_crc.is_some(),
         has_valid_ports: parts
             .head
             .as_ref()
             .is_some_and(RecordHeaderAndBody::has_valid_ports),
-        body_crc: body.unwrap_or(parts.stored_fields.body_crc),
+        body_crc: computed_crc.unwrap_or(parts.stored_fields.body_crc),
     }
 }
 
@@ -522,12 +582,12 @@ fn intact_body_crc(
         message::born_host_len(stored.sys_flag),
         message::store_host_len(stored.sys_flag),
     );
-    if let Some((body, after)) = body_at(record, host_lengths) {
+    if let Some((body, after_body)) = body_at(record, host_lengths) {
         let computed = rocketmq_crc32(body);
         let is_intact = if body.is_empty() {
             // Zeroed bytes also look like an empty body with checksum 0, so also require valid
             // lengths or a non-zero byte after the body.
-            stored.body_crc == 0 && (has_valid_lengths || after.iter().any(|byte| *byte != 0))
+            stored.body_crc == 0 && (has_valid_lengths || after_body.iter().any(|byte| *byte != 0))
         } else {
             // If the queue id is damaged, accept a checksum mismatch: the checksum is stored just
             // before the queue id and was probably overwritten too.
@@ -543,9 +603,14 @@ fn intact_body_crc(
     }
     // A corrupt `sysFlag` gives wrong host lengths and so a wrong body position. Try all
     // combinations of IPv4 and IPv6.
-    let hosts = [(8, 8), (20, 8), (8, 20), (20, 20)];
-    hosts.into_iter().find_map(|hosts| {
-        let (body, _) = body_at(record, hosts)?;
+    let combinations = [
+        (IPV4_HOST_LEN, IPV4_HOST_LEN),
+        (IPV6_HOST_LEN, IPV4_HOST_LEN),
+        (IPV4_HOST_LEN, IPV6_HOST_LEN),
+        (IPV6_HOST_LEN, IPV6_HOST_LEN),
+    ];
+    combinations.into_iter().find_map(|host_lengths| {
+        let (body, _) = body_at(record, host_lengths)?;
         let computed = rocketmq_crc32(body);
         (!body.is_empty() && checksums_nearly_match(stored.body_crc, computed)).then_some(computed)
     })

@@ -135,15 +135,17 @@ impl<'s> RecoveredLog<'s> {
         queue_offset: i64,
         offset: i64,
     ) -> Result<bool, ReadError> {
-        let edited = |which: &usize| {
-            self.files
-                .get(*which)
-                .is_some_and(|file| !file.is_unmodified)
-        };
-        let Some(which) = self.file_at(offset).filter(edited) else {
+        let Some(file_index) = self.file_at(offset) else {
             return Ok(false);
         };
-        self.record_satisfies(which, offset, |recovered| {
+        if self
+            .files
+            .get(file_index)
+            .is_none_or(|file| file.is_unmodified)
+        {
+            return Ok(false);
+        }
+        self.record_satisfies(file_index, offset, |recovered| {
             recovered.has_intact_body
                 && recovered.has_valid_lengths
                 && recovered.belongs_in_queue()

@@ -13,7 +13,7 @@ use crate::rocketmq::ids;
 use crate::rocketmq::startup::record::check_message::{
     BrokerCopyBufferSize, NeedMore, RecordCheckOptions, RecordCheckResult, check_message,
 };
-use crate::store::{ReadError, ReadWindow};
+use crate::store::{ReadAt, ReadError, ReadWindow, Store};
 use std::ops::Range;
 
 /// The maximum number of entries that are classified in one queue. Any further ones are only
@@ -53,12 +53,16 @@ impl CheckedQueue<'_> {
         context: &mut CheckContext<'_>,
         log: Range<i64>,
         queue_count: usize,
-        notes: &mut FindingCollector,
+        findings: &mut FindingCollector,
     ) -> Result<(), ReadError> {
         self.matched.sort_unstable();
-        let files = self.files.iter().map(|file| (file.start, file.data.size()));
-        let files: Vec<(i64, u64)> = files.collect();
-        let written = self.end_of_written_entries()?;
+        // Copy the file extents, because reading an entry borrows the queue mutably.
+        let extents: Vec<(i64, u64)> = self
+            .files
+            .iter()
+            .map(|file| (file.start, file.data.size()))
+            .collect();
+        let written_end = self.end_of_written_entries()?;
         let mut scan = UnmatchedScan {
             log,
             queue_count,
@@ -66,52 +70,54 @@ impl CheckedQueue<'_> {
             classified: 0,
             unclassified: EntryTally::default(),
         };
-        for (start, size) in files {
+        for (start, size) in extents {
             let first = java_div(start, long_of(UNIT_U64));
-            let end = first.saturating_add(long_of(size / UNIT_U64)).min(written);
-            let expired = self.classify_entries(context, first..end, &mut scan, notes)?;
-            self.report_expired_entries(&expired, scan.log.start, notes);
+            let end = first
+                .saturating_add(long_of(size / UNIT_U64))
+                .min(written_end);
+            let expired = self.classify_entries(context, first..end, &mut scan, findings)?;
+            self.report_expired_entries(&expired, scan.log.start, findings);
             context.advance_progress(size);
-            let entries = pos_of(end.saturating_sub(first));
-            context.seen.units = context.seen.units.saturating_add(entries);
+            let entry_count = pos_of(end.saturating_sub(first));
+            context.seen.units = context.seen.units.saturating_add(entry_count);
         }
-        self.report_unclassified_entries(&scan.unclassified, notes);
+        self.report_unclassified_entries(&scan.unclassified, findings);
         Ok(())
     }
 
-    /// Reports the unmatched entries at the queue offsets `numbers`. Entries whose messages
-    /// retention has deleted are returned instead.
+    /// Reports the unmatched entries at `queue_offsets`. Entries whose messages retention has
+    /// deleted are returned instead.
     fn classify_entries(
         &mut self,
         context: &CheckContext<'_>,
-        mut numbers: Range<i64>,
+        mut queue_offsets: Range<i64>,
         scan: &mut UnmatchedScan,
-        notes: &mut FindingCollector,
+        findings: &mut FindingCollector,
     ) -> Result<EntryTally, ReadError> {
         let mut expired = EntryTally::default();
-        while let Some(number) = numbers.next() {
-            if let Some(matched_end) = self.matched_range_end(number) {
-                numbers.start = matched_end.min(numbers.end);
-                let last_matched = numbers.start.saturating_sub(1);
+        while let Some(queue_offset) = queue_offsets.next() {
+            if let Some(matched_end) = self.matched_range_end(queue_offset) {
+                queue_offsets.start = matched_end.min(queue_offsets.end);
+                let last_matched = queue_offsets.start.saturating_sub(1);
                 scan.previous = self.read_queue_entry(last_matched, scan.queue_count)?;
                 continue;
             }
-            let Some(unit) = self.read_queue_entry(number, scan.queue_count)? else {
+            let Some(entry) = self.read_queue_entry(queue_offset, scan.queue_count)? else {
                 break;
             };
-            let is_plausible = unit != Unit::BLANK && unit.size > 0;
-            if is_plausible && (0..scan.log.start).contains(&unit.offset) {
-                expired.add(number, 1);
+            let is_plausible = entry != Unit::BLANK && entry.size > 0;
+            if is_plausible && (0..scan.log.start).contains(&entry.offset) {
+                expired.add(queue_offset, 1);
             } else if scan.classified < MAX_CLASSIFIED_ENTRIES {
                 scan.classified = scan.classified.saturating_add(1);
-                self.classify_entry(context, number, unit, scan, notes)?;
+                self.classify_entry(context, queue_offset, entry, scan, findings)?;
             } else {
-                let remaining = pos_of(numbers.end.saturating_sub(number));
-                scan.unclassified.add(number, remaining);
+                let remaining = pos_of(queue_offsets.end.saturating_sub(queue_offset));
+                scan.unclassified.add(queue_offset, remaining);
                 break;
             }
             if is_plausible {
-                scan.previous = Some(unit);
+                scan.previous = Some(entry);
             }
         }
         Ok(expired)
@@ -121,68 +127,69 @@ impl CheckedQueue<'_> {
         &self,
         expired: &EntryTally,
         log_start: i64,
-        notes: &mut FindingCollector,
+        findings: &mut FindingCollector,
     ) {
         if let Some(mut place) = expired.first.and_then(|first| self.entry_location(first)) {
             place.length = expired.count.saturating_mul(UNIT_U64);
             let queue = Fact::queue(self.key.label());
             let facts = facts! { queue = queue, units = expired.count, start = log_start };
-            notes.add(ids::UNITS_EXPIRED, Severity::Info, place, facts);
+            findings.add(ids::UNITS_EXPIRED, Severity::Info, place, facts);
         }
     }
 
-    fn report_unclassified_entries(&self, entries: &EntryTally, notes: &mut FindingCollector) {
+    fn report_unclassified_entries(&self, entries: &EntryTally, findings: &mut FindingCollector) {
         if let Some(first) = entries.first
             && let Some(place) = self.entry_location(first)
         {
             let queue = Fact::queue(self.key.label());
             let facts = facts! { queue = queue, number = first, units = long_of(entries.count) };
-            notes.add(ids::UNITS_NOT_TOLD_APART, Severity::Warning, place, facts);
+            findings.add(ids::UNITS_NOT_TOLD_APART, Severity::Warning, place, facts);
         }
     }
 
-    /// Reports what is wrong with the unmatched entry at the queue offset `number`.
+    /// Reports what is wrong with the unmatched entry at `queue_offset`.
     fn classify_entry(
         &self,
         context: &CheckContext<'_>,
-        number: i64,
-        unit: Unit,
+        queue_offset: i64,
+        entry: Unit,
         scan: &UnmatchedScan,
-        notes: &mut FindingCollector,
+        findings: &mut FindingCollector,
     ) -> Result<(), ReadError> {
-        let Some(place) = self.entry_location(number) else {
+        let Some(location) = self.entry_location(queue_offset) else {
             return Ok(());
         };
         let mut facts = facts! {
             queue = Fact::queue(self.key.label()),
-            number = number,
-            offset = unit.offset,
-            size = unit.size,
+            number = queue_offset,
+            offset = entry.offset,
+            size = entry.size,
         };
-        let overlaps = |other: Unit| unit.offset < other.end() && other.offset < unit.end();
-        let (id, severity) = if unit == Unit::BLANK {
+        let overlaps = |other: Unit| entry.offset < other.end() && other.offset < entry.end();
+        let (id, severity) = if entry == Unit::BLANK {
             if scan.previous.is_none() {
-                return Ok(()); // Blanks pad the front of a queue that does not begin at 0.
+                // Blanks pad the front of a queue that does not begin at 0.
+                return Ok(());
             }
             (ids::UNIT_FILLER, Severity::Warning)
-        } else if unit.offset == 0 && unit.size == 0 {
+        } else if entry.offset == 0 && entry.size == 0 {
             (ids::UNIT_EMPTY, Severity::Warning)
-        } else if unit.size <= 0 || unit.offset < 0 {
+        } else if entry.size <= 0 || entry.offset < 0 {
             (ids::UNIT_GARBAGE, Severity::Error)
-        } else if unit.offset >= scan.log.end {
+        } else if entry.offset >= scan.log.end {
             (ids::UNIT_AHEAD, Severity::Error)
-        } else if let Some(message) = message_at(context, unit.offset)? {
-            let Some((id, found)) = self.describe_mismatch(number, unit, &message) else {
+        } else if let Some(message) = message_at(context, entry.offset)? {
+            let Some((id, actual)) = self.describe_mismatch(queue_offset, entry, &message) else {
                 return Ok(());
             };
-            facts.insert("found".into(), found);
+            facts.insert("found".into(), actual);
             (id, Severity::Error)
         } else if scan.previous.is_some_and(overlaps) {
             (ids::UNIT_OVERLAP, Severity::Error)
         } else {
             (ids::UNIT_ORPHAN, Severity::Error)
         };
-        notes.add(id, severity, place, facts);
+        findings.add(id, severity, location, facts);
         Ok(())
     }
 
@@ -234,19 +241,14 @@ fn message_at(
     context: &CheckContext<'_>,
     offset: i64,
 ) -> Result<Option<MessageIdentity>, ReadError> {
-    let dir = layout::log_dir(context.store);
-    let listed = context.store.list(&dir).unwrap_or_default();
-    let file = listed.iter().find_map(|entry| {
-        let start = java::parse_long(&entry.name)?;
-        let path = dir.join(&entry.name);
-        let file = context.store.get(&path)?;
-        let end = start.saturating_add(long_of(file.size()));
-        (offset >= start && offset < end).then(|| (file, pos_of(offset.saturating_sub(start))))
-    });
-    let Some((file, at)) = file else {
+    const READ_BLOCK_BYTES: usize = 4 << 10;
+    /// The length of the first read, which is enough for a small message.
+    const FIRST_READ_BYTES: usize = 512;
+
+    let Some((file, position)) = log_file_and_position(context.store, offset) else {
         return Ok(None);
     };
-    let check = RecordCheckOptions {
+    let options = RecordCheckOptions {
         crc: false,
         body: true,
         dup_info: false,
@@ -256,24 +258,37 @@ fn message_at(
         splits_values: context.settings.release.policy().splits_values,
         rules: context.settings.rules(),
     };
-    let left = file.size().saturating_sub(at);
-    let mut window = ReadWindow::with_block(&**file, 4 << 10);
-    let mut want = 512;
+    let bytes_left = file.size().saturating_sub(position);
+    let mut window = ReadWindow::with_block(file, READ_BLOCK_BYTES);
+    let mut read_len = FIRST_READ_BYTES;
     loop {
-        let bytes = window.bytes_at(at, want)?;
-        return match check_message(&mut Cursor::new(bytes, left), check) {
-            Err(NeedMore(more)) if more <= log::MAX_RECORD_SIZE => {
-                want = more;
-                continue;
+        let bytes = window.bytes_at(position, read_len)?;
+        match check_message(&mut Cursor::new(bytes, bytes_left), options) {
+            Err(NeedMore(needed)) if needed <= log::MAX_RECORD_SIZE => read_len = needed,
+            Ok(RecordCheckResult::Message(request)) => {
+                return Ok(Some(MessageIdentity {
+                    topic: request.topic(bytes).into_owned(),
+                    queue_id: request.queue_id,
+                    queue_offset: request.queue_offset,
+                    size: request.msg_size,
+                    sys_flag: request.sys_flag,
+                }));
             }
-            Ok(RecordCheckResult::Message(request)) => Ok(Some(MessageIdentity {
-                topic: request.topic(bytes).into_owned(),
-                queue_id: request.queue_id,
-                queue_offset: request.queue_offset,
-                size: request.msg_size,
-                sys_flag: request.sys_flag,
-            })),
-            _ => Ok(None),
-        };
+            _ => return Ok(None),
+        }
     }
+}
+
+/// Returns the first log file that contains a log offset, and the offset's position in it.
+fn log_file_and_position(store: &Store, offset: i64) -> Option<(&dyn ReadAt, u64)> {
+    let dir = layout::log_dir(store);
+    let entries = store.list(&dir).unwrap_or_default();
+    entries.iter().find_map(|entry| {
+        let start = java::parse_long(&entry.name)?;
+        let file = store.get(&dir.join(&entry.name))?;
+        let end = start.saturating_add(long_of(file.size()));
+        (start..end)
+            .contains(&offset)
+            .then(|| (&**file, pos_of(offset.saturating_sub(start))))
+    })
 }
