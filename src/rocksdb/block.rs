@@ -13,7 +13,7 @@
 //! Source: `Block`, `DataBlockIter`, `UncompressBlockData`.
 
 use super::varint::SliceReader;
-use crate::decode::num::usize_of;
+use crate::decode::num::{u64_of, usize_of};
 use std::io::Read as _;
 use std::ops::Range;
 
@@ -49,33 +49,36 @@ pub enum ValueEncoding {
 
 impl Block {
     /// Decodes an uncompressed block. Returns `None` if it is malformed.
-    pub fn of(bytes: Vec<u8>, values: ValueEncoding) -> Option<Self> {
+    pub fn of(bytes: Vec<u8>, encoding: ValueEncoding) -> Option<Self> {
         let end = end_of_entries(&bytes)?;
-        let mut rest = SliceReader(bytes.get(..end)?);
+        let mut reader = SliceReader(bytes.get(..end)?);
         let mut keys: Vec<u8> = Vec::with_capacity(bytes.len());
         let mut entries: Vec<EntryRanges> = Vec::new();
-        while !rest.0.is_empty() {
-            let shared = rest.length()?;
-            let own = rest.length()?;
-            let value_len = match values {
-                ValueEncoding::BehindTheirLength => Some(rest.length()?),
+        while !reader.is_empty() {
+            let shared = reader.length()?;
+            let unshared = reader.length()?;
+            let value_len = match encoding {
+                ValueEncoding::BehindTheirLength => Some(reader.length()?),
                 ValueEncoding::Places => None,
             };
-            let last = entries.last().map_or(0..0, |last| last.key.clone());
-            let start = keys.len();
-            if shared > last.len() {
+            let previous_key = entries.last().map_or(0..0, |entry| entry.key.clone());
+            let key_start = keys.len();
+            if shared > previous_key.len() {
                 return None;
             }
-            keys.extend_from_within(last.start..last.start.checked_add(shared)?);
-            keys.extend_from_slice(rest.take(own)?);
-            let value = end.checked_sub(rest.0.len())?;
-            match value_len {
-                Some(len) => drop(rest.take(len)?),
-                None => drop((rest.varint()?, rest.varint()?)),
+            keys.extend_from_within(previous_key.start..previous_key.start.checked_add(shared)?);
+            keys.extend_from_slice(reader.take(unshared)?);
+            let value_start = end.checked_sub(reader.remaining())?;
+            if let Some(len) = value_len {
+                reader.take(len)?;
+            } else {
+                // The value is a block handle, which consists of an offset and a size.
+                reader.varint()?;
+                reader.varint()?;
             }
             entries.push(EntryRanges {
-                key: start..keys.len(),
-                value: value..end.checked_sub(rest.0.len())?,
+                key: key_start..keys.len(),
+                value: value_start..end.checked_sub(reader.remaining())?,
             });
         }
         Some(Self {
@@ -120,29 +123,43 @@ fn end_of_entries(bytes: &[u8]) -> Option<usize> {
     end.checked_sub(restarts)
 }
 
+/// The values of RocksDB's `CompressionType` that can be decompressed.
+mod compression {
+    pub const NONE: u8 = 0;
+    pub const SNAPPY: u8 = 1;
+    pub const ZLIB: u8 = 2;
+    pub const LZ4: u8 = 4;
+    pub const LZ4_HC: u8 = 5;
+    pub const ZSTD: u8 = 7;
+}
+
 /// Decompresses a block. Returns `None` if the data is corrupt or the compression type `kind` is
 /// not supported.
 pub fn decompress(packed: Vec<u8>, kind: u8) -> Option<Vec<u8>> {
     /// The maximum size of a block, so that a corrupt length cannot exhaust memory.
     const MAX_BLOCK_SIZE: usize = 64 << 20;
-    if kind == 0 {
+    if kind == compression::NONE {
         return Some(packed);
     }
-    if kind == 1 {
-        let len = snap::raw::decompress_len(&packed).ok()?;
-        return (len <= MAX_BLOCK_SIZE)
-            .then(|| snap::raw::Decoder::new().decompress_vec(&packed).ok())?;
+    if kind == compression::SNAPPY {
+        if snap::raw::decompress_len(&packed).ok()? > MAX_BLOCK_SIZE {
+            return None;
+        }
+        return snap::raw::Decoder::new().decompress_vec(&packed).ok();
     }
-    let mut rest = SliceReader(&packed);
-    let len = rest.length().filter(|len| *len <= MAX_BLOCK_SIZE)?;
+    // With the other types, RocksDB writes the uncompressed length before the data.
+    let mut reader = SliceReader(&packed);
+    let len = reader.length().filter(|len| *len <= MAX_BLOCK_SIZE)?;
+    let SliceReader(data) = reader;
     let bytes = match kind {
-        2 => miniz_oxide::inflate::decompress_to_vec_with_limit(rest.0, len).ok()?,
-        4 | 5 => lz4_flex::block::decompress(rest.0, len).ok()?,
-        7 => {
+        compression::ZLIB => miniz_oxide::inflate::decompress_to_vec_with_limit(data, len).ok()?,
+        compression::LZ4 | compression::LZ4_HC => lz4_flex::block::decompress(data, len).ok()?,
+        compression::ZSTD => {
             let mut bytes = Vec::with_capacity(len);
-            let frame = ruzstd::decoding::StreamingDecoder::new(rest.0).ok()?;
-            let most = crate::decode::num::u64_of(len).saturating_add(1);
-            frame.take(most).read_to_end(&mut bytes).ok()?;
+            let decoder = ruzstd::decoding::StreamingDecoder::new(data).ok()?;
+            // One byte more than expected is enough to detect a wrong length.
+            let limit = u64_of(len).saturating_add(1);
+            decoder.take(limit).read_to_end(&mut bytes).ok()?;
             bytes
         }
         _ => return None,

@@ -22,6 +22,9 @@ use crate::decode::num::usize_of;
 use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
 
+/// The most bytes that are read from `CURRENT`, which holds only a file name.
+const MAX_CURRENT_BYTES: u64 = 1 << 10;
+
 /// The column families of a database, by id, after all edits are applied.
 #[derive(Default)]
 pub struct Manifest {
@@ -61,35 +64,42 @@ impl Manifest {
         let Some(file) = store.get(&current) else {
             return Self::empty_unless_wal_exists(store, folder);
         };
-        let mut name = vec![0; usize_of(file.size().min(1 << 10))];
-        file.read_exact_at(0, &mut name)
+        let mut bytes = vec![0; usize_of(file.size().min(MAX_CURRENT_BYTES))];
+        file.read_exact_at(0, &mut bytes)
             .map_err(|error| error.in_file(current.as_str()))?;
-        let name = String::from_utf8(name).unwrap_or_default();
-        let Some(name) = name.strip_suffix('\n') else {
-            return damaged_file_error(&current, DamageKind::Form);
-        };
-        let path = folder.join(name);
-        let Some(file) = store.get(&path) else {
-            return damaged_file_error(&path, DamageKind::Missing);
+        let text = String::from_utf8(bytes).unwrap_or_default();
+        match text.strip_suffix('\n') {
+            Some(manifest_name) => Self::replay_edits(store, &folder.join(manifest_name)),
+            None => damaged_file_error(&current, DamageKind::Form),
+        }
+    }
+
+    /// Applies the edits of the manifest at `path`. The edits of an incomplete atomic group at its
+    /// end are ignored.
+    fn replay_edits(store: &Store, path: &StorePath) -> DatabaseResult<Self> {
+        let Some(file) = store.get(path) else {
+            return damaged_file_error(path, DamageKind::Missing);
         };
         let mut log = RecordLog::of(&**file);
-        let mut manifest = Self::default();
-        manifest
-            .families
-            .insert(0, ColumnFamilyFiles::with_name("default"));
+        let mut manifest = Self {
+            families: BTreeMap::from([(0, ColumnFamilyFiles::with_name("default"))]),
+        };
         let mut atomic_group = Vec::new();
-        let mut known = [false; 3];
+        // RocksDB rejects a manifest in which one of these three fields never occurs.
+        let mut has_log_number = false;
+        let mut has_next_file = false;
+        let mut has_last_sequence = false;
         loop {
             let next = log
                 .next_record()
                 .map_err(|error| error.in_file(path.as_str()))?;
             let record = match next {
                 NextRecord::Record(record) => record,
-                NextRecord::Damaged => return damaged_file_error(&path, DamageKind::Checksum),
+                NextRecord::Damaged => return damaged_file_error(path, DamageKind::Checksum),
                 NextRecord::End { .. } => break,
             };
             let Some(edit) = VersionEdit::decode(&record) else {
-                return damaged_file_error(&path, DamageKind::Form);
+                return damaged_file_error(path, DamageKind::Form);
             };
             let remaining_in_group = edit.remaining_in_group.unwrap_or(0);
             atomic_group.push(edit);
@@ -97,16 +107,16 @@ impl Manifest {
                 continue;
             }
             for edit in atomic_group.drain(..) {
-                known[0] |= edit.log_number.is_some();
-                known[1] |= edit.has_next_file;
-                known[2] |= edit.has_last_sequence;
+                has_log_number |= edit.log_number.is_some();
+                has_next_file |= edit.has_next_file;
+                has_last_sequence |= edit.has_last_sequence;
                 if !manifest.apply(edit) {
-                    return damaged_file_error(&path, DamageKind::Form);
+                    return damaged_file_error(path, DamageKind::Form);
                 }
             }
         }
-        if known.contains(&false) {
-            return damaged_file_error(&path, DamageKind::Form);
+        if !(has_log_number && has_next_file && has_last_sequence) {
+            return damaged_file_error(path, DamageKind::Form);
         }
         Ok(manifest)
     }
@@ -168,48 +178,68 @@ pub fn write_ahead_logs(store: &Store, folder: &StorePath) -> BTreeMap<u64, Stor
 /// The bit in a manifest field's tag that allows a reader to skip the field if the tag is unknown.
 const SAFE_TO_IGNORE_MASK: u64 = 1 << 13;
 
+/// The tags of a manifest record's fields, as RocksDB's `version_edit.h` names them.
+mod tag {
+    pub const COMPARATOR: u64 = 1;
+    pub const LOG_NUMBER: u64 = 2;
+    pub const NEXT_FILE_NUMBER: u64 = 3;
+    pub const LAST_SEQUENCE: u64 = 4;
+    pub const COMPACT_CURSOR: u64 = 5;
+    pub const DELETED_FILE: u64 = 6;
+    pub const NEW_FILE: u64 = 7;
+    pub const PREV_LOG_NUMBER: u64 = 9;
+    pub const MIN_LOG_NUMBER_TO_KEEP: u64 = 10;
+    pub const NEW_FILE_2: u64 = 100;
+    pub const NEW_FILE_3: u64 = 102;
+    pub const NEW_FILE_4: u64 = 103;
+    pub const COLUMN_FAMILY: u64 = 200;
+    pub const COLUMN_FAMILY_ADD: u64 = 201;
+    pub const COLUMN_FAMILY_DROP: u64 = 202;
+    pub const MAX_COLUMN_FAMILY: u64 = 203;
+    pub const IN_ATOMIC_GROUP: u64 = 300;
+    /// Ends the custom fields of a [`NEW_FILE_4`].
+    pub const TERMINATE: u64 = 1;
+}
+
 impl VersionEdit {
+    /// Decodes one manifest record (`VersionEdit::DecodeFrom`). Returns `None` if it is malformed
+    /// or has an unknown field that must not be ignored.
     fn decode(record: &[u8]) -> Option<Self> {
         let mut edit = Self::default();
         let mut fields = SliceReader(record);
-        while !fields.0.is_empty() {
+        while !fields.is_empty() {
             match fields.varint()? {
-                // The name of the comparator.
-                1 => drop(fields.slice()?),
-                2 => edit.log_number = Some(fields.varint()?),
-                3 => edit.has_next_file = fields.varint().is_some(),
-                4 => edit.has_last_sequence = fields.varint().is_some(),
-                // A compaction cursor, which has a level and a key.
-                5 => {
-                    fields.varint()?;
-                    fields.slice()?;
-                }
-                6 => {
-                    fields.varint()?;
+                tag::LOG_NUMBER => edit.log_number = Some(fields.varint()?),
+                tag::NEXT_FILE_NUMBER => edit.has_next_file = fields.varint().is_some(),
+                tag::LAST_SEQUENCE => edit.has_last_sequence = fields.varint().is_some(),
+                tag::DELETED_FILE => {
+                    let _level = fields.varint()?;
                     edit.deleted_tables.push(fields.varint()?);
                 }
-                7 => edit.new_tables.push(read_new_table(&mut fields, &[])?),
-                // The previous log number, the oldest log to keep and the highest column family id
-                // are not needed.
-                9 | 10 | 203 => drop(fields.varint()?),
-                100 => edit.new_tables.push(read_new_table(&mut fields, &[0, 0])?),
-                102 => edit
-                    .new_tables
-                    .push(read_new_table_with_path_id(&mut fields)?),
-                103 => {
-                    edit.new_tables.push(read_new_table(&mut fields, &[0, 0])?);
-                    while fields.varint()? != 1 {
-                        fields.slice()?;
-                    }
+                version @ (tag::NEW_FILE | tag::NEW_FILE_2 | tag::NEW_FILE_3 | tag::NEW_FILE_4) => {
+                    edit.new_tables.push(read_new_table(&mut fields, version)?);
                 }
-                200 => edit.family = fields.varint()?,
-                201 => {
-                    edit.created_family =
-                        Some(String::from_utf8_lossy(fields.slice()?).into_owned())
+                tag::COLUMN_FAMILY => edit.family = fields.varint()?,
+                tag::COLUMN_FAMILY_ADD => {
+                    let name = String::from_utf8_lossy(fields.slice()?);
+                    edit.created_family = Some(name.into_owned());
                 }
-                202 => edit.is_dropped = true,
-                300 => edit.remaining_in_group = Some(fields.varint()?),
-                passed if passed & SAFE_TO_IGNORE_MASK != 0 => drop(fields.slice()?),
+                tag::COLUMN_FAMILY_DROP => edit.is_dropped = true,
+                tag::IN_ATOMIC_GROUP => edit.remaining_in_group = Some(fields.varint()?),
+                // The remaining fields are not needed.
+                tag::COMPACT_CURSOR => {
+                    let _level = fields.varint()?;
+                    let _key = fields.slice()?;
+                }
+                tag::PREV_LOG_NUMBER | tag::MIN_LOG_NUMBER_TO_KEEP | tag::MAX_COLUMN_FAMILY => {
+                    fields.varint()?;
+                }
+                tag::COMPARATOR => {
+                    fields.slice()?;
+                }
+                unknown if unknown & SAFE_TO_IGNORE_MASK != 0 => {
+                    fields.slice()?;
+                }
                 _ => return None,
             }
         }
@@ -217,29 +247,25 @@ impl VersionEdit {
     }
 }
 
-/// Reads a new table's level, number, size, first and last key, and one further varint for each
-/// element of `extra_fields`. Returns the number and the size.
-fn read_new_table(fields: &mut SliceReader<'_>, extra_fields: &[u8]) -> Option<(u64, u64)> {
-    fields.varint()?;
-    let table = (fields.varint()?, fields.varint()?);
-    fields.slice()?;
-    fields.slice()?;
-    for _ in extra_fields {
-        fields.varint()?;
-    }
-    Some(table)
-}
-
-/// Reads a new table that has a path id after its number. Returns the number and the size.
-fn read_new_table_with_path_id(fields: &mut SliceReader<'_>) -> Option<(u64, u64)> {
-    fields.varint()?;
+/// Reads a new table in the format of the tag `version`, and returns its number and size.
+fn read_new_table(fields: &mut SliceReader<'_>, version: u64) -> Option<(u64, u64)> {
+    let _level = fields.varint()?;
     let number = fields.varint()?;
-    fields.varint()?;
+    if version == tag::NEW_FILE_3 {
+        let _path_id = fields.varint()?;
+    }
     let size = fields.varint()?;
-    fields.slice()?;
-    fields.slice()?;
-    fields.varint()?;
-    fields.varint()?;
+    let _first_key = fields.slice()?;
+    let _last_key = fields.slice()?;
+    if version != tag::NEW_FILE {
+        let _first_sequence = fields.varint()?;
+        let _last_sequence = fields.varint()?;
+    }
+    if version == tag::NEW_FILE_4 {
+        while fields.varint()? != tag::TERMINATE {
+            let _custom_field = fields.slice()?;
+        }
+    }
     Some((number, size))
 }
 

@@ -12,12 +12,22 @@
 //!
 //! Source: `log::Reader::ReadRecord`.
 
-use super::varint::{SliceReader, masked_crc};
+use super::varint::masked_crc;
 use crate::decode::num::{u64_of, usize_of};
 use crate::store::{ReadAt, ReadError};
 
 const BLOCK: u64 = 32 << 10;
 const HEADER: usize = 7;
+
+/// The position of the type in a fragment's header. The checksum covers the bytes from here.
+const TYPE_AT: usize = 6;
+
+/// The fragment types. Preallocated space has the type 0.
+const ZERO: u8 = 0;
+const FULL: u8 = 1;
+const FIRST: u8 = 2;
+const MIDDLE: u8 = 3;
+const LAST: u8 = 4;
 
 /// The result of reading the next record.
 #[derive(Debug, PartialEq, Eq)]
@@ -66,24 +76,24 @@ impl<'f> RecordLog<'f> {
     pub fn next_record(&mut self) -> Result<NextRecord, ReadError> {
         loop {
             match (self.next_fragment()?, self.begun.take()) {
-                (Fragment::Data(1, bytes), None) => return Ok(NextRecord::Record(bytes)),
-                (Fragment::Data(2, bytes), None) => self.begun = Some(bytes),
-                (Fragment::Data(3, bytes), Some(begun)) => {
-                    self.begun = Some([begun, bytes].concat())
+                (Fragment::Data(FULL, bytes), None) => return Ok(NextRecord::Record(bytes)),
+                (Fragment::Data(FIRST, bytes), None) => self.begun = Some(bytes),
+                (Fragment::Data(MIDDLE, bytes), Some(prefix)) => {
+                    self.begun = Some([prefix, bytes].concat())
                 }
-                (Fragment::Data(4, bytes), Some(begun)) => {
-                    return Ok(NextRecord::Record([begun, bytes].concat()));
+                (Fragment::Data(LAST, bytes), Some(prefix)) => {
+                    return Ok(NextRecord::Record([prefix, bytes].concat()));
                 }
                 (Fragment::Zeros, None) => {}
                 (Fragment::Truncated, _) => return Ok(NextRecord::End { torn: true }),
-                (Fragment::End, begun) => {
+                (Fragment::End, prefix) => {
                     return Ok(NextRecord::End {
-                        torn: begun.is_some(),
+                        torn: prefix.is_some(),
                     });
                 }
                 // A new record begins before the previous one is complete. Step back, so that the
                 // next call reads the new record.
-                (Fragment::Data(1 | 2, bytes), Some(_)) => {
+                (Fragment::Data(FULL | FIRST, bytes), Some(_)) => {
                     let len = u64_of(bytes.len().saturating_add(HEADER));
                     self.at = self.at.saturating_sub(len);
                     return Ok(NextRecord::Damaged);
@@ -95,64 +105,57 @@ impl<'f> RecordLog<'f> {
         }
     }
 
+    /// Reads the next fragment and verifies its checksum. After anything but valid data, reading
+    /// continues in the next block.
     fn next_fragment(&mut self) -> Result<Fragment, ReadError> {
         loop {
-            let start = self.at.saturating_sub(self.at % BLOCK);
-            if self.block_at != start {
-                let len = self.file.size().saturating_sub(start).min(BLOCK);
-                self.block.resize(usize_of(len), 0);
-                // `len` is 0 if the reader skipped a corrupt last block and is now past the end of
-                // the file.
-                if len > 0 {
-                    self.file.read_exact_at(start, &mut self.block)?;
-                }
-                self.block_at = start;
-            }
-            let is_last = u64_of(self.block.len()) < BLOCK;
-            let next_block = start.saturating_add(BLOCK);
+            self.load_current_block()?;
+            let is_last_block = u64_of(self.block.len()) < BLOCK;
+            let next_block = self.block_at.saturating_add(BLOCK);
             let rest = self.block.get(usize_of(self.at % BLOCK)..).unwrap_or(&[]);
-            if rest.len() < HEADER {
-                if is_last {
-                    return Ok(if rest.is_empty() {
-                        Fragment::End
-                    } else {
-                        Fragment::Truncated
-                    });
+            let Some(&[crc @ .., len_low, len_high, kind]) = rest.first_chunk::<HEADER>() else {
+                if is_last_block && rest.is_empty() {
+                    return Ok(Fragment::End);
                 }
+                if is_last_block {
+                    return Ok(Fragment::Truncated);
+                }
+                // The end of a block is padding if it is too short for a header.
                 self.at = next_block;
                 continue;
-            }
-            let mut header = SliceReader(rest);
-            let stored = header.u32();
-            let length = header.take(2);
-            let kind = header.byte();
-            let (Some(stored), Some([low, high]), Some(kind)) = (stored, length, kind) else {
-                return Ok(Fragment::End);
             };
-            let length = usize::from(u16::from_le_bytes([*low, *high]));
-            let end = HEADER.saturating_add(length);
-            let Some(summed) = rest.get(HEADER.saturating_sub(1)..end) else {
-                self.at = next_block;
-                return Ok(if is_last {
-                    Fragment::Truncated
-                } else {
-                    Fragment::Damaged
-                });
+            let len = usize::from(u16::from_le_bytes([len_low, len_high]));
+            let end = HEADER.saturating_add(len);
+            let fragment = match rest.get(TYPE_AT..end) {
+                None if is_last_block => Fragment::Truncated,
+                Some(_) if kind == ZERO && len == 0 => Fragment::Zeros,
+                Some(checksummed @ [_, data @ ..])
+                    if masked_crc(crc32c::crc32c(checksummed)) == u32::from_le_bytes(crc) =>
+                {
+                    self.at = self.at.saturating_add(u64_of(end));
+                    return Ok(Fragment::Data(kind, data.to_vec()));
+                }
+                _ => Fragment::Damaged,
             };
-            if kind == 0 && length == 0 {
-                self.at = next_block;
-                return Ok(Fragment::Zeros);
-            }
-            if masked_crc(crc32c::crc32c(summed)) != stored {
-                self.at = next_block;
-                return Ok(Fragment::Damaged);
-            }
-            self.at = self.at.saturating_add(u64_of(end));
-            return Ok(Fragment::Data(
-                kind,
-                rest.get(HEADER..end).unwrap_or(&[]).to_vec(),
-            ));
+            self.at = next_block;
+            return Ok(fragment);
         }
+    }
+
+    /// Reads the block that contains the current position, unless it is already in memory.
+    fn load_current_block(&mut self) -> Result<(), ReadError> {
+        let start = self.at.saturating_sub(self.at % BLOCK);
+        if self.block_at != start {
+            let len = self.file.size().saturating_sub(start).min(BLOCK);
+            self.block.resize(usize_of(len), 0);
+            // `len` is 0 if the reader skipped a corrupt last block and is now past the end of the
+            // file.
+            if len > 0 {
+                self.file.read_exact_at(start, &mut self.block)?;
+            }
+            self.block_at = start;
+        }
+        Ok(())
     }
 }
 

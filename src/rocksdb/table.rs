@@ -60,8 +60,14 @@ pub struct KeyVersion<'b> {
     pub value: Option<&'b [u8]>,
 }
 
+/// The last [`FOOTER`] bytes of a table file.
+type Footer = [u8; 53];
+
 /// The compression type `kBZip2Compression`, which has no decoder here.
 const BZIP2: u8 = 3;
+
+/// The checksum type `kCRC32c`. Other checksums are not verified.
+const CRC32C: u8 = 1;
 const FOOTER: u64 = 53;
 const MAGIC: u64 = 0x88e2_41b7_85f4_cff7;
 /// The size of a block's trailer, which holds the compression type and the checksum.
@@ -78,98 +84,98 @@ impl Table {
         if file.size() != size || size < FOOTER {
             return damaged_file_error(&path, DamageKind::Length);
         }
-        let mut footer = [0; 53];
+        let mut footer = [0; size_of::<Footer>()];
         file.read_exact_at(size.saturating_sub(FOOTER), &mut footer)
             .map_err(|error| error.in_file(path.as_str()))?;
-        let Some((checksum, metaindex, index)) = read_footer(&footer) else {
+        let Some((checksum_type, metaindex_handle, index_handle)) = read_footer(&footer) else {
             return damaged_file_error(&path, DamageKind::Form);
         };
         let mut table = Self {
             path,
             file,
-            has_crc: checksum == 1,
+            has_crc: checksum_type == CRC32C,
             index: Vec::new(),
             deleted: Vec::new(),
             cached: RefCell::default(),
         };
-        let metaindex = table.read_block(metaindex, ValueEncoding::BehindTheirLength)?;
-        let named = |name: &[u8]| {
-            let entry = metaindex.iter().find(|entry| entry.key == name)?;
-            BlockHandle::decode(&mut SliceReader(entry.value))
-        };
-        let properties = match named(b"rocksdb.properties") {
-            Some(handle) => table.read_block(handle, ValueEncoding::BehindTheirLength)?,
-            None => Block::default(),
-        };
+        let metaindex = table.read_block(metaindex_handle, ValueEncoding::BehindTheirLength)?;
+        let properties = table.read_meta_block(&metaindex, b"rocksdb.properties")?;
+        table.index = table.read_index_block(index_handle, &properties)?;
+        let tombstones = table.read_meta_block(&metaindex, b"rocksdb.range_del")?;
+        for entry in tombstones.iter() {
+            let Some((from, sequence, _)) = split_internal_key(entry.key) else {
+                return damaged_file_error(&table.path, DamageKind::Form);
+            };
+            table.deleted.push(RangeTombstone {
+                from: from.to_vec(),
+                to: entry.value.to_vec(),
+                sequence,
+            });
+        }
+        Ok(table)
+    }
+
+    /// Reads the block that the metaindex lists under `name`. The result is empty if there is none.
+    fn read_meta_block(&self, metaindex: &Block, name: &[u8]) -> DatabaseResult<Block> {
+        let entry = metaindex.iter().find(|entry| entry.key == name);
+        match entry.and_then(|entry| BlockHandle::decode(&mut SliceReader(entry.value))) {
+            Some(handle) => self.read_block(handle, ValueEncoding::BehindTheirLength),
+            None => Ok(Block::default()),
+        }
+    }
+
+    /// Reads the index block in the encoding that the table's properties name. Only the default
+    /// index type is supported.
+    fn read_index_block(
+        &self,
+        handle: BlockHandle,
+        properties: &Block,
+    ) -> DatabaseResult<Vec<IndexEntry>> {
         let is_set = |name: &[u8]| {
             let property = properties.iter().find(|entry| entry.key == name);
             property.is_some_and(|entry| entry.value.iter().any(|byte| *byte != 0))
         };
         if is_set(b"rocksdb.block.based.table.index.type") {
-            return damaged_file_error(&table.path, DamageKind::NotKnown);
+            return damaged_file_error(&self.path, DamageKind::NotKnown);
         }
-        let values = if is_set(b"rocksdb.index.value.is.delta.encoded") {
+        let encoding = if is_set(b"rocksdb.index.value.is.delta.encoded") {
             ValueEncoding::Places
         } else {
             ValueEncoding::BehindTheirLength
         };
-        let key_end = if is_set(b"rocksdb.index.key.is.user.key") {
-            0
-        } else {
-            KEY_TRAILER_BYTES
-        };
-        for entry in table.read_block(index, values)?.iter() {
-            let separator = entry.key.len().checked_sub(key_end);
-            let separator = separator.and_then(|end| entry.key.get(..end));
-            let (Some(separator), Some(handle)) = (
-                separator,
-                BlockHandle::decode(&mut SliceReader(entry.value)),
-            ) else {
-                return damaged_file_error(&table.path, DamageKind::Form);
+        let has_user_keys = is_set(b"rocksdb.index.key.is.user.key");
+        let trailer_len = if has_user_keys { 0 } else { KEY_TRAILER_BYTES };
+        let mut index = Vec::new();
+        for entry in self.read_block(handle, encoding)?.iter() {
+            let Some(index_entry) = IndexEntry::decode(entry, trailer_len) else {
+                return damaged_file_error(&self.path, DamageKind::Form);
             };
-            let separator = separator.to_vec();
-            table.index.push(IndexEntry {
-                separator,
-                place: handle,
-            });
+            index.push(index_entry);
         }
-        if let Some(handle) = named(b"rocksdb.range_del") {
-            for entry in table
-                .read_block(handle, ValueEncoding::BehindTheirLength)?
-                .iter()
-            {
-                let Some((from, sequence, _)) = split_internal_key(entry.key) else {
-                    return damaged_file_error(&table.path, DamageKind::Form);
-                };
-                table.deleted.push(RangeTombstone {
-                    from: from.to_vec(),
-                    to: entry.value.to_vec(),
-                    sequence,
-                });
-            }
-        }
-        Ok(table)
+        Ok(index)
     }
 
     /// Reads and decompresses a block. Its trailer has one byte for the compression type, then a
     /// checksum of the block and that byte.
-    fn read_block(&self, handle: BlockHandle, values: ValueEncoding) -> DatabaseResult<Block> {
-        let total = handle.size.saturating_add(TRAILER);
-        if handle.offset.saturating_add(total) > self.file.size() {
+    fn read_block(&self, handle: BlockHandle, encoding: ValueEncoding) -> DatabaseResult<Block> {
+        let len_with_trailer = handle.size.saturating_add(TRAILER);
+        if handle.offset.saturating_add(len_with_trailer) > self.file.size() {
             return damaged_file_error(&self.path, DamageKind::Form);
         }
-        let mut bytes = vec![0; usize_of(total)];
+        let mut bytes = vec![0; usize_of(len_with_trailer)];
         self.file
             .read_exact_at(handle.offset, &mut bytes)
             .map_err(|error| error.in_file(self.path.as_str()))?;
-        let Some((checked @ [.., kind], stored)) = bytes.split_last_chunk() else {
+        let Some((checksummed @ [.., compression], stored_crc)) = bytes.split_last_chunk() else {
             return damaged_file_error(&self.path, DamageKind::Form);
         };
-        let kind = *kind;
-        if self.has_crc && masked_crc(crc32c::crc32c(checked)) != u32::from_le_bytes(*stored) {
+        let compression = *compression;
+        if self.has_crc
+            && masked_crc(crc32c::crc32c(checksummed)) != u32::from_le_bytes(*stored_crc)
+        {
             return damaged_file_error(&self.path, DamageKind::Checksum);
         }
-        if kind == BZIP2 {
+        if compression == BZIP2 {
             // The real broker can decompress bzip2, so report a limit of storescope and not damage.
             return Err(DatabaseError::Unread(ReadError {
                 file: self.path.to_string(),
@@ -179,7 +185,8 @@ impl Table {
             }));
         }
         bytes.truncate(usize_of(handle.size));
-        let block = block::decompress(bytes, kind).and_then(|bytes| Block::of(bytes, values));
+        let block =
+            block::decompress(bytes, compression).and_then(|bytes| Block::of(bytes, encoding));
         block.ok_or_else(|| DatabaseError::Damaged {
             file: self.path.clone(),
             why: DamageKind::Form,
@@ -291,6 +298,18 @@ fn split_internal_key(stored: &[u8]) -> Option<(&[u8], u64, u8)> {
     Some((key, u64::from_le_bytes(*last) >> 8, kind))
 }
 
+impl IndexEntry {
+    /// Decodes an entry of the index block, whose key ends in `trailer_len` bytes that are not part
+    /// of the separator.
+    fn decode(entry: block::Entry<'_>, trailer_len: usize) -> Option<Self> {
+        let separator_len = entry.key.len().checked_sub(trailer_len)?;
+        Some(Self {
+            separator: entry.key.get(..separator_len)?.to_vec(),
+            place: BlockHandle::decode(&mut SliceReader(entry.value))?,
+        })
+    }
+}
+
 impl BlockHandle {
     fn decode(bytes: &mut SliceReader<'_>) -> Option<Self> {
         Some(Self {
@@ -301,7 +320,7 @@ impl BlockHandle {
 }
 
 /// Returns the checksum type and the handles of the metaindex block and the index block.
-fn read_footer(footer: &[u8; 53]) -> Option<(u8, BlockHandle, BlockHandle)> {
+fn read_footer(footer: &Footer) -> Option<(u8, BlockHandle, BlockHandle)> {
     let mut bytes = SliceReader(footer);
     let checksum = bytes.byte()?;
     let mut places = SliceReader(bytes.take(40)?);

@@ -7,6 +7,16 @@
 pub struct SliceReader<'a>(pub &'a [u8]);
 
 impl<'a> SliceReader<'a> {
+    /// Returns the number of bytes that have not been read.
+    pub(super) fn remaining(&self) -> usize {
+        self.0.len()
+    }
+
+    /// Returns true if all bytes have been read.
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
     /// Reads the next `len` bytes.
     pub fn take(&mut self, len: usize) -> Option<&'a [u8]> {
         let (front, rest) = self.0.split_at_checked(len)?;

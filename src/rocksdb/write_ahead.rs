@@ -13,7 +13,7 @@ use super::record_log::{NextRecord, RecordLog};
 use super::varint::SliceReader;
 use super::{DamageKind, DatabaseResult, damaged_file_error};
 use crate::decode::num::usize_of;
-use crate::store::{Store, StorePath};
+use crate::store::{ReadAt, Store, StorePath};
 use std::collections::BTreeMap;
 
 /// How RocksDB handles a corrupt write-ahead log (`wal_recovery_mode`).
@@ -45,70 +45,96 @@ pub fn replay(
     store: &Store,
     folder: &StorePath,
     manifest: &Manifest,
-    replay: WalRecoveryMode,
+    mode: WalRecoveryMode,
 ) -> DatabaseResult<BTreeMap<u64, Memtable>> {
-    let mut recent: BTreeMap<u64, Memtable> = BTreeMap::new();
-    let needed = manifest.families.values().map(|family| family.log_number);
-    let needed = needed.min().unwrap_or(0);
-    // The number of the log in which replay stopped, and the next expected sequence number.
-    let mut corrupt_log = None;
-    let mut expected = None;
-    for (number, path) in manifest::write_ahead_logs(store, folder) {
-        if number < needed {
-            continue;
+    let log_numbers = manifest.families.values().map(|family| family.log_number);
+    let oldest_unflushed_log = log_numbers.min().unwrap_or(0);
+    let mut state = ReplayState {
+        manifest,
+        mode,
+        memtables: BTreeMap::new(),
+        corrupt_log: None,
+        next_sequence: None,
+    };
+    for (log_number, path) in manifest::write_ahead_logs(store, folder) {
+        if log_number >= oldest_unflushed_log
+            && let Some(file) = store.get(&path)
+        {
+            state.replay_log(&**file, &path, log_number)?;
         }
-        let Some(file) = store.get(&path) else {
-            continue;
-        };
-        let mut log = RecordLog::of(&**file);
+    }
+    // The column families are inconsistent if one was flushed past the point where replay stopped.
+    if let Some(corrupt_log) = state.corrupt_log
+        && manifest.families.len() > 1
+    {
+        let mut families = manifest.families.values();
+        if families.any(|family| !family.tables.is_empty() && family.log_number > corrupt_log) {
+            return damaged_file_error(&folder.join("CURRENT"), DamageKind::Ahead);
+        }
+    }
+    Ok(state.memtables)
+}
+
+/// The progress of replaying a database's write-ahead logs.
+struct ReplayState<'m> {
+    manifest: &'m Manifest,
+    mode: WalRecoveryMode,
+    memtables: BTreeMap<u64, Memtable>,
+    /// The number of the log in which replay stopped at corruption.
+    corrupt_log: Option<u64>,
+    /// The sequence number that follows the last replayed batch.
+    next_sequence: Option<u64>,
+}
+
+impl ReplayState<'_> {
+    /// Applies the batches of one log to the column families that have not flushed them.
+    fn replay_log(
+        &mut self,
+        file: &dyn ReadAt,
+        path: &StorePath,
+        log_number: u64,
+    ) -> DatabaseResult<()> {
+        let mut log = RecordLog::of(file);
         loop {
             let next = log
                 .next_record()
                 .map_err(|error| error.in_file(path.as_str()))?;
-            let is_end = matches!(next, NextRecord::End { .. });
-            let batch = match next {
-                NextRecord::Record(batch) => Some(batch),
-                NextRecord::End { torn: false } => break,
+            let batch = match &next {
+                NextRecord::Record(record) => WriteBatch::decode(record),
+                NextRecord::End { torn: false } => return Ok(()),
                 NextRecord::Damaged | NextRecord::End { torn: true } => None,
             };
-            let Some(batch) = batch.as_deref().and_then(WriteBatch::decode) else {
-                if replay == WalRecoveryMode::ToTheDamage {
-                    corrupt_log = Some(number);
-                    break;
+            let Some(batch) = batch else {
+                if self.mode == WalRecoveryMode::ToTheDamage {
+                    self.corrupt_log = Some(log_number);
+                    return Ok(());
                 }
-                if is_end {
-                    break;
+                if matches!(next, NextRecord::End { .. }) {
+                    return Ok(());
                 }
                 continue;
             };
             // Resume replay if the sequence numbers continue without a gap. That shows that RocksDB
             // already recovered from the earlier corruption and kept writing.
-            if corrupt_log.is_some() && expected == Some(batch.sequence) {
-                corrupt_log = None;
+            if self.corrupt_log.is_some() && self.next_sequence != Some(batch.sequence) {
+                return Ok(());
             }
-            if corrupt_log.is_some() {
-                break;
-            }
-            expected = batch.sequence.checked_add(u64::from(batch.count));
-            let Some(changes) = batch.decode_operations() else {
-                return damaged_file_error(&path, DamageKind::Form);
+            self.corrupt_log = None;
+            self.next_sequence = batch.sequence.checked_add(u64::from(batch.count));
+            let Some(operations) = batch.decode_operations() else {
+                return damaged_file_error(path, DamageKind::Form);
             };
-            for (family, change) in changes {
-                let known = manifest.families.get(&family);
-                if known.is_some_and(|family| number >= family.log_number) {
-                    recent.entry(family).or_default().apply(change);
+            for (family_id, operation) in operations {
+                let family = self.manifest.families.get(&family_id);
+                if family.is_some_and(|family| log_number >= family.log_number) {
+                    self.memtables
+                        .entry(family_id)
+                        .or_default()
+                        .apply(operation);
                 }
             }
         }
     }
-    let is_ahead = |family: &manifest::ColumnFamilyFiles| {
-        !family.tables.is_empty()
-            && corrupt_log.is_some_and(|corrupt_log| family.log_number > corrupt_log)
-    };
-    if manifest.families.len() > 1 && manifest.families.values().any(is_ahead) {
-        return damaged_file_error(&folder.join("CURRENT"), DamageKind::Ahead);
-    }
-    Ok(recent)
 }
 
 impl Memtable {
@@ -137,6 +163,20 @@ impl Memtable {
     }
 }
 
+/// The types of a batch's changes (`ValueType`). Those with `FAMILY` name their column family.
+mod kind {
+    pub const DELETION: u8 = 0x00;
+    pub const VALUE: u8 = 0x01;
+    pub const LOG_DATA: u8 = 0x03;
+    pub const FAMILY_DELETION: u8 = 0x04;
+    pub const FAMILY_VALUE: u8 = 0x05;
+    pub const SINGLE_DELETION: u8 = 0x07;
+    pub const FAMILY_SINGLE_DELETION: u8 = 0x08;
+    pub const NOOP: u8 = 0x0d;
+    pub const FAMILY_RANGE_DELETION: u8 = 0x0e;
+    pub const RANGE_DELETION: u8 = 0x0f;
+}
+
 struct WriteBatch<'a> {
     sequence: u64,
     count: u32,
@@ -157,23 +197,33 @@ impl<'a> WriteBatch<'a> {
     /// unknown type.
     fn decode_operations(&self) -> Option<Vec<(u64, BatchOperation<'a>)>> {
         let mut rest = self.changes;
-        let count = usize_of(u64::from(self.count)).min(rest.0.len());
+        let count = usize_of(u64::from(self.count)).min(rest.remaining());
         let mut changes = Vec::with_capacity(count);
-        while let Some(kind) = rest.byte() {
-            let family = match kind {
-                0x04 | 0x05 | 0x08 | 0x0e => rest.varint()?,
+        while let Some(value_type) = rest.byte() {
+            let family = match value_type {
+                kind::FAMILY_VALUE
+                | kind::FAMILY_DELETION
+                | kind::FAMILY_SINGLE_DELETION
+                | kind::FAMILY_RANGE_DELETION => rest.varint()?,
                 _ => 0,
             };
-            let change = match kind {
-                0x01 | 0x05 => BatchOperation::Put(rest.slice()?, rest.slice()?),
-                0x00 | 0x04 | 0x07 | 0x08 => BatchOperation::Delete(rest.slice()?),
-                0x0e | 0x0f => BatchOperation::DeleteRange(rest.slice()?, rest.slice()?),
+            let change = match value_type {
+                kind::VALUE | kind::FAMILY_VALUE => {
+                    BatchOperation::Put(rest.slice()?, rest.slice()?)
+                }
+                kind::DELETION
+                | kind::FAMILY_DELETION
+                | kind::SINGLE_DELETION
+                | kind::FAMILY_SINGLE_DELETION => BatchOperation::Delete(rest.slice()?),
+                kind::RANGE_DELETION | kind::FAMILY_RANGE_DELETION => {
+                    BatchOperation::DeleteRange(rest.slice()?, rest.slice()?)
+                }
                 // A `LogData` record is an annotation that changes no key.
-                0x03 => {
+                kind::LOG_DATA => {
                     rest.slice()?;
                     continue;
                 }
-                0x0d => continue,
+                kind::NOOP => continue,
                 _ => return None,
             };
             changes.push((family, change));

@@ -27,6 +27,12 @@ pub enum AuxiliaryStore {
     LogElsewhere,
 }
 
+/// Returns true if a file is named after an offset, as log and queue files are.
+fn is_offset_name(name: &str) -> bool {
+    const DIGITS: usize = 20;
+    name.len() == DIGITS && name.bytes().all(|byte| byte.is_ascii_digit())
+}
+
 impl AuxiliaryStore {
     /// Returns the stable string that identifies this kind of file in the JSON output.
     pub fn id(self) -> &'static str {
@@ -67,9 +73,7 @@ impl AuxiliaryStore {
                 Self::TieredStorage
             }
             ["commitlog" | "consumequeue" | "index" | "config", ..] => return None,
-            [_, name] if name.len() == 20 && name.bytes().all(|byte| byte.is_ascii_digit()) => {
-                Self::LogElsewhere
-            }
+            [_, name] if is_offset_name(name) => Self::LogElsewhere,
             _ => return None,
         })
     }

@@ -15,7 +15,8 @@
 //! An entry counts as written if and only if offset ≥ 0, size > 0, msgBaseOffset ≥ 0 and
 //! batchSize > 0. Source: `BatchConsumeQueue` (5.0), `CQ_STORE_UNIT_SIZE`.
 
-use crate::decode::{Cursor, CursorError, Fields, Value};
+use super::field::{read_int, read_long, read_short, read_timestamp};
+use crate::decode::{Cursor, CursorError, Fields};
 
 /// The size of an entry in bytes.
 pub const UNIT: usize = 46;
@@ -41,29 +42,14 @@ pub fn parse_batch_queue_entry(
     cursor: &mut Cursor<'_>,
     fields: &mut impl Fields,
 ) -> Result<BatchUnit, CursorError> {
-    let at = cursor.pos();
-    let offset = cursor.i64()?;
-    fields.field("offset", at, 8, || Value::Int(offset));
-    let at = cursor.pos();
-    let size = cursor.i32()?;
-    fields.field("size", at, 4, || Value::Int(i64::from(size)));
-    let at = cursor.pos();
-    let tags_code = cursor.i64()?;
-    fields.field("tagsCode", at, 8, || Value::Int(tags_code));
-    let at = cursor.pos();
-    let store_time = cursor.i64()?;
-    fields.field("storeTime", at, 8, || Value::Time(store_time));
-    let at = cursor.pos();
-    let msg_base_offset = cursor.i64()?;
-    fields.field("msgBaseOffset", at, 8, || Value::Int(msg_base_offset));
-    let at = cursor.pos();
-    let batch_size = cursor.i16()?;
-    fields.field("batchSize", at, 2, || Value::Int(i64::from(batch_size)));
-    for name in ["compactedOffset", "reserved"] {
-        let at = cursor.pos();
-        let value = cursor.i32()?;
-        fields.field(name, at, 4, || Value::Int(i64::from(value)));
-    }
+    let offset = read_long(cursor, fields, "offset")?;
+    let size = read_int(cursor, fields, "size")?;
+    read_long(cursor, fields, "tagsCode")?;
+    read_timestamp(cursor, fields, "storeTime")?;
+    let msg_base_offset = read_long(cursor, fields, "msgBaseOffset")?;
+    let batch_size = read_short(cursor, fields, "batchSize")?;
+    read_int(cursor, fields, "compactedOffset")?;
+    read_int(cursor, fields, "reserved")?;
     Ok(BatchUnit {
         offset,
         size,

@@ -12,10 +12,22 @@
 //!
 //! A shorter file is extended with zeros when the broker maps it. Source: `StoreCheckpoint`.
 
-use crate::decode::{Cursor, CursorError, Fields, Value};
+use super::field::{read_long, read_timestamp};
+use crate::decode::{Cursor, CursorError, Fields};
 
 /// The size of the checkpoint file: one page (`MappedFile.OS_PAGE_SIZE`).
 pub const FILE_SIZE: u64 = 4096;
+
+/// The size of each field.
+pub(crate) const FIELD_LEN: u64 = 8;
+/// The position of `indexMsgTimestamp`.
+pub(crate) const INDEX_TIMESTAMP_AT: u64 = 16;
+/// The number of fields up to and including `masterFlushedOffset`.
+pub(crate) const FIELDS_WITH_MASTER_OFFSET: usize = 4;
+/// The number of fields up to and including `confirmPhyOffset`.
+pub(crate) const FIELDS_WITH_CONFIRM_OFFSET: usize = 5;
+/// The number of fields up to and including `logicsPhysicalOffset`, which is the last.
+pub(crate) const FIELDS_WITH_LOGICS_OFFSET: usize = 6;
 
 /// The fields of the `checkpoint` file.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -33,25 +45,13 @@ pub fn parse_checkpoint(
     cursor: &mut Cursor<'_>,
     fields: &mut impl Fields,
 ) -> Result<Checkpoint, CursorError> {
-    let mut long = |name, is_time: bool| {
-        let at = cursor.pos();
-        let value = cursor.i64()?;
-        fields.field(name, at, 8, || {
-            if is_time {
-                Value::Time(value)
-            } else {
-                Value::Int(value)
-            }
-        });
-        Ok::<i64, CursorError>(value)
-    };
     Ok(Checkpoint {
-        physic_msg_timestamp: long("physicMsgTimestamp", true)?,
-        logics_msg_timestamp: long("logicsMsgTimestamp", true)?,
-        index_msg_timestamp: long("indexMsgTimestamp", true)?,
-        master_flushed_offset: long("masterFlushedOffset", false)?,
-        confirm_phy_offset: long("confirmPhyOffset", false)?,
-        logics_physical_offset: long("logicsPhysicalOffset", false)?,
+        physic_msg_timestamp: read_timestamp(cursor, fields, "physicMsgTimestamp")?,
+        logics_msg_timestamp: read_timestamp(cursor, fields, "logicsMsgTimestamp")?,
+        index_msg_timestamp: read_timestamp(cursor, fields, "indexMsgTimestamp")?,
+        master_flushed_offset: read_long(cursor, fields, "masterFlushedOffset")?,
+        confirm_phy_offset: read_long(cursor, fields, "confirmPhyOffset")?,
+        logics_physical_offset: read_long(cursor, fields, "logicsPhysicalOffset")?,
     })
 }
 

@@ -18,8 +18,9 @@
 //!
 //! Source: `DLedgerEntryCoder`, `DLedgerEntry` (0.3.3).
 
-use crate::decode::num::{u32_bits, usize_of};
-use crate::decode::{Cursor, CursorError, Fields, Value};
+use super::field::{read_hex, read_int, read_long};
+use crate::decode::num::usize_of;
+use crate::decode::{Cursor, CursorError, Fields};
 
 /// The size of an entry header in bytes.
 pub const HEADER: usize = 48;
@@ -110,29 +111,15 @@ pub fn parse_entry_header(
     cursor: &mut Cursor<'_>,
     fields: &mut impl Fields,
 ) -> Result<EntryHeader, CursorError> {
-    let at = cursor.pos();
-    let magic = cursor.i32()?;
-    fields.field("magic", at, 4, || Value::Int(i64::from(magic)));
-    let at = cursor.pos();
-    let size = cursor.i32()?;
-    fields.field("size", at, 4, || Value::Int(i64::from(size)));
-    let at = cursor.pos();
-    let index = cursor.i64()?;
-    fields.field("index", at, 8, || Value::Int(index));
-    let at = cursor.pos();
-    let term = cursor.i64()?;
-    fields.field("term", at, 8, || Value::Int(term));
-    let at = cursor.pos();
-    let pos = cursor.i64()?;
-    fields.field("pos", at, 8, || Value::Int(pos));
+    let magic = read_int(cursor, fields, "magic")?;
+    let size = read_int(cursor, fields, "size")?;
+    let index = read_long(cursor, fields, "index")?;
+    let term = read_long(cursor, fields, "term")?;
+    let pos = read_long(cursor, fields, "pos")?;
     for name in ["channel", "chainCrc", "bodyCrc"] {
-        let at = cursor.pos();
-        let value = cursor.i32()?;
-        fields.field(name, at, 4, || Value::Hex(u32_bits(value)));
+        read_hex(cursor, fields, name)?;
     }
-    let at = cursor.pos();
-    let body_size = cursor.i32()?;
-    fields.field("bodySize", at, 4, || Value::Int(i64::from(body_size)));
+    let body_size = read_int(cursor, fields, "bodySize")?;
     Ok(EntryHeader {
         magic,
         size,

@@ -31,29 +31,31 @@ pub enum EpochFileError {
 pub fn parse_epochs(bytes: &[u8]) -> Result<Epochs, EpochFileError> {
     let text = std::str::from_utf8(bytes).map_err(|_| EpochFileError::Refused)?;
     let mut lines = lines_with_offsets(text);
-    let mut number = || {
+    let mut next_number = || {
         let (at, line) = lines.next().unwrap_or((u64_of(text.len()), ""));
         java::parse_int(line).ok_or(EpochFileError::NoNumber { at })
     };
-    let count = number()?;
-    let crc = number()?;
-    let mut read = Vec::new();
-    let mut checked = String::new();
+    let declared_count = next_number()?;
+    let stored_crc = next_number()?;
+    let mut epochs = Vec::new();
+    let mut checksummed_text = String::new();
     for (at, line) in lines {
-        checked.push_str(line);
-        checked.push('\n');
+        checksummed_text.push_str(line);
+        checksummed_text.push('\n');
         // Trim trailing `-` separators first, because the broker's `String#split` drops trailing
         // empty fields.
         let parts: Vec<&str> = line.trim_end_matches('-').split('-').collect();
         if let [epoch, start] = parts.as_slice() {
-            let epoch = java::parse_int(epoch).zip(java::parse_long(start));
-            read.push(epoch.ok_or(EpochFileError::NoNumber { at })?);
+            let parsed = java::parse_int(epoch).zip(java::parse_long(start));
+            epochs.push(parsed.ok_or(EpochFileError::NoNumber { at })?);
         }
     }
-    let is_valid = i32::try_from(read.len()) == Ok(count)
-        && (crc == 0 || i64::from(crc) == i64::from(rocketmq_crc32(checked.as_bytes())));
-    if is_valid {
-        Ok(read.into_iter().collect())
+    let count_matches = i32::try_from(epochs.len()) == Ok(declared_count);
+    // A stored CRC of 0 disables the check.
+    let crc_matches = stored_crc == 0
+        || i64::from(stored_crc) == i64::from(rocketmq_crc32(checksummed_text.as_bytes()));
+    if count_matches && crc_matches {
+        Ok(epochs.into_iter().collect())
     } else {
         Err(EpochFileError::Refused)
     }

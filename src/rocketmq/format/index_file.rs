@@ -14,6 +14,7 @@
 //! Entry 0 is never used. The file does not record its slot and entry counts; they come from the
 //! broker's settings. Source: `IndexHeader`, `IndexFile` (4.9).
 
+use super::field::{read_int, read_long, read_timestamp};
 use crate::decode::num::pos_of;
 use crate::decode::{Cursor, CursorError, Fields, Value};
 use crate::store::{ReadAt, ReadError, StorePath};
@@ -48,37 +49,13 @@ pub fn parse_header(
     cursor: &mut Cursor<'_>,
     fields: &mut impl Fields,
 ) -> Result<IndexHeader, CursorError> {
-    let mut long = |name, is_time: bool| {
-        let at = cursor.pos();
-        let value = cursor.i64()?;
-        fields.field(name, at, 8, || {
-            if is_time {
-                Value::Time(value)
-            } else {
-                Value::Int(value)
-            }
-        });
-        Ok::<i64, CursorError>(value)
-    };
-    let begin_timestamp = long("beginTimestamp", true)?;
-    let end_timestamp = long("endTimestamp", true)?;
-    let begin_phy_offset = long("beginPhyOffset", false)?;
-    let end_phy_offset = long("endPhyOffset", false)?;
-    let at = cursor.pos();
-    let hash_slot_count = cursor.i32()?;
-    fields.field("hashSlotCount", at, 4, || {
-        Value::Int(i64::from(hash_slot_count))
-    });
-    let at = cursor.pos();
-    let index_count = cursor.i32()?;
-    fields.field("indexCount", at, 4, || Value::Int(i64::from(index_count)));
     Ok(IndexHeader {
-        begin_timestamp,
-        end_timestamp,
-        begin_phy_offset,
-        end_phy_offset,
-        hash_slot_count,
-        index_count,
+        begin_timestamp: read_timestamp(cursor, fields, "beginTimestamp")?,
+        end_timestamp: read_timestamp(cursor, fields, "endTimestamp")?,
+        begin_phy_offset: read_long(cursor, fields, "beginPhyOffset")?,
+        end_phy_offset: read_long(cursor, fields, "endPhyOffset")?,
+        hash_slot_count: read_int(cursor, fields, "hashSlotCount")?,
+        index_count: read_int(cursor, fields, "indexCount")?,
     })
 }
 

@@ -31,6 +31,7 @@
 //! Source: `CommitLog.MessageExtEncoder`, `MessageDecoder`; since 5.0 `MessageExtEncoder`,
 //! `MessageVersion`.
 
+use super::field::{read_hex, read_int, read_long, read_short, read_timestamp};
 use crate::decode::num::long_of;
 use crate::decode::{Cursor, CursorError, Fields, Value, java, num};
 use crate::store::find::search;
@@ -84,6 +85,14 @@ pub const MAGIC_AT: u64 = 4;
 pub const QUEUE_OFFSET_AT: u64 = 20;
 pub const PHYSICAL_OFFSET_AT: u64 = 28;
 pub const SYS_FLAG_AT: u64 = 36;
+pub(crate) const BODY_CRC_AT: u64 = 8;
+
+/// The size of a Java `int` field, such as `totalSize` or the magic code.
+pub(crate) const INT_LEN: u64 = 4;
+/// The size of a Java `long` field, such as an offset or a timestamp.
+pub(crate) const LONG_LEN: u64 = 8;
+/// The size of `totalSize` and the magic code, with which every record begins.
+pub(crate) const FRAME_LEN: u64 = 8;
 
 const BORN_HOST_V6: i32 = 1 << 4;
 const STORE_HOST_V6: i32 = 1 << 5;
@@ -205,8 +214,8 @@ pub fn find_magic(bytes: &[u8]) -> Option<usize> {
         .find(|at| matches!(bytes.get(at.saturating_add(3)), Some(0xa7 | 0xab)))
 }
 
-/// Finds the next plausible record start in damaged data, or returns `end`. `start` is the log
-/// offset of the file.
+/// Finds the next plausible record start in damaged data, or returns `end`. `file_offset` is the
+/// log offset of the file.
 ///
 /// A candidate needs a magic code and a `physicalOffset` field that matches its position. A magic
 /// code alone can occur by chance, and the random size before it could cost a read of the entire
@@ -215,27 +224,19 @@ pub fn find_next_record(
     window: &mut ReadWindow<'_>,
     mut from: u64,
     end: u64,
-    start: i64,
+    file_offset: i64,
 ) -> Result<u64, ReadError> {
     const PHYSICAL_OFFSET: std::ops::Range<usize> = 28..36;
-    loop {
-        let found = search(window, from, end, 8, |bytes| {
-            bytes.get(4..).and_then(find_magic)
-        })?;
-        let Some(at) = found else {
-            return Ok(end);
-        };
-        let stored_offset = window.bytes_at(at, PHYSICAL_OFFSET.end)?;
-        let stored_offset = stored_offset
-            .get(PHYSICAL_OFFSET)
-            .and_then(|stored_offset| stored_offset.first_chunk());
-        if stored_offset.map(|stored_offset| i64::from_be_bytes(*stored_offset))
-            == Some(start.wrapping_add(long_of(at)))
-        {
-            return Ok(at);
+    let find_frame = |bytes: &[u8]| bytes.get(num::usize_of(MAGIC_AT)..).and_then(find_magic);
+    while let Some(position) = search(window, from, end, FRAME_LEN, find_frame)? {
+        let header = window.bytes_at(position, PHYSICAL_OFFSET.end)?;
+        let actual_offset = file_offset.wrapping_add(long_of(position));
+        if header.get(PHYSICAL_OFFSET) == Some(&actual_offset.to_be_bytes()) {
+            return Ok(position);
         }
-        from = at.saturating_add(1);
+        from = position.saturating_add(1);
     }
+    Ok(end)
 }
 
 /// The first eight bytes of a record: its total size and magic code.
@@ -325,9 +326,7 @@ pub fn parse_head_for_release<'a>(
     v6_hosts: bool,
     fields: &mut impl Fields,
 ) -> Result<RecordHeaderAndBody<'a>, RecordParseError> {
-    let at = cursor.pos();
-    let body_crc = cursor.i32()?;
-    fields.field("bodyCRC", at, 4, || Value::Hex(num::u32_bits(body_crc)));
+    let body_crc = read_hex(cursor, fields, "bodyCRC")?;
     let queue_id = read_int(cursor, fields, "queueId")?;
     let flag = read_int(cursor, fields, "flag")?;
     let queue_offset = read_long(cursor, fields, "queueOffset")?;
@@ -342,8 +341,9 @@ pub fn parse_head_for_release<'a>(
     let prepared_transaction_offset = read_long(cursor, fields, "preparedTransactionOffset")?;
     let body_len = read_int(cursor, fields, "bodyLength")?;
     let body: &[u8] = if body_len > 0 {
-        let capacity = if with_body { capacity } else { None };
-        read_bytes_field(cursor, capacity, body_len, fields, "body")?
+        // A body that is skipped is not copied, so it may be of any length.
+        let body_capacity = if with_body { capacity } else { None };
+        read_bytes_field(cursor, body_capacity, body_len, fields, "body")?
     } else {
         &[]
     };
@@ -376,7 +376,8 @@ pub struct TopicAndProperties<'a> {
     pub properties_len: i32,
 }
 
-/// Parses the topic and properties, which follow the body.
+/// Parses the topic and properties, which follow the body. Either is an error if it is longer than
+/// `capacity`.
 #[inline(always)]
 pub fn parse_topic_and_properties<'a>(
     cursor: &mut Cursor<'a>,
@@ -384,21 +385,20 @@ pub fn parse_topic_and_properties<'a>(
     capacity: Option<i32>,
     fields: &mut impl Fields,
 ) -> Result<TopicAndProperties<'a>, RecordParseError> {
-    let at = cursor.pos();
+    let topic_len_at = cursor.pos();
     let topic_len = match version {
         MessageVersion::V1 => i32::from(cursor.i8()?),
         MessageVersion::V2 => i32::from(cursor.i16()?),
     };
     let topic_at = cursor.pos();
-    fields.field("topicLength", at, topic_at.saturating_sub(at), || {
-        Value::Int(i64::from(topic_len))
-    });
+    fields.field(
+        "topicLength",
+        topic_len_at,
+        topic_at.saturating_sub(topic_len_at),
+        || Value::Int(i64::from(topic_len)),
+    );
     let topic = read_bytes_field(cursor, capacity, topic_len, fields, "topic")?;
-    let at = cursor.pos();
-    let properties_len = i32::from(cursor.i16()?);
-    fields.field("propertiesLength", at, 2, || {
-        Value::Int(i64::from(properties_len))
-    });
+    let properties_len = i32::from(read_short(cursor, fields, "propertiesLength")?);
     let properties_at = cursor.pos();
     let properties: &[u8] = if properties_len > 0 {
         read_bytes_field(cursor, capacity, properties_len, fields, "properties")?
@@ -513,42 +513,6 @@ impl Host<'_> {
             .last_chunk::<4>()
             .map_or(0, |port| num::i32_be(*port))
     }
-}
-
-#[inline(always)]
-fn read_int(
-    cursor: &mut Cursor<'_>,
-    fields: &mut impl Fields,
-    name: &'static str,
-) -> Result<i32, CursorError> {
-    let at = cursor.pos();
-    let value = cursor.i32()?;
-    fields.field(name, at, 4, || Value::Int(i64::from(value)));
-    Ok(value)
-}
-
-#[inline(always)]
-fn read_long(
-    cursor: &mut Cursor<'_>,
-    fields: &mut impl Fields,
-    name: &'static str,
-) -> Result<i64, CursorError> {
-    let at = cursor.pos();
-    let value = cursor.i64()?;
-    fields.field(name, at, 8, || Value::Int(value));
-    Ok(value)
-}
-
-#[inline(always)]
-fn read_timestamp(
-    cursor: &mut Cursor<'_>,
-    fields: &mut impl Fields,
-    name: &'static str,
-) -> Result<i64, CursorError> {
-    let at = cursor.pos();
-    let value = cursor.i64()?;
-    fields.field(name, at, 8, || Value::Time(value));
-    Ok(value)
 }
 
 #[inline(always)]

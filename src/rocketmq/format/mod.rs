@@ -10,6 +10,7 @@ pub mod consume_queue;
 pub mod dledger;
 pub mod epoch_file;
 pub mod fastjson;
+mod field;
 pub mod index_file;
 pub mod index_geometry;
 pub mod layout;

@@ -13,6 +13,7 @@
 //!
 //! Source: `ConsumeQueueExt` (4.9).
 
+use super::field::{read_long, read_short, read_timestamp};
 use crate::decode::num::{pos_of, usize_of};
 use crate::decode::{Cursor, CursorError, Fields, Value};
 
@@ -81,9 +82,8 @@ pub fn parse_extension_entry(
     cursor: &mut Cursor<'_>,
     fields: &mut impl Fields,
 ) -> Result<ExtUnit, CursorError> {
-    let at = cursor.pos();
-    let size = cursor.i16()?;
-    fields.field("size", at, 2, || Value::Int(i64::from(size)));
+    let size = read_short(cursor, fields, "size")?;
+    // Unwritten space and the end-of-file marker have no further fields.
     if size < 1 {
         return Ok(ExtUnit {
             size,
@@ -92,20 +92,14 @@ pub fn parse_extension_entry(
             bit_map_size: 0,
         });
     }
-    let at = cursor.pos();
-    let tags_code = cursor.i64()?;
-    fields.field("tagsCode", at, 8, || Value::Int(tags_code));
-    let at = cursor.pos();
-    let store_time = cursor.i64()?;
-    fields.field("msgStoreTime", at, 8, || Value::Time(store_time));
-    let at = cursor.pos();
-    let bit_map_size = cursor.i16()?;
-    fields.field("bitMapSize", at, 2, || Value::Int(i64::from(bit_map_size)));
-    let bit_map = usize_of(pos_of(i64::from(bit_map_size)));
-    if bit_map > 0 {
-        let at = cursor.pos();
-        fields.field("filterBitMap", at, bit_map, || {
-            Value::Bytes(pos_of(i64::from(bit_map_size)))
+    let tags_code = read_long(cursor, fields, "tagsCode")?;
+    let store_time = read_timestamp(cursor, fields, "msgStoreTime")?;
+    let bit_map_size = read_short(cursor, fields, "bitMapSize")?;
+    let bit_map_len = pos_of(i64::from(bit_map_size));
+    // The bitmap is reported but not read, so that a caller needs to supply only the header.
+    if bit_map_len > 0 {
+        fields.field("filterBitMap", cursor.pos(), usize_of(bit_map_len), || {
+            Value::Bytes(bit_map_len)
         });
     }
     Ok(ExtUnit {

@@ -24,8 +24,8 @@
 //!
 //! Source: `Slot`, `TimerWheel`, `TimerLog`, `TimerCheckpoint` (5.5.1).
 
-use crate::decode::num::u32_bits;
-use crate::decode::{Cursor, CursorError, Fields, Value};
+use super::field::{read_hex, read_int, read_long, read_timestamp};
+use crate::decode::{Cursor, CursorError, Fields};
 
 pub const SLOT: u64 = 32;
 /// The size of the wheel file: one slot per second for twice seven days. The broker rejects any
@@ -42,43 +42,6 @@ pub const MAGIC_ROLL: i32 = 2;
 /// Flags a message that cancels another one and is never delivered itself.
 pub const MAGIC_DELETE: i32 = 4;
 
-#[derive(Clone, Copy)]
-enum DisplayFormat {
-    Time,
-    Int,
-    Hex,
-}
-
-fn read_long(
-    cursor: &mut Cursor<'_>,
-    fields: &mut impl Fields,
-    name: &'static str,
-    kind: DisplayFormat,
-) -> Result<i64, CursorError> {
-    let at = cursor.pos();
-    let value = cursor.i64()?;
-    fields.field(name, at, 8, || match kind {
-        DisplayFormat::Time => Value::Time(value),
-        _ => Value::Int(value),
-    });
-    Ok(value)
-}
-
-fn read_int(
-    cursor: &mut Cursor<'_>,
-    fields: &mut impl Fields,
-    name: &'static str,
-    kind: DisplayFormat,
-) -> Result<i32, CursorError> {
-    let at = cursor.pos();
-    let value = cursor.i32()?;
-    fields.field(name, at, 4, || match kind {
-        DisplayFormat::Hex => Value::Hex(u32_bits(value)),
-        _ => Value::Int(i64::from(value)),
-    });
-    Ok(value)
-}
-
 /// A slot of the timer wheel, which points to the timer log records that are due at one time.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct WheelSlot {
@@ -94,12 +57,12 @@ pub fn parse_slot(
     fields: &mut impl Fields,
 ) -> Result<WheelSlot, CursorError> {
     let slot = WheelSlot {
-        delayed_time: read_long(cursor, fields, "delayedTime", DisplayFormat::Time)?,
-        first_pos: read_long(cursor, fields, "firstPos", DisplayFormat::Int)?,
-        last_pos: read_long(cursor, fields, "lastPos", DisplayFormat::Int)?,
+        delayed_time: read_timestamp(cursor, fields, "delayedTime")?,
+        first_pos: read_long(cursor, fields, "firstPos")?,
+        last_pos: read_long(cursor, fields, "lastPos")?,
     };
-    read_int(cursor, fields, "num", DisplayFormat::Int)?;
-    read_int(cursor, fields, "magic", DisplayFormat::Int)?;
+    read_int(cursor, fields, "num")?;
+    read_int(cursor, fields, "magic")?;
     Ok(slot)
 }
 
@@ -149,16 +112,16 @@ pub fn parse_log_record(
     fields: &mut impl Fields,
 ) -> Result<TimerLogRecord, CursorError> {
     let record = TimerLogRecord {
-        size: read_int(cursor, fields, "size", DisplayFormat::Int)?,
-        prev_pos: read_long(cursor, fields, "prevPos", DisplayFormat::Int)?,
-        magic: read_int(cursor, fields, "magic", DisplayFormat::Int)?,
-        curr_write_time: read_long(cursor, fields, "currWriteTime", DisplayFormat::Time)?,
-        delayed_time: read_int(cursor, fields, "delayedTime", DisplayFormat::Int)?,
-        offset_py: read_long(cursor, fields, "offsetPy", DisplayFormat::Int)?,
-        size_py: read_int(cursor, fields, "sizePy", DisplayFormat::Int)?,
+        size: read_int(cursor, fields, "size")?,
+        prev_pos: read_long(cursor, fields, "prevPos")?,
+        magic: read_int(cursor, fields, "magic")?,
+        curr_write_time: read_timestamp(cursor, fields, "currWriteTime")?,
+        delayed_time: read_int(cursor, fields, "delayedTime")?,
+        offset_py: read_long(cursor, fields, "offsetPy")?,
+        size_py: read_int(cursor, fields, "sizePy")?,
     };
-    read_int(cursor, fields, "topicHash", DisplayFormat::Hex)?;
-    read_long(cursor, fields, "reserved", DisplayFormat::Int)?;
+    read_hex(cursor, fields, "topicHash")?;
+    read_long(cursor, fields, "reserved")?;
     Ok(record)
 }
 
@@ -177,25 +140,10 @@ pub fn parse_checkpoint(
     fields: &mut impl Fields,
 ) -> Result<TimerCheckpoint, CursorError> {
     Ok(TimerCheckpoint {
-        last_read_time_ms: read_long(cursor, fields, "lastReadTimeMs", DisplayFormat::Time)?,
-        last_timer_log_flush_pos: read_long(
-            cursor,
-            fields,
-            "lastTimerLogFlushPos",
-            DisplayFormat::Int,
-        )?,
-        last_timer_queue_offset: read_long(
-            cursor,
-            fields,
-            "lastTimerQueueOffset",
-            DisplayFormat::Int,
-        )?,
-        master_timer_queue_offset: read_long(
-            cursor,
-            fields,
-            "masterTimerQueueOffset",
-            DisplayFormat::Int,
-        )?,
+        last_read_time_ms: read_timestamp(cursor, fields, "lastReadTimeMs")?,
+        last_timer_log_flush_pos: read_long(cursor, fields, "lastTimerLogFlushPos")?,
+        last_timer_queue_offset: read_long(cursor, fields, "lastTimerQueueOffset")?,
+        master_timer_queue_offset: read_long(cursor, fields, "masterTimerQueueOffset")?,
     })
 }
 

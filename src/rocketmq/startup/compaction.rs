@@ -6,15 +6,15 @@
 //!
 //! Later dispatch, compaction itself and a slave's fetch from its master are not simulated.
 
-use super::common::mapped_file_queue::{MappedFile, MappedFileQueue};
+use super::common::mapped_file_queue::{MappedFileQueue, OFF_MAP};
 use super::{StartupContext, StartupError, StartupResult};
-use crate::decode::num::{java_int, long_of, pos_of, u64_of};
+use crate::decode::num::{java_int, long_of, pos_of, u64_of, usize_of};
 use crate::decode::{Cursor, java};
 use crate::facts;
 use crate::recovery::{Fact, Finding, Location, Severity};
 use crate::rocketmq::format::batch_queue::{self, UNIT};
 use crate::rocketmq::format::layout::{COMPACTION_LOG, COMPACTION_QUEUE, QueueKey};
-use crate::rocketmq::format::message::{self, MessageVersion};
+use crate::rocketmq::format::message::{self, FRAME_LEN, MessageVersion};
 use crate::rocketmq::ids;
 use crate::rocketmq::rules;
 use crate::store::{ReadWindow, StorePath};
@@ -62,43 +62,62 @@ impl StartupContext<'_> {
         if self.compacted.iter().any(|loaded| loaded.key == key) {
             return Ok(());
         }
-        let [log_dir, units_dir] = [COMPACTION_LOG, COMPACTION_QUEUE]
-            .map(|dir| StorePath::new(&format!("{dir}/{}", key.label())));
-        if self.rule_applies(&rules::COMPACTION_PASSED, !self.store.is_dir(&units_dir)) {
-            self.skip_compacted_queue(&key, Location::missing(&units_dir));
+        let label = key.label();
+        let log_dir = StorePath::new(&format!("{COMPACTION_LOG}/{label}"));
+        let queue_dir = StorePath::new(&format!("{COMPACTION_QUEUE}/{label}"));
+        if self.rule_applies(&rules::COMPACTION_PASSED, !self.store.is_dir(&queue_dir)) {
+            self.skip_compacted_queue(&key, Location::missing(&queue_dir));
             return Ok(());
         }
-        let (log_size, units_size) = self.settings.compaction.file_sizes();
-        let Some(mut log) = self.load_compacted_files(&key, &log_dir, log_size)? else {
+        let (log_file_size, queue_file_size) = self.settings.compaction.file_sizes();
+        let Some(mut log) = self.load_compacted_files(&key, &log_dir, log_file_size)? else {
             return Ok(());
         };
-        let Some(mut units) = self.load_compacted_files(&key, &units_dir, units_size)? else {
+        let Some(mut queue) = self.load_compacted_files(&key, &queue_dir, queue_file_size)? else {
             return Ok(());
         };
-        if let Some(end) = self
-            .recover_compacted_queue_entries(&mut units)?
-            .filter(|end| *end > 0)
+        if let Some(log_end) = self.recover_compacted_queue_entries(&mut queue)?
+            && log_end > 0
         {
-            self.truncate_compacted_log(&key, &mut log, end)?;
+            self.truncate_compacted_log(&key, &mut log, log_end)?;
         }
-        for (one, other, dir) in [(&log, &units, &units_dir), (&units, &log, &log_dir)] {
-            let is_unpaired =
-                |file: &&MappedFile| other.files.iter().all(|twin| twin.name != file.name);
-            let unpaired = one.files.iter().find(is_unpaired);
-            if let Some(file) = unpaired.filter(|_| self.is_rule_enabled(&rules::COMPACTION_ALONE))
-            {
-                let place = self.file_location(file.file);
-                let facts = facts! { path = &place.file, missing = &dir.join(&file.name) };
+        self.ensure_files_are_paired(&log, &queue, &queue_dir)?;
+        self.ensure_files_are_paired(&queue, &log, &log_dir)?;
+        let facts =
+            facts! { queue = Fact::queue(label), files = log.files.len(), end = log.max_offset() };
+        self.record_step(&rules::COMPACTION_LOADED, None, facts, Vec::new());
+        self.compacted.push(CompactedQueue {
+            key,
+            log,
+            units: queue,
+        });
+        Ok(())
+    }
+
+    /// Fails startup if one of `files` has no file of the same name among `partners`, which were
+    /// loaded from `partner_dir`.
+    fn ensure_files_are_paired(
+        &mut self,
+        files: &MappedFileQueue,
+        partners: &MappedFileQueue,
+        partner_dir: &StorePath,
+    ) -> StartupResult {
+        for file in &files.files {
+            let is_unpaired = partners
+                .files
+                .iter()
+                .all(|partner| partner.name != file.name);
+            if self.rule_applies(&rules::COMPACTION_ALONE, is_unpaired) {
+                let location = self.file_location(file.file);
+                let facts =
+                    facts! { path = &location.file, missing = &partner_dir.join(&file.name) };
                 return Err(self.record_startup_failure(
                     &rules::COMPACTION_ALONE,
-                    Some(place),
+                    Some(location),
                     facts,
                 ));
             }
         }
-        let facts = facts! { queue = Fact::queue(key.label()), files = log.files.len(), end = log.max_offset() };
-        self.record_step(&rules::COMPACTION_LOADED, None, facts, Vec::new());
-        self.compacted.push(CompactedQueue { key, log, units });
         Ok(())
     }
 
@@ -120,40 +139,40 @@ impl StartupContext<'_> {
         self.observations.findings.push(finding);
     }
 
-    /// Loads the files of one directory (`MappedFileQueue#load`). Returns `None` if a file has the
-    /// wrong size.
+    /// Loads the files of one directory (`MappedFileQueue#load`). An empty last file is deleted.
+    /// If another file has the wrong size, reports the queue as skipped and returns `None`.
     fn load_compacted_files(
         &mut self,
         key: &QueueKey,
         dir: &StorePath,
-        size: i32,
+        file_size: i32,
     ) -> StartupResult<Option<MappedFileQueue>> {
-        let mut row = MappedFileQueue::new(size);
+        let mut files = MappedFileQueue::new(file_size);
         let entries = self.store.list(dir).unwrap_or_default();
         for entry in &entries {
             let path = dir.join(&entry.name);
             let Some(file) = self.disk.find(&path) else {
                 continue;
             };
-            let place = self.file_location(file);
-            if place.length == 0 && entries.last() == Some(entry) {
+            let location = self.file_location(file);
+            if location.length == 0 && entries.last() == Some(entry) {
                 self.disk.delete(file);
                 self.record_step(
                     &rules::LOG_EMPTY_LAST,
-                    Some(place),
+                    Some(location),
                     facts! { path = &path },
                     Vec::new(),
                 );
-            } else if long_of(place.length) != i64::from(size) {
-                self.skip_compacted_queue(key, place);
+            } else if long_of(location.length) != i64::from(file_size) {
+                self.skip_compacted_queue(key, location);
                 return Ok(None);
-            } else if let Some(from) = java::parse_long(&entry.name) {
-                row.add_loaded(file, usize::MAX, &entry.name, from);
+            } else if let Some(start_offset) = java::parse_long(&entry.name) {
+                files.add_loaded(file, OFF_MAP, &entry.name, start_offset);
             } else if self.is_rule_enabled(&rules::COMPACTION_NAME) {
                 return Err(self.fail_on_invalid_compaction_name(&path));
             }
         }
-        Ok(Some(row))
+        Ok(Some(files))
     }
 
     /// Reproduces `SparseConsumeQueue#recover` for a compacted queue: each of the last three files
@@ -191,23 +210,28 @@ impl StartupContext<'_> {
         end: i64,
     ) -> StartupResult {
         log.rewind_write_position_to(end);
-        let gone = log.take_files_after(end);
-        let mut cut = gone.first().map(|file| self.file_location(file.file));
-        if let Some(file) = log.find(end, false) {
-            let at = pos_of(file.wrote.into());
+        let removed = log.take_files_after(end);
+        let mut first_loss = removed.first().map(|file| self.file_location(file.file));
+        if let Some(file) = log.file_containing(end) {
+            let position = pos_of(file.wrote.into());
             let mut window = ReadWindow::for_point_reads(self.disk.reader(file.file));
-            let next_frame =
-                message::parse_size_and_magic(&mut Cursor::whole(window.bytes_at(at, 8)?), &mut ());
+            let bytes = window.bytes_at(position, usize_of(FRAME_LEN))?;
+            let next_frame = message::parse_size_and_magic(&mut Cursor::whole(bytes), &mut ());
             if next_frame.is_ok_and(|frame| MessageVersion::is_message(frame.magic)) {
-                cut = Some(Location::before(&self.disk.path(file.file), at, 8));
+                first_loss = Some(Location::before(
+                    &self.disk.path(file.file),
+                    position,
+                    FRAME_LEN,
+                ));
             }
         }
-        for file in &gone {
+        for file in &removed {
             self.disk.delete(file.file);
         }
-        if cut.is_some() {
-            let facts = facts! { queue = Fact::queue(key.label()), end = end, files = gone.len() };
-            let finding = Finding::new(ids::COMPACTION_CUT, Severity::Warning, cut, facts);
+        if first_loss.is_some() {
+            let facts =
+                facts! { queue = Fact::queue(key.label()), end = end, files = removed.len() };
+            let finding = Finding::new(ids::COMPACTION_CUT, Severity::Warning, first_loss, facts);
             self.observations.findings.push(finding);
         }
         Ok(())

@@ -5,21 +5,25 @@
 //! step. Only rare and important events get their own step: a new file, front padding, or an
 //! out-of-order entry.
 
-use super::common::mapped_file_queue::MappedFile;
+use super::common::mapped_file_queue::{MappedFile, MappedFileQueue};
 use super::common::store_log::lines::{self, BrokerLogStatement};
 use super::key_index::lazy_rebuild::DispatchRecord;
 use super::log_location;
 use super::record::check_message::SCHEDULE_TOPIC;
+use super::record::dispatch_request::DispatchRequest;
 use super::{StartupContext, StartupResult};
 use crate::decode::num::{java_div, pos_of};
 use crate::facts;
-use crate::recovery::replay::trace::{Change, LaneMove, RuleId};
+use crate::recovery::replay::trace::{Change, LaneEnd, LaneMove, RuleId};
 use crate::recovery::{Fact, Facts, Location, Phase, Rule};
+use crate::rocketmq::format::checkpoint::FIELDS_WITH_LOGICS_OFFSET;
 use crate::rocketmq::format::consume_queue::{UNIT, Unit};
 use crate::rocketmq::format::layout::file_name;
 use crate::rocketmq::format::message::{self, Transaction};
 use crate::rocketmq::rules;
 use crate::store::StorePath;
+use crate::store::overlay::FileNo;
+use std::cell::OnceCell;
 use std::ptr;
 
 /// The effects of dispatch that have accumulated since the last recorded step.
@@ -69,6 +73,26 @@ impl DispatchEffectsSinceLastStep {
     }
 }
 
+/// Describes the growth of a queue or an index file as a change to the diagram of the store.
+fn lane_growth(lane: usize, from: LaneEnd, to: LaneEnd) -> Change {
+    Change::Lane {
+        lane,
+        from,
+        to,
+        how: LaneMove::Rebuilt,
+    }
+}
+
+/// Describes the write position of a queue's last file as a change to the diagram of the store.
+fn last_write_position(files: &MappedFileQueue) -> Option<Change> {
+    let file = files.files.last()?;
+    Some(Change::Wrote {
+        file: file.on_map,
+        from: 0,
+        to: pos_of(i64::from(file.wrote)),
+    })
+}
+
 impl StartupContext<'_> {
     /// Records a trace step, including the queue and index entries that dispatch has added since
     /// the previous step.
@@ -82,124 +106,112 @@ impl StartupContext<'_> {
     }
 
     /// Records a trace step, including the queue and index entries that dispatch has added since
-    /// the previous step. The changes in `more` are appended to the step.
+    /// the previous step. `extra_changes` are appended to the step.
     pub(crate) fn record_step_with_changes(
         &mut self,
         rule: &'static Rule,
-        place: Option<Location>,
+        location: Option<Location>,
         facts: Facts,
-        more: Vec<Change>,
+        extra_changes: Vec<Change>,
     ) {
-        let done = std::mem::take(&mut self.dispatched);
-        let mut changes = done.changes;
-        let mut tally: Vec<(RuleId, u64)> = done
+        let effects = std::mem::take(&mut self.dispatched);
+        let tally = self.rule_counts(&effects);
+        let mut changes = effects.changes;
+        for queue_index in effects.queues {
+            if let Some(queue) = self.queues.get_mut(queue_index)
+                && let Some(before) = queue.end_at_last_step.take()
+            {
+                changes.push(lane_growth(queue.lane, before, queue.end()));
+                changes.extend(last_write_position(&queue.files));
+            }
+        }
+        for file_index in effects.index_files {
+            if let Some(file) = self.index.files.get_mut(file_index)
+                && let Some(before) = file.end_at_last_step.take()
+            {
+                changes.push(lane_growth(file.lane, before, file.end()));
+            }
+        }
+        changes.extend(extra_changes);
+        let log_lines = self.store_log.take();
+        self.recorder
+            .step_with_log(rule, location, facts, changes, tally, log_lines);
+    }
+
+    /// Returns how often dispatch applied each rule, sorted by rule id. The counts of queue entries
+    /// and index entries come last.
+    fn rule_counts(&self, effects: &DispatchEffectsSinceLastStep) -> Vec<(RuleId, u64)> {
+        let mut counts: Vec<(RuleId, u64)> = effects
             .tally
-            .into_iter()
-            .map(|(rule, count)| (RuleId::Borrowed(rule.id), count))
+            .iter()
+            .map(|(rule, count)| (RuleId::Borrowed(rule.id), *count))
             .collect();
-        tally.sort_unstable_by(|(one, _), (other, _)| one.cmp(other));
-        let queued = match self.rocksdb {
+        counts.sort_unstable_by(|(left, _), (right, _)| left.cmp(right));
+        let queue_rule = match self.rocksdb {
             Some(_) => &rules::ROCKSDB_PUT,
             None => &rules::DISPATCH_QUEUED,
         };
-        for (rule, count) in [(queued, done.queued), (&rules::INDEX_PUT, done.indexed)] {
+        for (rule, count) in [
+            (queue_rule, effects.queued),
+            (&rules::INDEX_PUT, effects.indexed),
+        ] {
             if count > 0 {
-                tally.push((RuleId::Borrowed(rule.id), count));
+                counts.push((RuleId::Borrowed(rule.id), count));
             }
         }
-        for no in done.queues {
-            let Some(queue) = self.queues.get_mut(no) else {
-                continue;
-            };
-            let Some(before) = queue.end_at_last_step.take() else {
-                continue;
-            };
-            let end = queue.end();
-            changes.push(Change::Lane {
-                lane: queue.lane,
-                from: before,
-                to: end,
-                how: LaneMove::Rebuilt,
-            });
-            if let Some(file) = queue.files.files.last() {
-                changes.push(Change::Wrote {
-                    file: file.on_map,
-                    from: 0,
-                    to: pos_of(i64::from(file.wrote)),
-                });
-            }
-        }
-        for at in done.index_files {
-            let Some(index) = self.index.files.get_mut(at) else {
-                continue;
-            };
-            let Some(before) = index.end_at_last_step.take() else {
-                continue;
-            };
-            let end = index.end();
-            changes.push(Change::Lane {
-                lane: index.lane,
-                from: before,
-                to: end,
-                how: LaneMove::Rebuilt,
-            });
-        }
-        changes.extend(more);
-        let log = self.store_log.take();
-        self.recorder
-            .step_with_log(rule, place, facts, changes, tally, log);
+        counts
     }
 
     /// Records what the message at log offsets `from..to` changed, so that recovery can be played
     /// back message by message. Does nothing unless per-message playback was requested.
     pub(crate) fn record_message_playback_step(&mut self, phase: Phase, from: i64, to: i64) {
-        let Some(recorder) = &mut self.moments else {
+        let Some(playback) = &mut self.moments else {
             return;
         };
-        if recorder.read(phase, from, to, self.recorder.steps().len()) {
-            let mut changes = Vec::new();
-            let mut moved = |lane, before, now| {
-                let from = recorder.moved(lane, before, now);
-                changes.extend(from.map(|from| Change::Lane {
-                    lane,
-                    from,
-                    to: now,
-                    how: LaneMove::Rebuilt,
-                }));
-                from.is_some()
-            };
-            let mut wrote = Vec::new();
-            for queue in self
-                .dispatched
-                .queues
-                .iter()
-                .filter_map(|no| self.queues.get(*no))
+        let should_record = playback.read(phase, from, to, self.recorder.steps().len());
+        if !should_record {
+            return;
+        }
+        let mut changes = Vec::new();
+        let mut write_positions = Vec::new();
+        for &queue_index in &self.dispatched.queues {
+            if let Some(queue) = self.queues.get(queue_index)
+                && let Some(end_at_step) = queue.end_at_last_step
+                && let Some(previous_end) = playback.moved(queue.lane, end_at_step, queue.end())
             {
-                let Some(before) = queue.end_at_last_step else {
-                    continue;
-                };
-                if moved(queue.lane, before, queue.end())
-                    && let Some(file) = queue.files.files.last()
-                {
-                    wrote.push(Change::Wrote {
-                        file: file.on_map,
-                        from: 0,
-                        to: pos_of(i64::from(file.wrote)),
-                    });
-                }
+                changes.push(lane_growth(queue.lane, previous_end, queue.end()));
+                write_positions.extend(last_write_position(&queue.files));
             }
-            for index in self
-                .dispatched
-                .index_files
-                .iter()
-                .filter_map(|at| self.index.files.get(*at))
+        }
+        for &file_index in &self.dispatched.index_files {
+            if let Some(file) = self.index.files.get(file_index)
+                && let Some(end_at_step) = file.end_at_last_step
+                && let Some(previous_end) = playback.moved(file.lane, end_at_step, file.end())
             {
-                if let Some(before) = index.end_at_last_step {
-                    moved(index.lane, before, index.end());
-                }
+                changes.push(lane_growth(file.lane, previous_end, file.end()));
             }
-            changes.append(&mut wrote);
-            recorder.record(to, phase == Phase::Scan, changes);
+        }
+        changes.append(&mut write_positions);
+        playback.record(to, phase == Phase::Scan, changes);
+    }
+
+    /// Prepares the valid message at `position` in a log file for dispatch. The ranges in `request`
+    /// refer to `texts`.
+    #[inline(always)]
+    pub(crate) fn dispatch_record<'r>(
+        &self,
+        request: &'r DispatchRequest,
+        texts: &'r [u8],
+        log: FileNo,
+        position: u64,
+    ) -> DispatchRecord<'r> {
+        DispatchRecord {
+            request,
+            texts,
+            log,
+            at: position,
+            splits_values: self.settings.release.policy().splits_values,
+            parsed_properties: OnceCell::new(),
         }
     }
 
@@ -213,23 +225,24 @@ impl StartupContext<'_> {
             self.dispatched
                 .count_rule_application(&rules::DISPATCH_DELIVER_TIME);
         }
-        let queued = match message::transaction(request.sys_flag) {
+        let belongs_in_queue = match message::transaction(request.sys_flag) {
             Transaction::None | Transaction::Commit => true,
             Transaction::Prepared | Transaction::Rollback => {
                 !self.is_rule_enabled(&rules::DISPATCH_TRANSACTION)
             }
         };
-        if queued {
-            let before = self.dispatched.queued;
+        if belongs_in_queue {
+            let queued_before = self.dispatched.queued;
             self.put_message_position_info_wrapper(record)?;
+            // A delayed message that is queued without a due time is delivered immediately.
             let is_due_at_once = request.deliver_at.is_none()
                 && record.topic_bytes() == SCHEDULE_TOPIC.as_bytes()
-                && self.dispatched.queued > before
+                && self.dispatched.queued > queued_before
                 && record.properties().has_delay();
             if is_due_at_once {
-                let (offset, size) = (request.commit_log_offset, request.msg_size);
-                let place = log_location(self, offset, size);
-                self.observations.due_at_once.add(offset, || place);
+                let offset = request.commit_log_offset;
+                let location = log_location(self, offset, request.msg_size);
+                self.observations.due_at_once.add(offset, || location);
             }
         } else {
             self.dispatched
@@ -252,21 +265,21 @@ impl StartupContext<'_> {
         if !self.special_queues.is_empty() && self.special_queues.contains(&record.topic()) {
             return Ok(());
         }
-        let queue = self.find_or_create_record_queue(record);
+        let queue_index = self.find_or_create_record_queue(record);
         let can_write = self.queues_writable || !self.is_rule_enabled(&rules::DISPATCH_NO_FILE);
-        if can_write && self.put_message_position_info(queue, record)? {
+        if can_write && self.put_message_position_info(queue_index, record)? {
             // Only releases before 5.5 (fewer than six checkpoint fields) update
             // `logicsMsgTimestamp` here. Later ones update it at the next queue flush, a second
             // after startup.
-            if self.settings.release.policy().checkpoint_longs < 6 {
+            if self.settings.release.policy().checkpoint_longs < FIELDS_WITH_LOGICS_OFFSET {
                 self.checkpoint.logics_msg_timestamp = request.store_timestamp;
             }
             return Ok(());
         }
         if self.queues_writable {
             self.queues_writable = false;
-            self.log_queue_write_failures(queue, request.commit_log_offset);
-            let label = self.queues.get(queue).map(|queue| queue.key.label());
+            self.log_queue_write_failures(queue_index, request.commit_log_offset);
+            let label = self.queues.get(queue_index).map(|queue| queue.key.label());
             self.record_step(
                 &rules::DISPATCH_NO_FILE,
                 None,
@@ -311,140 +324,144 @@ impl StartupContext<'_> {
     /// fails.
     fn put_message_position_info(
         &mut self,
-        no: usize,
+        queue_index: usize,
         record: &DispatchRecord<'_>,
     ) -> StartupResult<bool> {
         let request = record.request;
-        let address = match self.settings.consume_queue_ext {
-            true => self.append_extension_entry(no, record)?,
-            false => None,
+        let extension_address = if self.settings.consume_queue_ext {
+            self.append_extension_entry(queue_index, record)?
+        } else {
+            None
         };
-        let Some(queue) = self.queues.get(no) else {
+        let Some(queue) = self.queues.get(queue_index) else {
             return Ok(false);
         };
-        let mut unit = Unit {
+        let mut entry = Unit {
             offset: request.commit_log_offset,
             size: request.msg_size,
             tags_code: 0,
         };
-        let reach = self.max_physic_offset_for(unit);
-        if self.rule_applies(&rules::DISPATCH_REPEATED, reach <= queue.max_physic_offset) {
+        let old_max = queue.max_physic_offset;
+        let new_max = self.max_physic_offset_for(entry);
+        if self.rule_applies(&rules::DISPATCH_REPEATED, new_max <= old_max) {
             self.dispatched
                 .count_rule_application(&rules::DISPATCH_REPEATED);
-            let max = queue.max_physic_offset;
             self.store_log.print(
                 &lines::REPEATED,
-                || facts! { max = max, offset = unit.offset },
+                || facts! { max = old_max, offset = entry.offset },
             );
             return Ok(true);
         }
-        let expected = request.queue_offset.wrapping_mul(i64::from(UNIT));
-        if !self.ensure_queue_file(no, expected)? {
+        let expected_offset = request.queue_offset.wrapping_mul(i64::from(UNIT));
+        if !self.ensure_queue_file(queue_index, expected_offset)? {
             return Ok(false);
         }
         if request.queue_offset != 0 {
-            self.fill_pre_blank(no, expected)?;
-            let current = self
-                .queues
-                .get(no)
-                .map_or(0, |queue| queue.files.max_offset());
-            if self.rule_applies(&rules::DISPATCH_PLACE_TAKEN, expected < current) {
-                self.dispatched
-                    .count_rule_application(&rules::DISPATCH_PLACE_TAKEN);
-                self.print_entry_offset_mismatch(&lines::PLACE_TAKEN, no, expected, current);
+            self.fill_pre_blank(queue_index, expected_offset)?;
+            if !self.accepts_entry_at(queue_index, expected_offset) {
                 return Ok(true);
             }
-            if expected != current {
-                if !self.is_rule_enabled(&rules::DISPATCH_OUT_OF_ORDER) {
-                    return Ok(true);
-                }
-                self.print_entry_offset_mismatch(&lines::OUT_OF_ORDER, no, expected, current);
-                self.report_out_of_order(no, expected, current);
-            }
         }
-        if let Some(queue) = self.queues.get_mut(no) {
-            if queue.save_end_before_change(unit.offset) {
-                self.dispatched.queue_changed(no);
+        if let Some(queue) = self.queues.get_mut(queue_index) {
+            if queue.save_end_before_change(entry.offset) {
+                self.dispatched.queue_changed(queue_index);
             }
-            queue.max_physic_offset = reach;
+            queue.max_physic_offset = new_max;
         }
-        unit.tags_code = address.unwrap_or_else(|| record.tags_code());
-        let written =
-            !self.is_rule_enabled(&rules::DISPATCH_QUEUED) || self.append_queue_entry(no, unit)?;
-        if written {
-            self.dispatched.count_queued();
-            if let Some(queue) = self.queues.get_mut(no) {
-                queue.rebuilt = queue.rebuilt.saturating_add(1);
+        // The tag is hashed only now, because most messages of a scan are already queued.
+        entry.tags_code = extension_address.unwrap_or_else(|| record.tags_code());
+        if self.is_rule_enabled(&rules::DISPATCH_QUEUED)
+            && !self.append_queue_entry(queue_index, entry)?
+        {
+            return Ok(false);
+        }
+        self.dispatched.count_queued();
+        if let Some(queue) = self.queues.get_mut(queue_index) {
+            queue.rebuilt = queue.rebuilt.saturating_add(1);
+        }
+        Ok(true)
+    }
+
+    /// Compares the byte offset at which an entry belongs with the end of its queue, and reports a
+    /// mismatch. Returns false if the broker skips the entry.
+    #[inline]
+    fn accepts_entry_at(&mut self, queue_index: usize, expected: i64) -> bool {
+        let current = self
+            .queues
+            .get(queue_index)
+            .map_or(0, |queue| queue.files.max_offset());
+        if self.rule_applies(&rules::DISPATCH_PLACE_TAKEN, expected < current) {
+            self.dispatched
+                .count_rule_application(&rules::DISPATCH_PLACE_TAKEN);
+            self.print_entry_offset_mismatch(&lines::PLACE_TAKEN, queue_index, expected, current);
+            return false;
+        }
+        if expected != current {
+            if !self.is_rule_enabled(&rules::DISPATCH_OUT_OF_ORDER) {
+                return false;
             }
+            self.print_entry_offset_mismatch(&lines::OUT_OF_ORDER, queue_index, expected, current);
+            self.report_out_of_order(queue_index, expected, current);
         }
-        Ok(written)
+        true
     }
 
     /// Creates a queue file if one is needed (`getLastMappedFile`). A queue's first file is named
-    /// so that it contains byte offset `expected`; any later file follows the last one.
-    fn ensure_queue_file(&mut self, no: usize, expected: i64) -> StartupResult<bool> {
-        let Some(queue) = self.queues.get(no) else {
+    /// so that it contains byte offset `expected`; any later file follows the last one. Returns
+    /// false if the file cannot be created.
+    fn ensure_queue_file(&mut self, queue_index: usize, expected: i64) -> StartupResult<bool> {
+        let may_create = self.is_rule_enabled(&rules::DISPATCH_NEW_FILE);
+        let Some(queue) = self.queues.get(queue_index) else {
             return Ok(false);
         };
         let Some(from) = queue.files.new_file_for(expected) else {
             return Ok(true);
         };
         let name = file_name(from);
-        let path = queue.key.folder().join(&name);
-        let first_in_queue = queue.files.files.is_empty();
-        let (label, lane, size) = (queue.key.label(), queue.lane, queue.files.file_size);
+        let folder = queue.key.folder();
+        let path = folder.join(&name);
         // Java refuses to open a path that contains NUL.
-        if !self.is_rule_enabled(&rules::DISPATCH_NEW_FILE) || path.as_str().contains('\0') {
+        if !may_create || path.as_str().contains('\0') {
             return Ok(false);
         }
-        let folder = queue.key.folder();
+        let first_in_queue = queue.files.files.is_empty();
         if first_in_queue && !self.store.is_dir(&folder) {
             self.store_log
                 .print(&lines::FOLDER_MADE, || facts! { path = &folder });
         }
-        let size_bytes = pos_of(i64::from(size));
+        let facts = facts! { path = &path, queue = Fact::queue(queue.key.label()) };
+        let size = pos_of(i64::from(queue.files.file_size));
         // The file may already exist if `load()` skipped it. The broker then reuses it with its old
         // content.
-        let there = self.disk.find(&path);
-        let (file, on_map) = match there {
-            Some(file) => {
-                self.disk.extend(file, size_bytes);
-                (file, self.diagram_file_index(&path))
-            }
-            None => (
-                self.disk.create(path.clone(), size_bytes),
-                self.map.allocate_file_index(),
-            ),
-        };
-        if let Some(queue) = self.queues.get_mut(no) {
+        let file;
+        let on_map;
+        let change;
+        if let Some(existing) = self.disk.find(&path) {
+            file = existing;
+            self.disk.extend(file, size);
+            on_map = self.diagram_file_index(&path);
+            change = Change::Wrote {
+                file: on_map,
+                from: size,
+                to: 0,
+            };
+        } else {
+            file = self.disk.create(path.clone(), size);
+            on_map = self.map.allocate_file_index();
+            change = Change::Created {
+                path: path.clone(),
+                lane: queue.lane,
+                start: from,
+                size,
+            };
+        }
+        if let Some(queue) = self.queues.get_mut(queue_index) {
             queue.files.files.push(MappedFile {
-                file,
-                on_map,
-                name,
-                from,
-                wrote: 0,
-                flushed: 0,
                 first_in_queue,
+                ..MappedFile::empty(file, on_map, name, from)
             });
         }
-        self.record_queue_file_step(
-            &rules::DISPATCH_NEW_FILE,
-            &path,
-            facts! { path = &path, queue = Fact::queue(label) },
-            match there {
-                Some(_) => Change::Wrote {
-                    file: on_map,
-                    from: size_bytes,
-                    to: 0,
-                },
-                None => Change::Created {
-                    path: path.clone(),
-                    lane,
-                    start: from,
-                    size: size_bytes,
-                },
-            },
-        );
+        self.record_queue_file_step(&rules::DISPATCH_NEW_FILE, &path, facts, change);
         Ok(true)
     }
 
@@ -462,56 +479,47 @@ impl StartupContext<'_> {
         self.record_step(rule, Some(Location::missing(path)), facts, changes);
     }
 
-    /// Pads a queue's first file with blank entries up to the first message (`fillPreBlank`).
-    fn fill_pre_blank(&mut self, no: usize, expected: i64) -> StartupResult {
-        let Some(queue) = self.queues.get(no) else {
+    /// Pads a queue's first file with blank entries up to byte offset `expected`, where the entry
+    /// of the first message belongs (`fillPreBlank`).
+    fn fill_pre_blank(&mut self, queue_index: usize, expected: i64) -> StartupResult {
+        let Some(queue) = self.queues.get(queue_index) else {
             return Ok(());
         };
-        let fresh = queue
-            .files
-            .files
-            .last()
-            .is_some_and(|file| file.first_in_queue && file.wrote == 0);
-        if !self.rule_applies(&rules::DISPATCH_PRE_BLANK, fresh) {
+        let last_file = queue.files.files.last();
+        let is_new_queue = last_file.is_some_and(|file| file.first_in_queue && file.wrote == 0);
+        if !self.rule_applies(&rules::DISPATCH_PRE_BLANK, is_new_queue) {
             return Ok(());
         }
-        let until = queue.files.position_of(expected);
-        let (label, lane, before) = (queue.key.label(), queue.lane, queue.end());
-        let mut at = 0;
-        while at < until {
-            self.append_queue_entry(no, Unit::BLANK)?;
-            at = at.saturating_add(UNIT);
+        let padding_len = queue.files.position_of(expected);
+        let end_before = queue.end();
+        let mut position = 0;
+        while position < padding_len {
+            self.append_queue_entry(queue_index, Unit::BLANK)?;
+            position = position.saturating_add(UNIT);
         }
-        let Some(queue) = self.queues.get_mut(no) else {
+
+        let Some(queue) = self.queues.get_mut(queue_index) else {
             return Ok(());
         };
         queue.min_logic_offset = expected;
         queue.files.flushed_where = expected;
-        let (after, units) = (
-            queue.end(),
-            java_div(i64::from(until), i64::from(UNIT)).max(0),
-        );
-        let last = queue.files.files.last();
-        let wrote = last.map_or(0, |file| file.wrote);
-        let path = last
-            .map(|file| file.file)
-            .map(|file| self.disk.path(file))
-            .unwrap_or_else(|| StorePath::new(""));
+        let Some(file) = queue.files.files.last() else {
+            return Ok(());
+        };
+        let path = self.disk.path(file.file);
         self.store_log.print(
             &lines::PRE_BLANK,
-            || facts! { path = &path, offset = expected, wrote = wrote },
+            || facts! { path = &path, offset = expected, wrote = file.wrote },
         );
-        self.record_queue_file_step(
-            &rules::DISPATCH_PRE_BLANK,
-            &path,
-            facts! { queue = Fact::queue(label), units = units },
-            Change::Lane {
-                lane,
-                from: before,
-                to: after,
-                how: LaneMove::Read,
-            },
-        );
+        let blank_entries = java_div(i64::from(padding_len), i64::from(UNIT)).max(0);
+        let facts = facts! { queue = Fact::queue(queue.key.label()), units = blank_entries };
+        let change = Change::Lane {
+            lane: queue.lane,
+            from: end_before,
+            to: queue.end(),
+            how: LaneMove::Read,
+        };
+        self.record_queue_file_step(&rules::DISPATCH_PRE_BLANK, &path, facts, change);
         Ok(())
     }
 

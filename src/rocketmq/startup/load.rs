@@ -17,6 +17,7 @@ use super::{
 };
 use crate::decode::{Cursor, java, num};
 use crate::facts;
+use crate::recovery::replay::map::{LaneKind, StoreMap};
 use crate::recovery::replay::trace::Change;
 use crate::recovery::{Fact, Finding, Location, Rule, Severity};
 use crate::rocketmq::format::checkpoint::{self, Checkpoint};
@@ -25,12 +26,52 @@ use crate::rocketmq::ids;
 use crate::rocketmq::release::{CleanShutdownScanStart, DelayLevelsLoadPhase};
 use crate::rocketmq::rules;
 use crate::store::StorePath;
+use crate::store::overlay::FileNo;
+use std::collections::BTreeMap;
 
 /// The two kinds of files that a consume queue can have.
 #[derive(Clone, Copy)]
 enum QueueFileKind {
     Units,
     Extension,
+}
+
+/// The checks that `MappedFileQueue#load` makes on each file, with the rules that report them.
+struct FileChecks {
+    expected_size: i32,
+    /// A file of the wrong size is ignored, together with all later files.
+    rest_ignored: &'static Rule,
+    wrong_size: &'static Rule,
+    invalid_name: &'static Rule,
+}
+
+/// What `MappedFileQueue#load` does with one entry of a directory.
+enum LoadAction {
+    Load { start_offset: i64 },
+    Skip,
+    Stop,
+}
+
+/// Finds the lane of a queue and the index of a file in the diagram of the store without a search.
+struct DiagramLookup {
+    queue_lanes: BTreeMap<String, usize>,
+    files: BTreeMap<StorePath, usize>,
+}
+
+impl DiagramLookup {
+    fn new(map: &StoreMap) -> Self {
+        let lanes = map.lanes.iter().enumerate();
+        let files = map.files.iter().enumerate();
+        Self {
+            queue_lanes: lanes
+                .filter(|(_, lane)| lane.kind == LaneKind::Queue)
+                .map(|(index, lane)| (lane.name.clone(), index))
+                .collect(),
+            files: files
+                .map(|(index, file)| (file.path.clone(), index))
+                .collect(),
+        }
+    }
 }
 
 impl StartupContext<'_> {
@@ -40,12 +81,11 @@ impl StartupContext<'_> {
         if delay_levels == DelayLevelsLoadPhase::BeforeLoad {
             self.read_delay_levels();
         }
-        self.store_log.log_state_transition("LOAD_BEGIN", true);
+        self.store_log.log_state_reached("LOAD_BEGIN");
         let last_exit_ok = self.last_exit_ok();
         self.load_delay_config_before_log()?;
-        let loaded = self.load_log_and_queue_files();
-        self.log_load_end_after_failure(&loaded);
-        loaded?;
+        self.load_log_and_queue_files()
+            .inspect_err(|error| self.log_load_end_after_failure(error))?;
         self.load_checkpoint()?;
         self.load_index(last_exit_ok)?;
         self.recover(last_exit_ok)?;
@@ -88,54 +128,58 @@ impl StartupContext<'_> {
         self.choose_start_file(mode).map(Some)
     }
 
-    /// Loads the commit log files and then the queue files.
+    /// Loads the commit log files, the queue files and the compacted topics. After a failure the
+    /// broker loads nothing more, but still logs the remaining phases unless it has thrown.
     fn load_log_and_queue_files(&mut self) -> StartupResult {
-        let log = self.load_commit_log();
-        if is_file_name_exception(&log) {
-            return log;
+        let mut result = self.load_commit_log();
+        if result.as_ref().is_err_and(is_file_name_exception) {
+            return result;
         }
-        self.store_log.print_without_values(if log.is_ok() {
+        let has_log = result.is_ok();
+        let log_line = if has_log {
             &lines::LOG_LOADED
         } else {
             &lines::LOG_FAILED
-        });
+        };
+        self.store_log.print_without_values(log_line);
         self.store_log
-            .log_state_transition("LOAD_COMMITLOG_OK", log.is_ok());
-        let has_log = log.is_ok();
-        let queues = log.and_then(|()| match self.special_queues.are_in_rocksdb() {
-            true => self.load_rocksdb_queues(),
-            false => self
-                .load_consume_queues()
-                .and_then(|()| self.load_rocksdb_copy()),
-        });
-        if is_file_name_exception(&queues) {
-            return queues;
+            .log_state_transition("LOAD_COMMITLOG_OK", has_log);
+
+        result = result.and_then(|()| self.load_queues());
+        if result.as_ref().is_err_and(is_file_name_exception) {
+            return result;
         }
-        if queues.is_ok() {
-            self.store_log.print_without_values(&lines::QUEUES_LOADED);
+        let log = &mut self.store_log;
+        if result.is_ok() {
+            log.print_without_values(&lines::QUEUES_LOADED);
         }
         if has_log {
-            self.store_log
-                .print_without_values(&lines::BATCH_QUEUES_LOADED);
+            log.print_without_values(&lines::BATCH_QUEUES_LOADED);
         }
-        self.store_log
-            .log_state_transition("LOAD_CONSUME_QUEUE_OK", queues.is_ok());
-        self.store_log
-            .print_without_values(&lines::QUEUE_STORE_REGISTERED);
-        let queues = queues.and_then(|()| self.load_compacted_topics());
-        if queues.is_ok() {
-            self.store_log
-                .print_without_values(&lines::COMPACTION_LOADED);
-            self.store_log
-                .print_without_values(&lines::COMPACTION_LOOPS);
+        log.log_state_transition("LOAD_CONSUME_QUEUE_OK", result.is_ok());
+        log.print_without_values(&lines::QUEUE_STORE_REGISTERED);
+
+        result = result.and_then(|()| self.load_compacted_topics());
+        let log = &mut self.store_log;
+        if result.is_ok() {
+            log.print_without_values(&lines::COMPACTION_LOADED);
+            log.print_without_values(&lines::COMPACTION_LOOPS);
         }
-        self.store_log
-            .log_state_transition("LOAD_COMPACTION_OK", queues.is_ok());
-        queues
+        log.log_state_transition("LOAD_COMPACTION_OK", result.is_ok());
+        result
     }
 
-    fn log_load_end_after_failure(&mut self, loaded: &StartupResult) {
-        if loaded.is_err() && !is_file_name_exception(loaded) {
+    /// Loads the consume queues from RocksDB, or from their files and the RocksDB copy of those.
+    fn load_queues(&mut self) -> StartupResult {
+        if self.special_queues.are_in_rocksdb() {
+            return self.load_rocksdb_queues();
+        }
+        self.load_consume_queues()?;
+        self.load_rocksdb_copy()
+    }
+
+    fn log_load_end_after_failure(&mut self, error: &StartupError) {
+        if !is_file_name_exception(error) {
             let offset = self.log.max_offset();
             self.store_log
                 .print(&lines::LOAD_OVER_REFUSED, || facts! { offset = offset });
@@ -145,11 +189,10 @@ impl StartupContext<'_> {
     /// Recovers the queues, the commit log and the table of queue offsets
     /// (`DefaultMessageStore#recover`).
     fn recover(&mut self, last_exit_ok: bool) -> StartupResult {
-        self.store_log.log_state_transition("RECOVER_BEGIN", true);
+        self.store_log.log_state_reached("RECOVER_BEGIN");
         self.store_log.print_without_values(&lines::RECOVER_MODE);
         self.recover_consume_queues()?;
-        self.store_log
-            .log_state_transition("RECOVER_CONSUME_QUEUE_OK", true);
+        self.store_log.log_state_reached("RECOVER_CONSUME_QUEUE_OK");
         if let Some(folder) = self.supported_dledger_dir() {
             self.recover_dledger(folder, last_exit_ok)?;
         } else if last_exit_ok {
@@ -157,11 +200,10 @@ impl StartupContext<'_> {
         } else {
             self.recover_abnormally()?;
         }
-        self.store_log
-            .log_state_transition("RECOVER_COMMITLOG_OK", true);
+        self.store_log.log_state_reached("RECOVER_COMMITLOG_OK");
         self.recover_topic_queue_table()?;
         self.store_log
-            .log_state_transition("RECOVER_TOPIC_QUEUE_TABLE_OK", true);
+            .log_state_reached("RECOVER_TOPIC_QUEUE_TABLE_OK");
         self.store_log.print_without_values(&lines::RECOVER_COST);
         self.report_short_extensions()
     }
@@ -176,9 +218,9 @@ impl StartupContext<'_> {
     /// of a running broker's store includes `abort`.
     pub(crate) fn last_exit_ok(&mut self) -> bool {
         let path = layout::abort_file();
-        let present = self.store.get(&path).is_some() || self.store.is_dir(&path);
-        self.observations.last_exit_ok = Some(!present);
-        if self.rule_applies(&rules::ABORT_PRESENT, present) {
+        let abort_exists = self.store.get(&path).is_some() || self.store.is_dir(&path);
+        self.observations.last_exit_ok = Some(!abort_exists);
+        if self.rule_applies(&rules::ABORT_PRESENT, abort_exists) {
             self.store_log
                 .print_without_values(&lines::EXITED_ABNORMALLY);
             let size = self.store.get(&path).map_or(0, |file| file.size());
@@ -211,61 +253,80 @@ impl StartupContext<'_> {
             return Ok(());
         }
         let dir = layout::commit_log_dir();
-        let expected = self.settings.mapped_file_size_commit_log;
+        let checks = FileChecks {
+            expected_size: self.settings.mapped_file_size_commit_log,
+            rest_ignored: &rules::LOG_REST_PASSED,
+            wrong_size: &rules::LOG_LENGTH,
+            invalid_name: &rules::LOG_NAME,
+        };
         let entries = match self.store.list(&dir) {
             Some(entries) if self.is_rule_enabled(&rules::LOG_FILES) => entries,
             _ => Vec::new(),
         };
-        for (no, entry) in entries.iter().enumerate() {
+        for (index, entry) in entries.iter().enumerate() {
             let path = dir.join(&entry.name);
-            let size = self.store.get(&path).map(|file| file.size());
-            let is_last = no.saturating_add(1) == entries.len();
-            if self.skip_directory_or_empty_file(&path, size, is_last) {
-                continue;
-            }
-            if self.stop_loading_if_wrong_size(&rules::LOG_REST_PASSED, &path, size, expected) {
-                break;
-            }
-            if self.has_wrong_size(&rules::LOG_LENGTH, size, expected) {
-                let found = size.unwrap_or(0);
-                self.print_wrong_length(&path, found);
-                return Err(self.record_startup_failure(
-                    &rules::LOG_LENGTH,
-                    Some(Location::whole(&path, found)),
-                    facts! { path = &path, found = found, expected = expected },
-                ));
-            }
-            let from = match java::parse_long(&entry.name) {
-                Some(from) => from,
-                None if self.is_rule_enabled(&rules::LOG_NAME) => {
-                    self.print_number_format_exception(&entry.name);
-                    return Err(self.record_startup_failure(
-                        &rules::LOG_NAME,
-                        Some(Location::whole(&path, size.unwrap_or(0))),
-                        facts! { path = &path, name = Fact::path(entry.name.as_str()) },
-                    ));
-                }
-                None => continue,
+            let is_last = index.saturating_add(1) == entries.len();
+            let start_offset = match self.check_file(&path, &entry.name, is_last, &checks)? {
+                LoadAction::Load { start_offset } => start_offset,
+                LoadAction::Skip => continue,
+                LoadAction::Stop => break,
             };
             if let Some(file) = self.disk.find(&path) {
                 let on_map = self.diagram_file_index(&path);
-                self.log.add_loaded(file, on_map, &entry.name, from);
+                self.log.add_loaded(file, on_map, &entry.name, start_offset);
                 self.store_log
                     .print(&lines::FILE_LOADED, || facts! { path = &path });
             }
         }
         self.report_missing_log_files();
-        self.record_step(
-            &rules::LOG_FILES,
-            None,
-            facts! { files = self.log.files.len(), size = expected },
-            Vec::new(),
-        );
+        let facts = facts! { files = self.log.files.len(), size = checks.expected_size };
+        self.record_step(&rules::LOG_FILES, None, facts, Vec::new());
         Ok(())
     }
 
+    /// Checks the size and the name of one entry of a log or queue directory, and decides whether
+    /// the broker loads it. Fails if the broker refuses to start because of the entry.
+    fn check_file(
+        &mut self,
+        path: &StorePath,
+        name: &str,
+        is_last: bool,
+        checks: &FileChecks,
+    ) -> StartupResult<LoadAction> {
+        let size = self.store.get(path).map(|file| file.size());
+        let expected = checks.expected_size;
+        if self.skip_directory_or_empty_file(path, size, is_last) {
+            return Ok(LoadAction::Skip);
+        }
+        if self.stop_loading_if_wrong_size(checks.rest_ignored, path, size, expected) {
+            return Ok(LoadAction::Stop);
+        }
+        let actual = size.unwrap_or(0);
+        if self.has_wrong_size(checks.wrong_size, size, expected) {
+            self.print_wrong_length(path, actual);
+            return Err(self.record_startup_failure(
+                checks.wrong_size,
+                Some(Location::whole(path, actual)),
+                facts! { path = path, found = actual, expected = expected },
+            ));
+        }
+        match java::parse_long(name) {
+            Some(start_offset) => Ok(LoadAction::Load { start_offset }),
+            None if self.is_rule_enabled(checks.invalid_name) => {
+                self.print_number_format_exception(name);
+                Err(self.record_startup_failure(
+                    checks.invalid_name,
+                    Some(Location::whole(path, actual)),
+                    facts! { path = path, name = Fact::path(name) },
+                ))
+            }
+            None => Ok(LoadAction::Skip),
+        }
+    }
+
     /// Returns true for a directory entry that 5.x skips while loading: a subdirectory, or an empty
-    /// last file. The empty file, typically left by a full disk, is also deleted.
+    /// last file. The empty file, typically left by a full disk, is also deleted. `size` is `None`
+    /// for a directory.
     fn skip_directory_or_empty_file(
         &mut self,
         path: &StorePath,
@@ -282,8 +343,10 @@ impl StartupContext<'_> {
             return true;
         }
         if self.rule_applies(&rules::LOG_EMPTY_LAST, size == Some(0) && is_last) {
-            let on_map = Some(self.diagram_file_index(path)).filter(|file| *file != OFF_MAP);
-            let changes = Vec::from_iter(on_map.map(|file| Change::Deleted { file }));
+            let changes = match self.diagram_file_index(path) {
+                OFF_MAP => Vec::new(),
+                file => vec![Change::Deleted { file }],
+            };
             if let Some(file) = self.disk.find(path) {
                 self.disk.delete(file);
             }
@@ -336,7 +399,7 @@ impl StartupContext<'_> {
     }
 
     /// Returns true if this file has the wrong size and the broker therefore ignores it and all
-    /// later files, as 4.4 and 4.9.2 do.
+    /// later files, as 4.4 and 4.9.2 do. Records that as a step, and warns if data is ignored.
     fn stop_loading_if_wrong_size(
         &mut self,
         rule: &'static Rule,
@@ -348,24 +411,24 @@ impl StartupContext<'_> {
         // configured file size is the same, the broker tries to open the directory as a file and
         // fails.
         const DIRECTORY_SIZE: u64 = 4096;
-        let found = size.unwrap_or(DIRECTORY_SIZE);
-        let passes = self.settings.release.policy().passes_wrong_length;
-        if !passes || !self.has_wrong_size(rule, Some(found), expected) {
+        let actual = size.unwrap_or(DIRECTORY_SIZE);
+        let ignores_wrong_size = self.settings.release.policy().passes_wrong_length;
+        if !ignores_wrong_size || !self.has_wrong_size(rule, Some(actual), expected) {
             return false;
         }
-        self.print_wrong_length(path, found);
-        let facts = facts! { path = path, found = found, expected = expected };
-        let place = Some(Location::whole(path, found));
+        self.print_wrong_length(path, actual);
+        let facts = facts! { path = path, found = actual, expected = expected };
+        let location = Some(Location::whole(path, actual));
         if self.has_data_files_from(path) {
             let finding = Finding::new(
                 FILES_IGNORED,
                 Severity::Warning,
-                place.clone(),
+                location.clone(),
                 facts.clone(),
             );
             self.observations.findings.push(finding);
         }
-        self.record_step(rule, place, facts, Vec::new());
+        self.record_step(rule, location, facts, Vec::new());
         true
     }
 
@@ -411,141 +474,130 @@ impl StartupContext<'_> {
     /// non-numeric names are skipped.
     fn load_consume_queues(&mut self) -> StartupResult {
         let root = layout::consume_queue_dir();
-        let lanes: std::collections::BTreeMap<String, usize> = self
-            .map
-            .before
-            .lanes
-            .iter()
-            .enumerate()
-            .filter(|(_, lane)| lane.kind == crate::recovery::replay::map::LaneKind::Queue)
-            .map(|(no, lane)| (lane.name.clone(), no))
-            .collect();
-        let on_map: std::collections::BTreeMap<StorePath, usize> = self
-            .map
-            .before
-            .files
-            .iter()
-            .enumerate()
-            .map(|(no, file)| (file.path.clone(), no))
-            .collect();
-        let mut files = 0usize;
+        let diagram = DiagramLookup::new(&self.map.before);
         let topics = match self.store.list(&root) {
             Some(topics) if self.is_rule_enabled(&rules::QUEUE_FILES) => topics,
             _ => Vec::new(),
         };
+        let mut file_count = 0usize;
         for topic in topics {
             let topic_dir = root.join(&topic.name);
             for queue in self.store.list(&topic_dir).unwrap_or_default() {
-                let queue_dir = topic_dir.join(&queue.name);
                 let Some(id) = java::parse_int(&queue.name) else {
-                    let (place, facts) =
-                        (Location::whole(&queue_dir, 0), facts! { path = &queue_dir });
-                    if !self.is_rule_enabled(&rules::QUEUE_FOLDER) {
-                        return Err(self.record_startup_failure(
-                            &rules::QUEUE_FOLDER,
-                            Some(place),
-                            facts,
-                        ));
-                    }
-                    self.record_step(&rules::QUEUE_FOLDER, Some(place), facts, Vec::new());
+                    self.skip_misnamed_queue_dir(&topic_dir.join(&queue.name))?;
                     continue;
                 };
-                let key = QueueKey {
-                    topic: topic.name.clone(),
-                    id,
-                };
-                let lane = lanes.get(&key.label()).copied();
-                let no = self.add_queue(key, lane);
-                let loaded = self.load_queue_files(no, QueueFileKind::Units, &on_map);
-                self.store_log.print(
-                    if loaded.is_ok() {
-                        &lines::QUEUE_LOADED
-                    } else {
-                        &lines::QUEUE_FAILED
-                    },
-                    || facts! { topic = Fact::topic(topic.name.as_str()), queue = id },
-                );
-                files = files.saturating_add(loaded?);
-                if self.settings.consume_queue_ext {
-                    self.load_queue_files(no, QueueFileKind::Extension, &on_map)?;
-                }
+                file_count =
+                    file_count.saturating_add(self.load_queue(&topic.name, id, &diagram)?);
             }
         }
-        self.record_step(
-            &rules::QUEUE_FILES,
-            None,
-            facts! { queues = self.queues.len(), files = files },
-            Vec::new(),
-        );
+        let facts = facts! { queues = self.queues.len(), files = file_count };
+        self.record_step(&rules::QUEUE_FILES, None, facts, Vec::new());
         Ok(())
     }
 
+    /// Records that the broker skips a queue directory whose name is not a number. Without that
+    /// rule, startup fails instead.
+    fn skip_misnamed_queue_dir(&mut self, dir: &StorePath) -> StartupResult {
+        let location = Some(Location::whole(dir, 0));
+        let facts = facts! { path = dir };
+        if !self.is_rule_enabled(&rules::QUEUE_FOLDER) {
+            return Err(self.record_startup_failure(&rules::QUEUE_FOLDER, location, facts));
+        }
+        self.record_step(&rules::QUEUE_FOLDER, location, facts, Vec::new());
+        Ok(())
+    }
+
+    /// Loads one queue and its extension, and returns the number of entries in its directory.
+    fn load_queue(
+        &mut self,
+        topic: &str,
+        id: i32,
+        diagram: &DiagramLookup,
+    ) -> StartupResult<usize> {
+        let key = QueueKey {
+            topic: topic.to_owned(),
+            id,
+        };
+        let lane = diagram.queue_lanes.get(&key.label()).copied();
+        let queue_index = self.add_queue(key, lane);
+        let result = self.load_queue_files(queue_index, QueueFileKind::Units, diagram);
+        let line = if result.is_ok() {
+            &lines::QUEUE_LOADED
+        } else {
+            &lines::QUEUE_FAILED
+        };
+        self.store_log
+            .print(line, || facts! { topic = Fact::topic(topic), queue = id });
+        let file_count = result?;
+        if self.settings.consume_queue_ext {
+            self.load_queue_files(queue_index, QueueFileKind::Extension, diagram)?;
+        }
+        Ok(file_count)
+    }
+
+    /// Loads the entry files or the extension files of a queue (`MappedFileQueue#load`). Returns
+    /// the number of entries in their directory, including those that are not loaded.
     fn load_queue_files(
         &mut self,
-        queue: usize,
+        queue_index: usize,
         kind: QueueFileKind,
-        on_map: &std::collections::BTreeMap<StorePath, usize>,
+        diagram: &DiagramLookup,
     ) -> StartupResult<usize> {
-        let Some(key) = self.queues.get(queue).map(|queue| &queue.key) else {
+        let Some(queue) = self.queues.get(queue_index) else {
             return Ok(0);
         };
-        let (folder, expected, length) = match kind {
-            QueueFileKind::Units => (
-                key.folder(),
-                self.settings.mapped_file_size_consume_queue,
-                &rules::QUEUE_LENGTH,
-            ),
-            QueueFileKind::Extension => (
-                key.extension_folder(),
-                self.settings.mapped_file_size_consume_queue_ext,
-                &rules::EXTENSION_LENGTH,
-            ),
+        let dir = match kind {
+            QueueFileKind::Units => queue.key.folder(),
+            QueueFileKind::Extension => queue.key.extension_folder(),
         };
-        let entries = self.store.list(&folder).unwrap_or_default();
-        for (no, entry) in entries.iter().enumerate() {
-            let path = folder.join(&entry.name);
-            let size = self.store.get(&path).map(|file| file.size());
-            let is_last = no.saturating_add(1) == entries.len();
-            if self.skip_directory_or_empty_file(&path, size, is_last) {
+        let checks = self.queue_file_checks(kind);
+        let entries = self.store.list(&dir).unwrap_or_default();
+        for (index, entry) in entries.iter().enumerate() {
+            let path = dir.join(&entry.name);
+            let is_last = index.saturating_add(1) == entries.len();
+            let start_offset = match self.check_file(&path, &entry.name, is_last, &checks)? {
+                LoadAction::Load { start_offset } => start_offset,
+                LoadAction::Skip => continue,
+                LoadAction::Stop => break,
+            };
+            let Some(file) = self.disk.find(&path) else {
                 continue;
-            }
-            if self.stop_loading_if_wrong_size(&rules::QUEUE_REST_PASSED, &path, size, expected) {
-                break;
-            }
-            if self.has_wrong_size(length, size, expected) {
-                let found = size.unwrap_or(0);
-                self.print_wrong_length(&path, found);
-                return Err(self.record_startup_failure(
-                    length,
-                    Some(Location::whole(&path, found)),
-                    facts! { path = &path, found = found, expected = expected },
-                ));
-            }
-            let from = match java::parse_long(&entry.name) {
-                Some(from) => from,
-                None if self.is_rule_enabled(&rules::QUEUE_NAME) => {
-                    self.print_number_format_exception(&entry.name);
-                    return Err(self.record_startup_failure(
-                        &rules::QUEUE_NAME,
-                        Some(Location::whole(&path, size.unwrap_or(0))),
-                        facts! { path = &path, name = Fact::path(entry.name.as_str()) },
-                    ));
-                }
-                None => continue,
             };
-            let file = self.disk.find(&path);
             let files = match kind {
-                QueueFileKind::Units => self.queues.get_mut(queue).map(|queue| &mut queue.files),
-                QueueFileKind::Extension => self.queue_extension_files_mut(queue),
+                QueueFileKind::Units => self
+                    .queues
+                    .get_mut(queue_index)
+                    .map(|queue| &mut queue.files),
+                QueueFileKind::Extension => self.queue_extension_files_mut(queue_index),
             };
-            if let (Some(file), Some(files)) = (file, files) {
-                let on_map = on_map.get(&path).copied().unwrap_or(OFF_MAP);
-                files.add_loaded(file, on_map, &entry.name, from);
+            if let Some(files) = files {
+                let on_map = diagram.files.get(&path).copied().unwrap_or(OFF_MAP);
+                files.add_loaded(file, on_map, &entry.name, start_offset);
                 self.store_log
                     .print(&lines::FILE_LOADED, || facts! { path = &path });
             }
         }
         Ok(entries.len())
+    }
+
+    fn queue_file_checks(&self, kind: QueueFileKind) -> FileChecks {
+        let (expected_size, wrong_size) = match kind {
+            QueueFileKind::Units => (
+                self.settings.mapped_file_size_consume_queue,
+                &rules::QUEUE_LENGTH,
+            ),
+            QueueFileKind::Extension => (
+                self.settings.mapped_file_size_consume_queue_ext,
+                &rules::EXTENSION_LENGTH,
+            ),
+        };
+        FileChecks {
+            expected_size,
+            rest_ignored: &rules::QUEUE_REST_PASSED,
+            wrong_size,
+            invalid_name: &rules::QUEUE_NAME,
+        }
     }
 
     /// Loads the checkpoint (`StoreCheckpoint`). The broker maps one page, which extends a short
@@ -564,71 +616,77 @@ impl StartupContext<'_> {
                 facts! { path = &path },
             ));
         }
-        let found = self
-            .disk
-            .find(&path)
-            .filter(|_| self.is_rule_enabled(&rules::CHECKPOINT_READ));
-        let Some(file) = found else {
-            self.disk.create(path.clone(), checkpoint::FILE_SIZE);
-            if self.settings.release.policy().checkpoint_longs > 4 {
-                self.set_confirm_offset(0);
+        match self.disk.find(&path) {
+            Some(file) if self.is_rule_enabled(&rules::CHECKPOINT_READ) => {
+                self.read_checkpoint(&path, file)
             }
-            if !self.is_rule_enabled(&rules::CHECKPOINT_MISSING) {
-                self.checkpoint.physic_msg_timestamp = i64::MAX;
-                self.checkpoint.logics_msg_timestamp = i64::MAX;
-                self.checkpoint.index_msg_timestamp = i64::MAX;
+            _ => {
+                self.create_checkpoint(&path);
+                Ok(())
             }
-            self.store_log
-                .print(&lines::CHECKPOINT_MISSING, || facts! { file = &path });
-            self.record_step(
-                &rules::CHECKPOINT_MISSING,
-                Some(Location::missing(&path)),
-                facts! { path = &path },
-                Vec::new(),
-            );
-            return Ok(());
-        };
+        }
+    }
+
+    /// Creates a missing checkpoint, in which every field is 0.
+    fn create_checkpoint(&mut self, path: &StorePath) {
+        self.disk.create(path.clone(), checkpoint::FILE_SIZE);
+        if self.settings.release.policy().checkpoint_longs >= checkpoint::FIELDS_WITH_CONFIRM_OFFSET
+        {
+            self.set_confirm_offset(0);
+        }
+        if !self.is_rule_enabled(&rules::CHECKPOINT_MISSING) {
+            self.checkpoint.physic_msg_timestamp = i64::MAX;
+            self.checkpoint.logics_msg_timestamp = i64::MAX;
+            self.checkpoint.index_msg_timestamp = i64::MAX;
+        }
+        self.store_log
+            .print(&lines::CHECKPOINT_MISSING, || facts! { file = path });
+        self.record_step(
+            &rules::CHECKPOINT_MISSING,
+            Some(Location::missing(path)),
+            facts! { path = path },
+            Vec::new(),
+        );
+    }
+
+    /// Reads an existing checkpoint, and keeps the fields that the simulated release knows.
+    fn read_checkpoint(&mut self, path: &StorePath, file: FileNo) -> StartupResult {
         let length = self.disk.size(file);
         self.disk.extend(file, checkpoint::FILE_SIZE);
-        let mut bytes = [0; 48];
+        let mut bytes = [0; checkpoint::FIELDS_WITH_LOGICS_OFFSET * size_of::<i64>()];
         self.disk.reader(file).read_exact_at(0, &mut bytes)?;
-        let read =
+        let stored =
             checkpoint::parse_checkpoint(&mut Cursor::whole(&bytes), &mut ()).unwrap_or_default();
-        self.observations.checkpoint_before = Some((length, read));
+        self.observations.checkpoint_before = Some((length, stored));
         self.checkpoint = Checkpoint {
-            physic_msg_timestamp: read.physic_msg_timestamp,
-            logics_msg_timestamp: read.logics_msg_timestamp,
-            index_msg_timestamp: read.index_msg_timestamp,
+            physic_msg_timestamp: stored.physic_msg_timestamp,
+            logics_msg_timestamp: stored.logics_msg_timestamp,
+            index_msg_timestamp: stored.index_msg_timestamp,
             ..Checkpoint::default()
         };
-        let longs = self.settings.release.policy().checkpoint_longs;
-        if longs > 3 {
-            self.checkpoint.master_flushed_offset = read.master_flushed_offset;
+        let field_count = self.settings.release.policy().checkpoint_longs;
+        if field_count >= checkpoint::FIELDS_WITH_MASTER_OFFSET {
+            self.checkpoint.master_flushed_offset = stored.master_flushed_offset;
         }
-        if longs > 4 {
-            self.set_confirm_offset(read.confirm_phy_offset);
+        if field_count >= checkpoint::FIELDS_WITH_CONFIRM_OFFSET {
+            self.set_confirm_offset(stored.confirm_phy_offset);
         }
-        if longs > 5 {
-            self.checkpoint.logics_physical_offset = read.logics_physical_offset;
+        if field_count >= checkpoint::FIELDS_WITH_LOGICS_OFFSET {
+            self.checkpoint.logics_physical_offset = stored.logics_physical_offset;
         }
+
         let changes = self.record_checkpoint_values();
-        self.print_checkpoint(&path, &read);
-        self.record_step(
-            &rules::CHECKPOINT_READ,
-            Some(Location::before(
-                &path,
-                0,
-                num::u64_of(longs).saturating_mul(8).min(length),
-            )),
-            facts! {
-                path = &path,
-                physic = read.physic_msg_timestamp,
-                logics = read.logics_msg_timestamp,
-                index = read.index_msg_timestamp,
-                length = length,
-            },
-            changes,
-        );
+        self.print_checkpoint(path, &stored);
+        let fields_len = num::u64_of(field_count).saturating_mul(checkpoint::FIELD_LEN);
+        let location = Location::before(path, 0, fields_len.min(length));
+        let facts = facts! {
+            path = path,
+            physic = stored.physic_msg_timestamp,
+            logics = stored.logics_msg_timestamp,
+            index = stored.index_msg_timestamp,
+            length = length,
+        };
+        self.record_step(&rules::CHECKPOINT_READ, Some(location), facts, changes);
         Ok(())
     }
 
@@ -739,37 +797,44 @@ impl StartupContext<'_> {
     /// to its backup, and only a corrupt backup fails startup. If both are missing, the broker
     /// starts without offsets.
     fn load_delay_offsets(&mut self) -> StartupResult {
-        let backed_up =
+        let fallback_rule =
             self.delay_rule_for_release(&rules::FIRST_DELAY_OFFSETS_BAK, &rules::DELAY_OFFSETS_BAK);
-        let refused =
+        let failure_rule =
             self.delay_rule_for_release(&rules::FIRST_DELAY_OFFSETS, &rules::DELAY_OFFSETS);
         let path = layout::delay_offset_file();
-        let bad = match config::read_text(self.store, &path)? {
+        let error_position = match config::read_text(self.store, &path)? {
             Some(text) if !text.is_empty() => {
                 config_types::parse(layout::DELAY_OFFSETS, &text).err()
             }
+            // A missing or empty file counts as corrupt from its first byte.
             _ => Some(0),
         };
-        let Some(position) = bad.filter(|_| self.is_rule_enabled(backed_up)) else {
+        let Some(error_position) = error_position else {
             return Ok(());
         };
-        let backup = StorePath::new(&format!("{path}.bak"));
-        let text = config::read_text(self.store, &backup)?;
-        if text.is_some() || self.disk.find(&path).is_some() {
-            self.observations.delay_offsets_lost = text.as_ref().is_none_or(String::is_empty);
+        if !self.is_rule_enabled(fallback_rule) {
+            return Ok(());
+        }
+
+        let backup_path = StorePath::new(&format!("{path}.bak"));
+        let backup = config::read_text(self.store, &backup_path)?;
+        if backup.is_some() || self.disk.find(&path).is_some() {
+            self.observations.delay_offsets_lost = backup.as_ref().is_none_or(String::is_empty);
             self.record_step(
-                backed_up,
-                Some(Location::whole(&backup, 0)),
-                facts! { path = &path, position = position },
+                fallback_rule,
+                Some(Location::whole(&backup_path, 0)),
+                facts! { path = &path, position = error_position },
                 Vec::new(),
             );
         }
-        let bad = text.and_then(|text| config_types::parse(layout::DELAY_OFFSETS, &text).err());
-        if let Some(position) = bad.filter(|_| self.is_rule_enabled(refused)) {
+        if let Some(text) = backup
+            && let Err(position) = config_types::parse(layout::DELAY_OFFSETS, &text)
+            && self.is_rule_enabled(failure_rule)
+        {
             return Err(self.record_startup_failure(
-                refused,
-                Some(Location::before(&backup, num::u64_of(position), 1)),
-                facts! { path = &backup, position = position },
+                failure_rule,
+                Some(Location::before(&backup_path, num::u64_of(position), 1)),
+                facts! { path = &backup_path, position = position },
             ));
         }
         Ok(())
@@ -778,7 +843,7 @@ impl StartupContext<'_> {
 
 /// Returns true if loading failed on a non-numeric file name. That failure throws an exception, so
 /// the broker skips the remaining log lines of `load()`.
-fn is_file_name_exception<T>(loaded: &StartupResult<T>) -> bool {
-    matches!(loaded, Err(StartupError::Refused { rule, .. })
+fn is_file_name_exception(error: &StartupError) -> bool {
+    matches!(error, StartupError::Refused { rule, .. }
         if [rules::LOG_NAME.id, rules::QUEUE_NAME.id].contains(&rule.id))
 }

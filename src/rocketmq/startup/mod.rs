@@ -176,6 +176,63 @@ pub(crate) struct StoreDiagramBuilder {
 }
 
 impl StoreDiagramBuilder {
+    /// Creates the diagram of the store's log, queue and index files before recovery.
+    fn new(store: &Store, layout: &Layout) -> Self {
+        let mut map = StoreMap::with_log("commitlog", -1);
+        let mut queue_lanes: BTreeMap<QueueKey, usize> = BTreeMap::new();
+        for (path, role) in layout.files() {
+            let size = store.get(path).map_or(0, |file| file.size());
+            let next_lane = map.lanes.len();
+            let (lane, start) = match role {
+                FileRole::CommitLog { start: Some(start) } => (LOG_LANE, *start),
+                FileRole::Queue {
+                    queue,
+                    start: Some(start),
+                } => {
+                    let lane = *queue_lanes.entry(queue.clone()).or_insert(next_lane);
+                    if lane == next_lane {
+                        map.lanes.push(Lane {
+                            kind: LaneKind::Queue,
+                            name: queue.label(),
+                            log_start: queues::consume_queues::first_log_offset(store, path),
+                        });
+                    }
+                    (lane, *start)
+                }
+                FileRole::Index => {
+                    map.lanes.push(Lane {
+                        kind: LaneKind::Index,
+                        name: path.name().to_owned(),
+                        log_start: key_index::index_service::begin_phy_offset(store, path),
+                    });
+                    (next_lane, 0)
+                }
+                _ => continue,
+            };
+            map.files.push(MapFile {
+                path: path.clone(),
+                lane,
+                start,
+                size,
+            });
+        }
+        Self {
+            lanes: map.lanes.len(),
+            files: map.files.len(),
+            before: map,
+        }
+    }
+
+    /// Returns the total size of the commit log files before recovery.
+    fn log_bytes(&self) -> u64 {
+        let log_files = self
+            .before
+            .files
+            .iter()
+            .filter(|file| file.lane == LOG_LANE);
+        log_files.map(|file| file.size).fold(0, u64::saturating_add)
+    }
+
     /// Allocates the index of a newly created file in the diagram of the store.
     pub(crate) fn allocate_file_index(&mut self) -> usize {
         let no = self.files;
@@ -204,59 +261,16 @@ impl<'s> StartupContext<'s> {
         layout: &Layout,
         progress: &'s mut dyn FnMut(Progress),
     ) -> Self {
-        let mut map = StoreMap::with_log("commitlog", -1);
-        let mut log_bytes = 0u64;
-        let mut queue_lanes: BTreeMap<QueueKey, usize> = BTreeMap::new();
-        for (path, role) in layout.files() {
-            let size = store.get(path).map_or(0, |file| file.size());
-            let (lane, start) = match role {
-                FileRole::CommitLog { start: Some(start) } => {
-                    log_bytes = log_bytes.saturating_add(size);
-                    (LOG_LANE, *start)
-                }
-                FileRole::Queue {
-                    queue,
-                    start: Some(start),
-                } => {
-                    let next = map.lanes.len();
-                    let lane = *queue_lanes.entry(queue.clone()).or_insert(next);
-                    if lane == next {
-                        map.lanes.push(Lane {
-                            kind: LaneKind::Queue,
-                            name: queue.label(),
-                            log_start: queues::consume_queues::first_log_offset(store, path),
-                        });
-                    }
-                    (lane, *start)
-                }
-                FileRole::Index => {
-                    map.lanes.push(Lane {
-                        kind: LaneKind::Index,
-                        name: path.name().to_owned(),
-                        log_start: key_index::index_service::begin_phy_offset(store, path),
-                    });
-                    (map.lanes.len().saturating_sub(1), 0)
-                }
-                _ => continue,
-            };
-            map.files.push(MapFile {
-                path: path.clone(),
-                lane,
-                start,
-                size,
-            });
-        }
+        let map = StoreDiagramBuilder::new(store, layout);
+        let log_bytes = map.log_bytes();
+        let keep_transcript = false;
         Self {
             store,
             settings,
             rules: settings.rules(),
             disk: Overlay::over(store),
             recorder: TraceRecorder::default(),
-            map: StoreDiagramBuilder {
-                lanes: map.lanes.len(),
-                files: map.files.len(),
-                before: map,
-            },
+            map,
             progress,
             read: Progress {
                 bytes: 0,
@@ -284,7 +298,7 @@ impl<'s> StartupContext<'s> {
             copy: None,
             special_queues: RocksDbAndBatchQueues::detect(layout, settings),
             observations: StartupObservations::default(),
-            store_log: SimulatedBrokerLog::new(settings.release, false),
+            store_log: SimulatedBrokerLog::new(settings.release, keep_transcript),
             moments: None,
         }
     }
@@ -318,6 +332,20 @@ impl<'s> StartupContext<'s> {
             splits_values: self.settings.release.policy().splits_values,
             rules: self.rules,
         }
+    }
+
+    /// Returns the options with which recovery validates a record: it reads the body, and requires
+    /// `DUP_INFO` with `duplicationEnable`.
+    pub(crate) fn recovery_validation_options(&self, check_crc: bool) -> RecordCheckOptions<'_> {
+        RecordCheckOptions {
+            dup_info: self.settings.duplication_enable,
+            ..self.record_validation_options(check_crc, true)
+        }
+    }
+
+    /// Returns the options with which dispatch validates a record: it skips the body and the CRC.
+    pub(crate) fn dispatch_validation_options(&self) -> RecordCheckOptions<'_> {
+        self.record_validation_options(false, false)
     }
 
     /// Returns record validation options that borrow nothing, so that they can be kept for later

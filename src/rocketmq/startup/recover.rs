@@ -7,11 +7,12 @@
 
 mod steps;
 
-use super::common::mapped_file_queue::MappedFile;
+use super::common::mapped_file_queue::{MappedFile, WritePositionChange};
 use super::common::observations::AffectedMessages;
 use super::common::observations::QueueEntryDigest;
 use super::common::store_log::lines;
 use super::key_index::lazy_rebuild::DispatchRecord;
+use super::queues::consume_queues::write_position_change;
 use super::record::check_message::{InvalidRecord, RecordCheckOptions, RecordCheckResult};
 use super::record::dispatch_request::DispatchRequest;
 use super::record::log_scanner::{LogScanner, RecordValidator, record_len};
@@ -130,6 +131,18 @@ enum FileScanEnd {
     Bad { at: u64, bad: InvalidRecord },
 }
 
+/// Describes an otherwise valid message whose `physicalOffset` field is outside its file.
+fn wrong_offset_field(request: &DispatchRequest) -> InvalidRecord {
+    InvalidRecord {
+        reject: RejectReason::OffsetField {
+            stored: request.commit_log_offset,
+        },
+        stopped_at: request.read,
+        size: Some(request.msg_size),
+        claimed: request.msg_size,
+    }
+}
+
 impl StartupContext<'_> {
     /// Recovers the commit log after a clean shutdown (`CommitLog#recoverNormally`).
     pub(crate) fn recover_normally(&mut self) -> StartupResult {
@@ -152,7 +165,7 @@ impl StartupContext<'_> {
             self.rewind_dispatch_for_rocksdb_copy();
         }
         let process_offset = self.scan_log(start, mode)?;
-        self.truncate_log_and_queues(process_offset, mode)
+        self.finish_scan(process_offset, mode)
     }
 
     /// Returns the total size of the commit log files before file number `start`.
@@ -181,47 +194,61 @@ impl StartupContext<'_> {
     fn scan_log(&mut self, start: usize, mode: RecoveryMode) -> StartupResult<i64> {
         self.scan.start = start;
         self.report_progress(self.log_bytes_before_file(start));
-        let mut at = start;
+        let mut file_index = start;
         let mut process_offset = 0;
-        while let Some(file) = self.log.files.get(at).cloned() {
+        while let Some(file) = self.log.files.get(file_index).cloned() {
             self.scan.visited.push(file.name.clone());
-            let (good, end) = self.scan_file(&file, mode)?;
-            process_offset = file.from.wrapping_add(long_of(good));
-            match end {
+            let (valid_len, end) = self.scan_file(&file, mode)?;
+            process_offset = file.from.wrapping_add(long_of(valid_len));
+            let padding_position = match end {
+                FileScanEnd::Blank { at } => at,
                 FileScanEnd::Bad { at, bad } => {
-                    if let Some(ended) = self.refuse_if_out_of_memory(&file, at, &bad) {
-                        return Err(ended);
-                    }
-                    self.record_scan_stop(&file, at, &bad, mode);
-                    self.scan.end_buffer_position = Some(at.saturating_add(u64_of(bad.stopped_at)));
-                    self.scan.ended_by = self.is_rule_enabled(&rules::SCAN_END).then_some("end");
+                    self.end_scan_at_invalid_record(&file, at, &bad, mode)?;
                     break;
                 }
-                FileScanEnd::Blank { at: blank_at } => {
-                    let next = at.saturating_add(1);
-                    if next >= self.log.files.len() || !self.is_rule_enabled(&rules::SCAN_NEXT_FILE)
-                    {
-                        let over = self.is_rule_enabled(&rules::SCAN_OVER);
-                        self.scan.ended_by = Some(if over { "over" } else { "end" });
-                        self.log_line_with_file_path(
-                            match mode {
-                                RecoveryMode::Normal => &lines::OVER_NORMALLY,
-                                RecoveryMode::Abnormal => &lines::OVER_ABNORMALLY,
-                            },
-                            &file,
-                        );
-                        self.record_end_padding_step(&rules::SCAN_OVER, &file, blank_at);
-                        break;
-                    }
-                    if let Some(next) = self.log.files.get(next).cloned() {
-                        self.log_line_with_file_path(&lines::NEXT_FILE, &next);
-                    }
-                    self.record_end_padding_step(&rules::SCAN_NEXT_FILE, &file, blank_at);
-                    at = next;
+            };
+            file_index = file_index.saturating_add(1);
+            match self.log.files.get(file_index).cloned() {
+                Some(next_file) if self.is_rule_enabled(&rules::SCAN_NEXT_FILE) => {
+                    self.log_line_with_file_path(&lines::NEXT_FILE, &next_file);
+                    self.record_end_padding_step(&rules::SCAN_NEXT_FILE, &file, padding_position);
+                }
+                _ => {
+                    self.end_scan_after_last_file(&file, padding_position, mode);
+                    break;
                 }
             }
         }
         Ok(process_offset)
+    }
+
+    /// Ends the scan at the invalid record at `position`, or fails if reading it ends the process.
+    fn end_scan_at_invalid_record(
+        &mut self,
+        file: &MappedFile,
+        position: u64,
+        invalid: &InvalidRecord,
+        mode: RecoveryMode,
+    ) -> StartupResult {
+        if let Some(error) = self.refuse_if_out_of_memory(file, position, invalid) {
+            return Err(error);
+        }
+        self.record_scan_stop(file, position, invalid, mode);
+        self.scan.end_buffer_position = Some(position.saturating_add(u64_of(invalid.stopped_at)));
+        self.scan.ended_by = self.is_rule_enabled(&rules::SCAN_END).then_some("end");
+        Ok(())
+    }
+
+    /// Ends the scan at the end-of-file padding of the last file.
+    fn end_scan_after_last_file(&mut self, file: &MappedFile, position: u64, mode: RecoveryMode) {
+        let is_over = self.is_rule_enabled(&rules::SCAN_OVER);
+        self.scan.ended_by = Some(if is_over { "over" } else { "end" });
+        let line = match mode {
+            RecoveryMode::Normal => &lines::OVER_NORMALLY,
+            RecoveryMode::Abnormal => &lines::OVER_ABNORMALLY,
+        };
+        self.log_line_with_file_path(line, file);
+        self.record_end_padding_step(&rules::SCAN_OVER, file, position);
     }
 
     /// Scans one file. Returns the length of its leading valid messages and what follows them.
@@ -231,19 +258,19 @@ impl StartupContext<'_> {
         mode: RecoveryMode,
     ) -> StartupResult<(u64, FileScanEnd)> {
         let log_path = self.disk.path(file.file);
-        let Some(bytes_of_file) = self.store.get(&log_path).cloned() else {
+        let Some(content) = self.store.get(&log_path).cloned() else {
             return Ok((0, FileScanEnd::Blank { at: 0 }));
         };
-        let size = bytes_of_file.size();
-        let checking = RecordValidator {
+        let size = content.size();
+        let validator = RecordValidator {
             dup_info: self.settings.duplication_enable,
             ..self.new_record_validator(self.settings.check_crc_on_recover)
         };
         let mut scan = FileScan {
             file,
             mode,
-            scanner: LogScanner::new(&*bytes_of_file, 0..size),
-            check: checking.options(),
+            scanner: LogScanner::new(&*content, 0..size),
+            check: validator.options(),
             at: 0,
             scanned: ScannedFile {
                 path: log_path,
@@ -254,22 +281,22 @@ impl StartupContext<'_> {
             },
             run: ScannedMessagesSinceLastStep::default(),
         };
-        let mut reported = 0u64;
+        let mut reported_bytes = 0u64;
         let end = loop {
             if let Some(end) = self.scan_block(&mut scan)? {
                 break end;
             }
-            if scan.at.saturating_sub(reported) >= PROGRESS_BYTES {
-                self.report_progress(scan.at.saturating_sub(reported));
-                reported = scan.at;
+            if scan.at.saturating_sub(reported_bytes) >= PROGRESS_BYTES {
+                self.report_progress(scan.at.saturating_sub(reported_bytes));
+                reported_bytes = scan.at;
             }
         };
-        let good = scan.scanned.good;
-        self.record_scanned_messages_step(file, &mut scan.run, good);
+        let valid_len = scan.scanned.good;
+        self.record_scanned_messages_step(file, &mut scan.run, valid_len);
         scan.scanned.blank = matches!(end, FileScanEnd::Blank { .. });
         self.scan.files.push(scan.scanned);
-        self.report_progress(size.saturating_sub(reported));
-        Ok((good, end))
+        self.report_progress(size.saturating_sub(reported_bytes));
+        Ok((valid_len, end))
     }
 
     /// Accepts the valid records of the next block, and returns why the scan of the file ends, if
@@ -280,40 +307,36 @@ impl StartupContext<'_> {
         let file = scan.file;
         let block_end = scan.at.saturating_add(BLOCK_BYTES);
         while scan.at < block_end {
-            let at = scan.at;
+            let position = scan.at;
             scan.check.buffer = self.buffer;
-            let checked = scan.scanner.check_at(at, &scan.check);
-            let (checked, texts) =
-                checked.map_err(|error| error.in_file(scan.scanned.path.as_str()))?;
-            let request = match checked {
+            let (result, texts) = scan
+                .scanner
+                .check_at(position, &scan.check)
+                .map_err(|error| error.in_file(scan.scanned.path.as_str()))?;
+            let request = match result {
                 RecordCheckResult::Message(ref request) => request,
-                RecordCheckResult::Blank => return Ok(Some(FileScanEnd::Blank { at })),
-                RecordCheckResult::Bad(bad) => return Ok(Some(FileScanEnd::Bad { at, bad })),
+                RecordCheckResult::Blank => return Ok(Some(FileScanEnd::Blank { at: position })),
+                RecordCheckResult::Bad(bad) => {
+                    return Ok(Some(FileScanEnd::Bad { at: position, bad }));
+                }
             };
             if self.has_offset_outside_file(file, request, scan.mode) {
-                let bad = InvalidRecord {
-                    reject: RejectReason::OffsetField {
-                        stored: request.commit_log_offset,
-                    },
-                    stopped_at: request.read,
-                    size: Some(request.msg_size),
-                    claimed: request.msg_size,
-                };
-                return Ok(Some(FileScanEnd::Bad { at, bad }));
+                let bad = wrong_offset_field(request);
+                return Ok(Some(FileScanEnd::Bad { at: position, bad }));
             }
-            self.scan.last_message = Some(file.from.wrapping_add(long_of(at)));
+            self.scan.last_message = Some(file.from.wrapping_add(long_of(position)));
             scan.scanned.messages = scan.scanned.messages.saturating_add(1);
             let record = DispatchRecord {
                 request,
                 texts,
                 log: file.file,
-                at,
+                at: position,
                 splits_values: scan.check.splits_values,
                 parsed_properties: OnceCell::new(),
             };
             self.dispatch_scanned_message_if_needed(&record, scan.mode)?;
             self.record_valid_message(file, &mut scan.run, &record);
-            scan.at = at.saturating_add(record_len(request.msg_size));
+            scan.at = position.saturating_add(record_len(request.msg_size));
             // Tests disable the rule `SCAN_ACCEPTED` to see its effect. No message then counts
             // towards the valid length of the file.
             if self.is_rule_enabled(&rules::SCAN_ACCEPTED) {
@@ -323,7 +346,8 @@ impl StartupContext<'_> {
         Ok(None)
     }
 
-    /// Accepts a valid message and dispatches it if the recovery mode requires that.
+    /// Accepts a valid message, counts the newer format features that it uses, and dispatches it if
+    /// the recovery mode requires that.
     fn dispatch_scanned_message_if_needed(
         &mut self,
         record: &DispatchRecord<'_>,
@@ -409,13 +433,8 @@ impl StartupContext<'_> {
             )
     }
 
-    /// Truncates the log at `process_offset`, and the queues that point at or after it, in the
-    /// order that the release uses.
-    fn truncate_log_and_queues(
-        &mut self,
-        process_offset: i64,
-        mode: RecoveryMode,
-    ) -> StartupResult {
+    /// Records where the scan ended, sets `confirmOffset`, and truncates the store there.
+    fn finish_scan(&mut self, process_offset: i64, mode: RecoveryMode) -> StartupResult {
         let process_offset = if self.is_rule_enabled(&rules::PROCESS_OFFSET) {
             process_offset
         } else {
@@ -437,6 +456,12 @@ impl StartupContext<'_> {
         if mode == RecoveryMode::Abnormal {
             self.print_queue_flush_warnings();
         }
+        self.truncate_log_and_queues(process_offset)
+    }
+
+    /// Truncates the log at `process_offset`, and the queues that point at or after it, in the
+    /// order that the release uses.
+    fn truncate_log_and_queues(&mut self, process_offset: i64) -> StartupResult {
         match self.settings.release.policy().truncation {
             TruncationOrder::LogThenQueues => {
                 self.truncate_log(process_offset);
@@ -531,25 +556,11 @@ impl StartupContext<'_> {
 
     /// Truncates the commit log at `process_offset` and deletes the later files.
     pub(super) fn truncate_log(&mut self, process_offset: i64) {
-        let before = self.log.max_offset();
+        let old_max = self.log.max_offset();
         self.log.flushed_where = process_offset;
         if self.is_rule_enabled(&rules::LOG_CUT) {
-            for moved in self.log.rewind_write_position_to(process_offset) {
-                let Some(file) = self.log.files.get(moved.at) else {
-                    continue;
-                };
-                let path = self.disk.path(file.file);
-                let (from, to) = (pos_of(i64::from(moved.from)), pos_of(i64::from(moved.to)));
-                let bytes = from.saturating_sub(to);
-                let change = super::queues::consume_queues::write_position_change(
-                    file, moved.from, moved.to,
-                );
-                self.record_step(
-                    &rules::LOG_CUT,
-                    Some(Location::before(&path, to, bytes)),
-                    facts! { path = &path, from = from, to = to, bytes = bytes },
-                    vec![change],
-                );
+            for rewind in self.log.rewind_write_position_to(process_offset) {
+                self.record_log_rewind(rewind);
             }
         }
         if self.is_rule_enabled(&rules::LOG_FILE_BEHIND) {
@@ -562,12 +573,31 @@ impl StartupContext<'_> {
                 );
             }
         }
-        let (min, max) = (self.log.min_offset(), self.log.max_offset());
+        let min = self.log.min_offset();
+        let max = self.log.max_offset();
         let changes = [
-            self.record_tracked_value_change(&MAX_OFFSET, Some(before), Some(max)),
+            self.record_tracked_value_change(&MAX_OFFSET, Some(old_max), Some(max)),
             self.record_tracked_value_change(&MIN_OFFSET, Some(min), Some(min)),
         ];
         self.dispatched.changes.extend(changes);
+    }
+
+    /// Records that truncation moved the write position of a commit log file back.
+    fn record_log_rewind(&mut self, rewind: WritePositionChange) {
+        let Some(file) = self.log.files.get(rewind.at) else {
+            return;
+        };
+        let path = self.disk.path(file.file);
+        let from = pos_of(i64::from(rewind.from));
+        let to = pos_of(i64::from(rewind.to));
+        let bytes = from.saturating_sub(to);
+        let change = write_position_change(file, rewind.from, rewind.to);
+        self.record_step(
+            &rules::LOG_CUT,
+            Some(Location::before(&path, to, bytes)),
+            facts! { path = &path, from = from, to = to, bytes = bytes },
+            vec![change],
+        );
     }
 
     /// Fails startup if the record's size causes an `OutOfMemoryError`. The broker catches only

@@ -23,7 +23,7 @@ use crate::rocketmq::format::layout;
 use crate::rocketmq::release::ReputStart;
 use crate::rocketmq::rules;
 use crate::store::overlay::FileNo;
-use std::cell::OnceCell;
+
 use std::collections::HashSet;
 
 /// The consecutive messages that `ReputMessageService` has dispatched since the last recorded trace
@@ -33,6 +33,7 @@ pub(super) struct DispatchedMessagesSinceLastStep {
     pub messages: u64,
 }
 
+/// The number of dispatched bytes after which a new trace step begins.
 const RUN_BYTES: i64 = 64 << 20;
 
 impl StartupContext<'_> {
@@ -78,31 +79,31 @@ impl StartupContext<'_> {
     /// Starts the dispatcher at `confirmOffset`, and records both that offset and the one that it
     /// then reaches.
     fn resume_from_confirm_offset(&mut self) -> StartupResult {
-        let confirmed = self.confirm_offset();
-        let from = if self.is_rule_enabled(&rules::REPUT_FROM_CONFIRM) {
-            confirmed
+        let confirm_offset = self.confirm_offset();
+        let start_offset = if self.is_rule_enabled(&rules::REPUT_FROM_CONFIRM) {
+            confirm_offset
         } else {
             0
         };
-        self.observations.reput_from_at_start = Some(from);
+        self.observations.reput_from_at_start = Some(start_offset);
         // `doReput` first raises the offset to the start of the log.
-        let caught_up = from.max(self.log.min_offset());
-        self.observations.reput_from = Some(caught_up);
-        self.observations.reput_behind = confirmed.wrapping_sub(caught_up);
-        if from < caught_up {
+        let reached_offset = start_offset.max(self.log.min_offset());
+        self.observations.reput_from = Some(reached_offset);
+        self.observations.reput_behind = confirm_offset.wrapping_sub(reached_offset);
+        if start_offset < reached_offset {
             self.store_log.print(
                 &lines::REPUT_MOVED_UP,
-                || facts! { offset = from, min = caught_up },
+                || facts! { offset = start_offset, min = reached_offset },
             );
         }
-        let change = self.record_tracked_value_change(&REPUT_FROM_OFFSET, None, Some(from));
+        let change = self.record_tracked_value_change(&REPUT_FROM_OFFSET, None, Some(start_offset));
         self.record_step(
             &rules::REPUT_FROM_CONFIRM,
             None,
-            facts! { offset = from, max = self.log.max_offset() },
+            facts! { offset = start_offset, max = self.log.max_offset() },
             vec![change],
         );
-        self.record_caught_up(from, caught_up)
+        self.record_caught_up(start_offset, reached_offset)
     }
 
     /// Records that the dispatcher has advanced from `from` to `caught_up`, which startup waits
@@ -212,64 +213,62 @@ impl StartupContext<'_> {
             .max(0)
     }
 
-    /// Repeats `doReput` until dispatch reaches the end of the log.
+    /// Repeats `doReput` from log offset `start` until dispatch reaches the end of the log. Fails
+    /// if it never would.
     fn reput(&mut self, start: i64) -> StartupResult {
-        let mut from = start;
-        let mut run = DispatchedMessagesSinceLastStep { from, messages: 0 };
+        let mut offset = start;
+        let mut run = DispatchedMessagesSinceLastStep {
+            from: start,
+            messages: 0,
+        };
         // Detect an endless loop. Dispatch can jump backwards if file names are not multiples of
         // the file size. Its next move depends only on the offset, so visiting an offset twice
         // means that it never ends.
         let mut visited_offsets = HashSet::new();
-        while from < self.log.max_offset() {
-            if !visited_offsets.insert(from) {
-                self.record_dispatched_messages_step(&mut run, from);
-                if !self.is_rule_enabled(&rules::REPUT_ROUND) {
-                    return Ok(());
-                }
-                let data = self.locate_log_data(from);
-                let place =
-                    data.map(|(file, at)| Location::before(&self.disk.path(file.file), at, 0));
-                return Err(self.record_startup_hang(
-                    &rules::REPUT_ROUND,
-                    place,
-                    facts! { offset = from },
-                ));
+        while offset < self.log.max_offset() {
+            if !visited_offsets.insert(offset) {
+                self.record_dispatched_messages_step(&mut run, offset);
+                return self.hang_in_dispatch_loop(offset);
             }
-            let held_back = self.settings.duplication_enable && from >= self.confirm_offset;
-            if self.rule_applies(&rules::REPUT_DUPLICATION, held_back) {
-                return Err(self.record_startup_hang(
-                    &rules::REPUT_DUPLICATION,
-                    None,
-                    facts! { from = from, confirm = self.confirm_offset },
-                ));
+            let is_unconfirmed = self.settings.duplication_enable && offset >= self.confirm_offset;
+            if self.rule_applies(&rules::REPUT_DUPLICATION, is_unconfirmed) {
+                let facts = facts! { from = offset, confirm = self.confirm_offset };
+                return Err(self.record_startup_hang(&rules::REPUT_DUPLICATION, None, facts));
             }
-            match self.locate_log_data(from) {
+            match self.locate_log_data(offset) {
                 Some((file, position)) => {
-                    let first = file.from.wrapping_add(long_of(position));
                     if run.messages == 0 {
-                        run.from = first;
+                        run.from = file.from.wrapping_add(long_of(position));
                     }
-                    from = self.dispatch_rest_of_file(&file, position, &mut run)?;
-                    self.observations.reput_from = Some(from);
+                    offset = self.dispatch_rest_of_file(&file, position, &mut run)?;
+                    self.observations.reput_from = Some(offset);
                 }
                 None if self.is_rule_enabled(&rules::REPUT_NO_DATA) => {
-                    self.record_dispatched_messages_step(&mut run, from);
-                    let place = self.expected_log_location(from);
-                    return Err(self.record_startup_hang(
-                        &rules::REPUT_NO_DATA,
-                        place,
-                        facts! { offset = from },
-                    ));
+                    self.record_dispatched_messages_step(&mut run, offset);
+                    let location = self.expected_log_location(offset);
+                    let facts = facts! { offset = offset };
+                    return Err(self.record_startup_hang(&rules::REPUT_NO_DATA, location, facts));
                 }
                 None if self.is_master => {
-                    self.record_dispatched_messages_step(&mut run, from);
-                    return self.truncate_invalid_messages(from);
+                    self.record_dispatched_messages_step(&mut run, offset);
+                    return self.truncate_invalid_messages(offset);
                 }
-                None => from = self.log.next_file_offset(from),
+                None => offset = self.log.next_file_offset(offset),
             }
         }
-        self.record_dispatched_messages_step(&mut run, from);
+        self.record_dispatched_messages_step(&mut run, offset);
         Ok(())
+    }
+
+    /// Ends startup because dispatch keeps returning to `offset`, unless that rule is disabled.
+    fn hang_in_dispatch_loop(&mut self, offset: i64) -> StartupResult {
+        if !self.is_rule_enabled(&rules::REPUT_ROUND) {
+            return Ok(());
+        }
+        let location = self
+            .locate_log_data(offset)
+            .map(|(file, position)| Location::before(&self.disk.path(file.file), position, 0));
+        Err(self.record_startup_hang(&rules::REPUT_ROUND, location, facts! { offset = offset }))
     }
 
     /// Returns the file and position that should hold a commit log offset, for display. The file
@@ -297,142 +296,145 @@ impl StartupContext<'_> {
             .then(|| (file.clone(), pos_of(i64::from(position))))
     }
 
-    /// Dispatches from `position` to the file's write position, and returns the offset at which
+    /// Dispatches from `start` to the file's write position, and returns the offset at which
     /// dispatch continues.
     ///
-    /// The dispatch offset, the count of bytes read and the buffer position are tracked separately,
+    /// The dispatch offset, the count of unread bytes and the file position are tracked separately,
     /// as in the broker. They diverge after a record whose field lengths do not add up to its size.
     fn dispatch_rest_of_file(
         &mut self,
         file: &MappedFile,
-        position: u64,
+        start: u64,
         run: &mut DispatchedMessagesSinceLastStep,
     ) -> StartupResult<i64> {
         let path = self.disk.path(file.file);
-        let limit = pos_of(i64::from(file.wrote));
-        let mut from = file.from.wrapping_add(long_of(position));
-        let size = long_of(limit.saturating_sub(position));
-        let Some(bytes_of_file) = self.store.get(&path).cloned() else {
-            return Ok(self.log.next_file_offset(from));
+        let written = pos_of(i64::from(file.wrote));
+        let mut offset = file.from.wrapping_add(long_of(start));
+        let Some(content) = self.store.get(&path).cloned() else {
+            return Ok(self.log.next_file_offset(offset));
         };
-        let limit = limit.min(bytes_of_file.size());
-        let mut scanner = LogScanner::new(&*bytes_of_file, position..limit);
-        let (mut read_size, mut buffer) = (0i64, position);
-        while read_size < size {
-            let (checked, bytes) =
-                scanner.check_at(buffer, &self.record_validation_options(false, false))?;
-            match checked {
+        let mut scanner = LogScanner::new(&*content, start..written.min(content.size()));
+        let mut unread = long_of(written.saturating_sub(start));
+        let mut position = start;
+        while unread > 0 {
+            let (result, texts) =
+                scanner.check_at(position, &self.dispatch_validation_options())?;
+            match result {
                 RecordCheckResult::Message(request) => {
-                    let msg_size = i64::from(request.msg_size);
-                    let read = request.read;
-                    if self.is_rule_enabled(&rules::REPUT_DISPATCHED) {
-                        self.dispatch(&DispatchRecord {
-                            request: &request,
-                            texts: bytes,
-                            log: file.file,
-                            at: buffer,
-                            splits_values: self.settings.release.policy().splits_values,
-                            parsed_properties: OnceCell::new(),
-                        })?;
-                        run.messages = run.messages.saturating_add(1);
-                    }
-                    let end = from.wrapping_add(msg_size);
-                    self.record_message_playback_step(Phase::Reput, from, end);
-                    from = end;
-                    read_size = read_size.saturating_add(msg_size);
-                    buffer = buffer.saturating_add(u64_of(read));
-                    if from.saturating_sub(run.from) >= RUN_BYTES {
-                        self.record_dispatched_messages_step(run, from);
-                    }
+                    let record = self.dispatch_record(&request, texts, file.file, position);
+                    offset = self.reput_message(&record, offset, run)?;
+                    unread = unread.saturating_sub(request.msg_size.into());
+                    position = position.saturating_add(u64_of(request.read));
                 }
-                RecordCheckResult::Blank => {
-                    if !self.is_rule_enabled(&rules::REPUT_BLANK) {
-                        return Err(self.record_startup_hang(
-                            &rules::REPUT_BLANK,
-                            None,
-                            facts! { offset = from },
-                        ));
-                    }
-                    self.dispatched.count_rule_application(&rules::REPUT_BLANK);
-                    return Ok(self.log.next_file_offset(from));
-                }
+                RecordCheckResult::Blank => return self.skip_end_padding(offset),
                 RecordCheckResult::Bad(_) if self.is_master => {
-                    self.record_dispatched_messages_step(run, from);
-                    self.truncate_invalid_messages(from)?;
-                    return Ok(from);
+                    self.record_dispatched_messages_step(run, offset);
+                    self.truncate_invalid_messages(offset)?;
+                    return Ok(offset);
                 }
-                RecordCheckResult::Bad(bad) => {
-                    self.print_reject(&path, buffer, &bad.reject);
-                    let place = Location::before(&path, buffer, u64_of(bad.stopped_at));
-                    if let Some(size) = bad.size.filter(|size| *size > 0)
-                        && self.is_rule_enabled(&rules::REPUT_SKIPPED_ONE)
-                    {
-                        self.record_dispatched_messages_step(run, from);
-                        self.store_log
-                            .print(&lines::REPUT_LENGTHS, || facts! { offset = from });
-                        self.record_step(
-                            &rules::REPUT_SKIPPED_ONE,
-                            Some(place),
-                            facts! { offset = from, size = size },
-                            Vec::new(),
-                        );
-                        from = from.wrapping_add(i64::from(size));
-                        run.from = from;
-                        buffer = buffer.saturating_add(u64_of(bad.stopped_at));
-                    } else {
-                        return self.skip_rest_of_file(
-                            place,
-                            &bad,
-                            from,
-                            size.saturating_sub(read_size),
-                            run,
-                        );
+                RecordCheckResult::Bad(invalid) => {
+                    self.print_reject(&path, position, &invalid.reject);
+                    let parsed_len = u64_of(invalid.stopped_at);
+                    let location = Location::before(&path, position, parsed_len);
+                    let size = invalid.size.unwrap_or(0);
+                    if !self.rule_applies(&rules::REPUT_SKIPPED_ONE, size > 0) {
+                        return self.skip_rest_of_file(location, &invalid, offset, unread, run);
                     }
+                    offset = self.skip_record(location, offset, size, run);
+                    position = position.saturating_add(parsed_len);
                 }
             }
         }
-        Ok(from)
+        Ok(offset)
+    }
+
+    /// Dispatches the message at log offset `offset`, adds it to `run`, and returns its end.
+    #[inline]
+    fn reput_message(
+        &mut self,
+        record: &DispatchRecord<'_>,
+        offset: i64,
+        run: &mut DispatchedMessagesSinceLastStep,
+    ) -> StartupResult<i64> {
+        if self.is_rule_enabled(&rules::REPUT_DISPATCHED) {
+            self.dispatch(record)?;
+            run.messages = run.messages.saturating_add(1);
+        }
+        let end = offset.wrapping_add(record.request.msg_size.into());
+        self.record_message_playback_step(Phase::Reput, offset, end);
+        if end.saturating_sub(run.from) >= RUN_BYTES {
+            self.record_dispatched_messages_step(run, end);
+        }
+        Ok(end)
+    }
+
+    /// Skips the end-of-file padding at `offset`, and returns the start of the next file.
+    fn skip_end_padding(&mut self, offset: i64) -> StartupResult<i64> {
+        if !self.is_rule_enabled(&rules::REPUT_BLANK) {
+            let facts = facts! { offset = offset };
+            return Err(self.record_startup_hang(&rules::REPUT_BLANK, None, facts));
+        }
+        self.dispatched.count_rule_application(&rules::REPUT_BLANK);
+        Ok(self.log.next_file_offset(offset))
+    }
+
+    /// Skips a record whose field lengths do not add up to its `size`, and returns its end.
+    fn skip_record(
+        &mut self,
+        location: Location,
+        offset: i64,
+        size: i32,
+        run: &mut DispatchedMessagesSinceLastStep,
+    ) -> i64 {
+        self.record_dispatched_messages_step(run, offset);
+        self.store_log
+            .print(&lines::REPUT_LENGTHS, || facts! { offset = offset });
+        let facts = facts! { offset = offset, size = size };
+        self.record_step(&rules::REPUT_SKIPPED_ONE, Some(location), facts, Vec::new());
+        run.from = offset.wrapping_add(i64::from(size));
+        run.from
     }
 
     /// Handles an unparsable record: dispatch skips the rest of the file's data, including any
-    /// valid messages.
+    /// valid messages. Returns the offset at which it continues. A size too large to allocate ends
+    /// the dispatch thread instead, so that startup hangs.
     fn skip_rest_of_file(
         &mut self,
-        place: Location,
-        bad: &InvalidRecord,
-        from: i64,
-        rest: i64,
+        location: Location,
+        invalid: &InvalidRecord,
+        offset: i64,
+        unread: i64,
         run: &mut DispatchedMessagesSinceLastStep,
     ) -> StartupResult<i64> {
-        self.record_dispatched_messages_step(run, from);
-        if let RejectReason::HugeSize { stored } = bad.reject
+        self.record_dispatched_messages_step(run, offset);
+        if let RejectReason::HugeSize { stored } = invalid.reject
             && self.is_rule_enabled(&rules::REPUT_DIES)
         {
-            self.observations.reput_from = Some(from);
+            self.observations.reput_from = Some(offset);
             return Err(self.record_startup_hang(
                 &rules::REPUT_DIES,
-                Some(place),
-                facts! { offset = from, stored = stored },
+                Some(location),
+                facts! { offset = offset, stored = stored },
             ));
         }
         self.store_log
-            .print(&lines::REPUT_SKIPPED, || facts! { offset = from });
+            .print(&lines::REPUT_SKIPPED, || facts! { offset = offset });
         self.record_step(
             &rules::REPUT_SKIPPED_REST,
-            Some(place),
-            facts! { offset = from, bytes = rest, reason = bad.reject.rule().id },
+            Some(location),
+            facts! { offset = offset, bytes = unread, reason = invalid.reject.rule().id },
             Vec::new(),
         );
         if !self.is_rule_enabled(&rules::REPUT_SKIPPED_REST) {
             return Err(self.record_startup_hang(
                 &rules::REPUT_NO_DATA,
                 None,
-                facts! { offset = from },
+                facts! { offset = offset },
             ));
         }
-        let next = from.wrapping_add(rest);
-        run.from = next;
-        Ok(next)
+        let next_offset = offset.wrapping_add(unread);
+        run.from = next_offset;
+        Ok(next_offset)
     }
 
     /// Records the consecutive dispatched messages in `run` as one trace step, and restarts `run`
@@ -444,18 +446,18 @@ impl StartupContext<'_> {
     ) {
         if run.messages > 0 {
             let bytes = to.saturating_sub(run.from);
-            let place = self.log.find(run.from, false).map(|file| {
+            let location = self.log.file_containing(run.from).map(|file| {
                 let position = pos_of(i64::from(self.log.position_of(run.from)));
-                let left = self.disk.size(file.file).saturating_sub(position);
+                let rest_of_file = self.disk.size(file.file).saturating_sub(position);
                 Location::before(
                     &self.disk.path(file.file),
                     position,
-                    left.min(pos_of(bytes)),
+                    rest_of_file.min(pos_of(bytes)),
                 )
             });
             self.record_step_with_changes(
                 &rules::REPUT_DISPATCHED,
-                place,
+                location,
                 facts! { messages = run.messages, bytes = bytes, from = run.from, to = to },
                 Vec::new(),
             );
@@ -471,30 +473,19 @@ impl StartupContext<'_> {
             return Ok(());
         }
         let path = layout::abort_file();
-        let there = self.disk.find(&path);
-        if there.is_none() {
+        let existing = self.disk.find(&path);
+        let (line, location) = if existing.is_some() {
+            (&lines::ABORT_THERE, Location::whole(&path, 0))
+        } else {
             self.disk.create(path.clone(), 0);
-        }
+            (&lines::ABORT_MADE, Location::missing(&path))
+        };
         self.observations.abort_after = true;
-        let place = if there.is_some() {
-            Location::whole(&path, 0)
-        } else {
-            Location::missing(&path)
-        };
-        let line = if there.is_some() {
-            &lines::ABORT_THERE
-        } else {
-            &lines::ABORT_MADE
-        };
         self.store_log.print(line, || facts! { file = &path });
-        self.record_step(
-            &rules::ABORT_MADE,
-            Some(place),
-            facts! { path = &path },
-            Vec::<Change>::new(),
-        );
+        let facts = facts! { path = &path };
+        self.record_step(&rules::ABORT_MADE, Some(location), facts, Vec::new());
         if self.is_rule_enabled(&rules::ABORT_BACKED_UP) {
-            self.back_up_abort(there)?;
+            self.back_up_abort(existing)?;
         }
         Ok(())
     }

@@ -6,15 +6,16 @@
 //! backwards from the last file.
 
 use super::common::store_log::{format_timestamp, lines};
-use super::record::check_message::{RecordCheckOptions, RecordCheckResult};
+use super::record::check_message::RecordCheckResult;
 use super::record::log_scanner::read_and_check;
 use super::recover::RecoveryMode;
 use super::{StartupContext, StartupResult};
 
-use crate::decode::num::{u32_bits, usize_of};
+use crate::decode::num::{u32_bits, u64_of, usize_of};
 use crate::facts;
 use crate::recovery::{Fact, Location, Rule};
-use crate::rocketmq::format::message;
+use crate::rocketmq::format::message::{self, FRAME_LEN, INT_LEN, LONG_LEN, MessageVersion};
+use crate::rocketmq::format::{checkpoint, layout};
 use crate::rocketmq::release::{CleanShutdownScanStart, CrashRecoveryScanStart};
 use crate::rocketmq::rules;
 use crate::store::overlay::FileNo;
@@ -140,60 +141,58 @@ impl StartupContext<'_> {
         &mut self,
         mode: RecoveryMode,
     ) -> StartupResult<Option<usize>> {
-        let files = self.log.files.len();
-        let mut left = self.settings.max_recovery_files();
-        for at in (0..files).rev() {
-            if mode == RecoveryMode::Normal && at == 0 {
+        let file_count = self.log.files.len();
+        let mut attempts_left = self.settings.max_recovery_files();
+        for file_index in (0..file_count).rev() {
+            if mode == RecoveryMode::Normal && file_index == 0 {
                 break;
             }
-            left = left.saturating_sub(1);
-            if self.first_message_is_dispatched(at, mode)? {
-                return Ok(Some(at));
+            attempts_left = attempts_left.saturating_sub(1);
+            if self.first_message_is_dispatched(file_index, mode)? {
+                return Ok(Some(file_index));
             }
-            if self.rule_applies(&rules::START_LIMIT, left <= 0) {
-                let unread = self.log_bytes_before_file(at);
-                let place = self
-                    .log
-                    .files
-                    .get(at)
-                    .map(|file| self.file_location(file.file));
-                let shown = place.as_ref().map(|place| Fact::from(&place.file));
-                let looked_at = files.saturating_sub(at);
-                self.print_start_file(at, mode);
-                self.record_step(
-                    &rules::START_LIMIT,
-                    place,
-                    facts! {
-                        path = shown.unwrap_or(Fact::from("")),
-                        files = looked_at,
-                        unread = unread,
-                    },
-                    Vec::new(),
-                );
-                return Ok(Some(at));
+            if self.rule_applies(&rules::START_LIMIT, attempts_left <= 0) {
+                self.print_start_file(file_index, mode);
+                self.record_search_limit(file_index);
+                return Ok(Some(file_index));
             }
         }
         Ok(None)
     }
 
+    /// Records that the search for the start file gave up at the given file.
+    fn record_search_limit(&mut self, file_index: usize) {
+        let Some(file) = self.log.files.get(file_index) else {
+            return;
+        };
+        let location = self.file_location(file.file);
+        let facts = facts! {
+            path = &location.file,
+            files = self.log.files.len().saturating_sub(file_index),
+            unread = self.log_bytes_before_file(file_index),
+        };
+        self.record_step(&rules::START_LIMIT, Some(location), facts, Vec::new());
+    }
+
     /// Returns true if a file's first message is valid and, by its store time or physical offset,
-    /// already in the queues (`isMappedFileMatchedRecover`, 5.4).
+    /// already in the queues (`isMappedFileMatchedRecover`, 5.4). Records the reason as a step. If
+    /// the rule that rejects a file is disabled, the file matches.
     fn first_message_is_dispatched(
         &mut self,
-        at: usize,
+        file_index: usize,
         mode: RecoveryMode,
     ) -> StartupResult<bool> {
-        let Some(file) = self.log.files.get(at).cloned() else {
+        let Some(file) = self.log.files.get(file_index).cloned() else {
             return Ok(false);
         };
         let path = self.disk.path(file.file);
         let request = match self.validate_first_record(file.file)? {
             RecordCheckResult::Message(request) => request,
-            RecordCheckResult::Bad(bad) => {
-                self.print_reject(&path, 0, &bad.reject);
-                let front = Location::before(&path, 0, 8);
-                let facts = facts! { path = &path, reason = bad.reject.rule().id };
-                self.record_step(&rules::START_FIRST_BAD, Some(front), facts, Vec::new());
+            RecordCheckResult::Bad(invalid) => {
+                self.print_reject(&path, 0, &invalid.reject);
+                let location = Location::before(&path, 0, FRAME_LEN);
+                let facts = facts! { path = &path, reason = invalid.reject.rule().id };
+                self.record_step(&rules::START_FIRST_BAD, Some(location), facts, Vec::new());
                 return Ok(!self.is_rule_enabled(&rules::START_FIRST_BAD));
             }
             // The file begins with end-of-file padding, so it has no store time and the scan cannot
@@ -222,10 +221,15 @@ impl StartupContext<'_> {
         {
             return Ok(false);
         }
-        self.print_start_file(at, mode);
-        let place = Location::before(&path, message::PHYSICAL_OFFSET_AT, 8);
+        self.print_start_file(file_index, mode);
+        let location = Location::before(&path, message::PHYSICAL_OFFSET_AT, LONG_LEN);
         let facts = facts! { path = &path, offset = first.physical_offset };
-        self.record_step(&rules::START_OFFSET_MATCHED, Some(place), facts, Vec::new());
+        self.record_step(
+            &rules::START_OFFSET_MATCHED,
+            Some(location),
+            facts,
+            Vec::new(),
+        );
         Ok(true)
     }
 
@@ -233,10 +237,7 @@ impl StartupContext<'_> {
     /// read would.
     fn validate_first_record(&mut self, file: FileNo) -> StartupResult<RecordCheckResult> {
         let size = self.disk.size(file);
-        let check = RecordCheckOptions {
-            dup_info: self.settings.duplication_enable,
-            ..self.record_validation_options(self.settings.check_crc_on_recover, true)
-        };
+        let check = self.recovery_validation_options(self.settings.check_crc_on_recover);
         let mut window = ReadWindow::for_point_reads(self.disk.reader(file));
         let (checked, _) = read_and_check(&mut window, 0, size, &check)?;
         match &checked {
@@ -388,66 +389,38 @@ impl StartupContext<'_> {
 
     /// Returns true if a file's first message is old enough that everything before it was flushed
     /// (`isMappedFileMatchedRecover`, up to 5.3).
-    fn first_message_predates_checkpoint(&mut self, at: usize) -> StartupResult<bool> {
-        let Some(file) = self.log.files.get(at) else {
+    fn first_message_predates_checkpoint(&mut self, file_index: usize) -> StartupResult<bool> {
+        let Some(file) = self.log.files.get(file_index).cloned() else {
             return Ok(false);
         };
-        let (path, from) = (self.disk.path(file.file), file.from);
-        let mut bytes = [0; 68];
-        let size = self.disk.size(file.file);
-        let len = usize_of(size.min(68));
-        if let Some(front) = bytes.get_mut(..len) {
-            self.disk.reader(file.file).read_exact_at(0, front)?;
-        }
-        let int_at = |at: u64| {
-            let at = usize_of(at);
-            bytes
-                .get(at..at.saturating_add(4))
-                .and_then(|four| four.try_into().ok())
-                .map_or(0, i32::from_be_bytes)
-        };
-        let magic = int_at(message::MAGIC_AT);
-        let is_message = match message::MessageVersion::from_magic(magic) {
-            Some(message::MessageVersion::V2) => {
-                self.is_rule_enabled(&rules::CHECK_TOPIC_OF_TWO_BYTES)
-            }
-            known => known.is_some(),
+        let path = self.disk.path(file.file);
+        let (magic, sys_flag) = self.read_first_magic_and_sys_flag(file.file)?;
+        let is_message = match MessageVersion::from_magic(magic) {
+            Some(MessageVersion::V2) => self.is_rule_enabled(&rules::CHECK_TOPIC_OF_TWO_BYTES),
+            version => version.is_some(),
         };
         if self.rule_applies(&rules::START_NO_MAGIC, !is_message) {
-            self.record_step(
-                &rules::START_NO_MAGIC,
-                Some(Location::before(&path, message::MAGIC_AT, 4)),
-                facts! { path = &path, found = Fact::content(u32_bits(magic)) },
-                Vec::new(),
-            );
+            let location = Location::before(&path, message::MAGIC_AT, INT_LEN);
+            let facts = facts! { path = &path, found = Fact::content(u32_bits(magic)) };
+            self.record_step(&rules::START_NO_MAGIC, Some(location), facts, Vec::new());
             return Ok(false);
         }
         if self.rocksdb.is_some() {
-            let offset_at = message::PHYSICAL_OFFSET_AT;
-            let offset = self.read_long_at(file.file, offset_at)?;
-            if self.starts_after_rocksdb_queues(&path, offset) {
-                return Ok(false);
-            }
-            self.print_start_file(at, RecoveryMode::Abnormal);
-            let place = Location::before(&path, offset_at, 8);
-            let facts = facts! { path = &path, offset = offset };
-            self.record_step(&rules::ROCKSDB_MATCHED, Some(place), facts, Vec::new());
-            return Ok(self.is_rule_enabled(&rules::ROCKSDB_MATCHED));
+            return self.first_message_is_in_rocksdb(file_index, file.file);
         }
         let v6_hosts = self.is_rule_enabled(&rules::CHECK_V6_HOSTS);
-        let hosts = message::host_flags(int_at(message::SYS_FLAG_AT), v6_hosts);
-        let time_at = message::store_timestamp_at(hosts);
-        let store_timestamp = self.read_long_at(file.file, time_at)?;
-        let place = Location::before(&path, time_at, 8);
+        let time_position = message::store_timestamp_at(message::host_flags(sys_flag, v6_hosts));
+        let store_timestamp = self.read_long_at(file.file, time_position)?;
         if self.rule_applies(&rules::START_NO_TIME, store_timestamp == 0) {
-            self.record_missing_store_time(&path, time_at);
+            self.record_missing_store_time(&path, time_position);
             return Ok(false);
         }
-        self.map.before.clock.push((from, store_timestamp));
+        self.map.before.clock.push((file.from, store_timestamp));
         let limit = self.start_file_timestamp_limit();
+        let location = Location::before(&path, time_position, LONG_LEN);
         let facts = facts! { path = &path, storeTimestamp = store_timestamp, limit = limit };
         if self.rule_applies(&rules::START_NEWER, store_timestamp > limit) {
-            self.record_step(&rules::START_NEWER, Some(place), facts, Vec::new());
+            self.record_step(&rules::START_NEWER, Some(location), facts, Vec::new());
             return Ok(false);
         }
         if !self.is_rule_enabled(&rules::START_MATCHED) {
@@ -457,9 +430,46 @@ impl StartupContext<'_> {
             &lines::OLD_ENOUGH,
             || facts! { time = store_timestamp, shown = format_timestamp(store_timestamp) },
         );
-        self.print_start_file(at, RecoveryMode::Abnormal);
-        self.record_step(&rules::START_MATCHED, Some(place), facts, Vec::new());
+        self.print_start_file(file_index, RecoveryMode::Abnormal);
+        self.record_step(&rules::START_MATCHED, Some(location), facts, Vec::new());
         Ok(true)
+    }
+
+    /// Reads the magic code and `sysFlag` of a log file's first record. Bytes after the end of a
+    /// short file count as zeros.
+    fn read_first_magic_and_sys_flag(&self, file: FileNo) -> StartupResult<(i32, i32)> {
+        const HEADER_READ_BYTES: usize = 68;
+        let mut bytes = [0; HEADER_READ_BYTES];
+        let len = usize_of(self.disk.size(file).min(u64_of(HEADER_READ_BYTES)));
+        if let Some(front) = bytes.get_mut(..len) {
+            self.disk.reader(file).read_exact_at(0, front)?;
+        }
+        let int_at = |position: u64| {
+            let field = bytes
+                .get(usize_of(position)..)
+                .and_then(<[u8]>::first_chunk);
+            field.copied().map_or(0, i32::from_be_bytes)
+        };
+        Ok((int_at(message::MAGIC_AT), int_at(message::SYS_FLAG_AT)))
+    }
+
+    /// Returns true if the RocksDB queues reach a log file's first message, so that the scan can
+    /// start at that file.
+    fn first_message_is_in_rocksdb(
+        &mut self,
+        file_index: usize,
+        file: FileNo,
+    ) -> StartupResult<bool> {
+        let path = self.disk.path(file);
+        let offset = self.read_long_at(file, message::PHYSICAL_OFFSET_AT)?;
+        if self.starts_after_rocksdb_queues(&path, offset) {
+            return Ok(false);
+        }
+        self.print_start_file(file_index, RecoveryMode::Abnormal);
+        let location = Location::before(&path, message::PHYSICAL_OFFSET_AT, LONG_LEN);
+        let facts = facts! { path = &path, offset = offset };
+        self.record_step(&rules::ROCKSDB_MATCHED, Some(location), facts, Vec::new());
+        Ok(self.is_rule_enabled(&rules::ROCKSDB_MATCHED))
     }
 
     /// Returns the latest store time that a log file's first message may have for the scan to start
@@ -471,8 +481,11 @@ impl StartupContext<'_> {
         }
         let limit = self.checkpoint.min_timestamp_index();
         if !std::mem::replace(&mut self.scan.reported_index_time, true) {
-            let place =
-                Location::before(&crate::rocketmq::format::layout::checkpoint_file(), 16, 8);
+            let place = Location::before(
+                &layout::checkpoint_file(),
+                checkpoint::INDEX_TIMESTAMP_AT,
+                checkpoint::FIELD_LEN,
+            );
             self.record_step(
                 &rules::START_INDEX_SAFE,
                 Some(place),

@@ -42,37 +42,47 @@ pub(crate) fn dangling_slot_repair(
         return Ok(None);
     }
     // The time 0 includes the slots for any startup time.
+    let startup_time = 0;
     let TimerFiles {
         mut wheel,
         mut log,
         curr_read_time_ms,
         process_offset,
         ..
-    } = recover::recover_files(&Overlay::over(store), settings, 0)?;
+    } = recover::recover_files(&Overlay::over(store), settings, startup_time)?;
     // Without any record, the timer resumes at its checkpoint instead, and emptying the slots would
     // discard their messages.
     if log.files.files.is_empty() {
         return Ok(None);
     }
     let dangling = dangling_slots(&wheel, curr_read_time_ms, process_offset);
-    let oldest = dangling.iter().map(|(_, slot)| slot.first_pos).min();
-    if let Some(oldest) = oldest.filter(|oldest| *oldest < process_offset) {
-        recover::recover_and_revise(&mut log, &mut wheel, oldest, false)?;
+    if dangling.is_empty() {
+        return Ok(None);
     }
-    let mut writes: Vec<(u64, WheelSlot)> = Vec::new();
+    if let Some(oldest_record) = dangling.iter().map(|(_, slot)| slot.first_pos).min()
+        && oldest_record < process_offset
+    {
+        recover::revise_slots_from(&mut log, &mut wheel, oldest_record)?;
+    }
+    let mut edits = Vec::new();
     for (time, _) in dangling {
-        let revised = wheel.slot(time);
-        let revised = revised.filter(|slot| slot.last_pos < process_offset);
-        writes.push((wheel.file_offset(time), revised.unwrap_or_default()));
+        let surviving = wheel
+            .slot(time)
+            .filter(|slot| slot.last_pos < process_offset);
+        edits.push(slot_edit(
+            wheel.file_offset(time),
+            surviving.unwrap_or_default(),
+        ));
     }
-    let edits = writes.into_iter().map(|(offset, slot)| {
-        let fields = [slot.delayed_time, slot.first_pos, slot.last_pos];
-        Edit::Write {
-            path: recover::wheel_file(),
-            offset,
-            bytes: HexBytes(fields.into_iter().flat_map(i64::to_be_bytes).collect()),
-        }
-    });
-    let repair = Repair::new(ids::REPAIR_TIMER_SLOTS_CLEARED, edits.collect());
-    Ok(Some(repair).filter(|repair| !repair.edits.is_empty()))
+    Ok(Some(Repair::new(ids::REPAIR_TIMER_SLOTS_CLEARED, edits)))
+}
+
+/// Returns the edit that writes a slot's time and pointers at `offset` in the wheel file.
+fn slot_edit(offset: u64, slot: WheelSlot) -> Edit {
+    let fields = [slot.delayed_time, slot.first_pos, slot.last_pos];
+    Edit::Write {
+        path: recover::wheel_file(),
+        offset,
+        bytes: HexBytes(fields.into_iter().flat_map(i64::to_be_bytes).collect()),
+    }
 }

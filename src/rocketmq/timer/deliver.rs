@@ -22,6 +22,11 @@ use std::collections::{BTreeSet, BinaryHeap};
 /// counted.
 pub const MAX_MESSAGES_READ: i64 = 200_000;
 
+/// The offset with which a slot's linked list of timer log records ends.
+const NO_RECORD: i64 = -1;
+/// The magic of a timer log record that has no flags (`MAGIC_DEFAULT`).
+const MAGIC_DEFAULT: i32 = 1;
+
 /// A message's entry in a slot of the timer wheel.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TimerEntry {
@@ -74,22 +79,18 @@ pub fn enqueue_unread_timer_messages(
     timer: &mut TimerStore,
     running: &RunningBroker<'_>,
     settings: &TimerOptions,
-    at: i64,
+    startup_time: i64,
 ) -> Result<ReenqueuedMessages, ReadError> {
-    let ends = running.offset_range(TIMER_TOPIC, 0);
-    let from = timer.curr_queue_offset.max(ends.min_offset);
-    let mut read = ReenqueuedMessages {
-        skipped: from.saturating_sub(ends.max_offset).max(0),
-        ..ReenqueuedMessages::default()
-    };
-    let to = ends.max_offset.min(from.saturating_add(MAX_MESSAGES_READ));
-    read.more = ends.max_offset.saturating_sub(to).max(0);
-    let mut messages = MessageReader::new(running);
-    for number in from..to {
-        let Some(unit) = running.unit(TIMER_TOPIC, 0, number)? else {
+    let queue = running.offset_range(TIMER_TOPIC, 0);
+    let from = timer.curr_queue_offset.max(queue.min_offset);
+    let to = queue.max_offset.min(from.saturating_add(MAX_MESSAGES_READ));
+    let mut reader = MessageReader::new(running);
+    let mut messages = Vec::new();
+    for queue_offset in from..to {
+        let Some(unit) = running.unit(TIMER_TOPIC, 0, queue_offset)? else {
             continue;
         };
-        let Some(message) = messages.read(unit)? else {
+        let Some(message) = reader.read(unit)? else {
             continue;
         };
         let Some(due) = message.due else {
@@ -97,61 +98,84 @@ pub fn enqueue_unread_timer_messages(
             // at one.
             break;
         };
-        let recalls = message.facts.recalls.is_some();
-        read.messages
-            .push(enqueue(timer, settings, (unit, due, recalls), at)?);
+        let request = TimerRequest {
+            unit,
+            due,
+            is_cancellation: message.facts.recalls.is_some(),
+        };
+        messages.push(enqueue(timer, settings, request, startup_time)?);
     }
-    Ok(read)
+    Ok(ReenqueuedMessages {
+        messages,
+        skipped: from.saturating_sub(queue.max_offset).max(0),
+        more: queue.max_offset.saturating_sub(to).max(0),
+    })
+}
+
+/// A message of the timer topic that is to be put into the wheel.
+struct TimerRequest {
+    unit: Unit,
+    due: i64,
+    is_cancellation: bool,
 }
 
 /// Appends a timer log record for a message and links it into its slot (`doEnqueue`).
 fn enqueue(
     timer: &mut TimerStore,
     settings: &TimerOptions,
-    (unit, due, recalls): (Unit, i64, bool),
-    at: i64,
+    request: TimerRequest,
+    now: i64,
 ) -> Result<TimerEntry, ReadError> {
     let wheel = &mut timer.wheel;
-    let write_time = wheel.round_to_tick(at);
-    let steps = |slots: i64| slots.saturating_mul(settings.precision_ms);
-    let max_window = java_div(wheel.max_lookback_ms(), settings.precision_ms);
-    let window = match settings.roll_window_slot {
-        window if (2..=max_window).contains(&window) => window,
-        _ => max_window,
-    };
-    let wait = due.saturating_sub(write_time);
-    let mut magic = 1;
-    let mut slot_time = due;
-    if wait >= steps(window) {
+    let write_time = wheel.round_to_tick(now);
+    let mut magic = MAGIC_DEFAULT;
+    let mut slot_time = request.due;
+    let wait_ms = request.due.saturating_sub(write_time);
+    if let Some(delay_ms) = roll_delay_ms(settings, wheel.max_lookback_ms(), wait_ms) {
         magic |= MAGIC_ROLL;
-        // A message due later than the roll window (the longest wait in the wheel) goes into an
-        // earlier slot and is enqueued again from there. That slot is normally one window ahead,
-        // but only half a window if the remaining wait would be under a third of a window.
-        let is_short = wait.saturating_sub(steps(window)) < steps(java_div(window, 3));
-        let slots = if is_short {
-            java_div(window, 2)
-        } else {
-            window
-        };
-        slot_time = write_time.saturating_add(steps(slots));
+        slot_time = write_time.saturating_add(delay_ms);
     }
-    if recalls {
+    if request.is_cancellation {
         magic |= MAGIC_DELETE;
     }
     let slot = wheel.slot(slot_time);
     let record = TimerLogRecord {
         size: i32::try_from(LOG_RECORD).unwrap_or(0),
-        prev_pos: slot.map_or(-1, |slot| slot.last_pos),
+        prev_pos: slot.map_or(NO_RECORD, |slot| slot.last_pos),
         magic,
         curr_write_time: write_time,
         delayed_time: java_int(slot_time.saturating_sub(write_time)),
-        offset_py: unit.offset,
-        size_py: unit.size,
+        offset_py: request.unit.offset,
+        size_py: request.unit.size,
     };
-    let pos = timer.log.append(&record)?;
-    let first = slot.map(|slot| slot.first_pos).filter(|first| *first != -1);
-    wheel.put(slot_time, first.unwrap_or(pos), pos);
+    let record_pos = timer.log.append(&record)?;
+    let first_pos = match slot {
+        Some(slot) if slot.first_pos != NO_RECORD => slot.first_pos,
+        _ => record_pos,
+    };
+    wheel.put(slot_time, first_pos, record_pos);
     Ok(TimerEntry::from_record(&record))
+}
+
+/// Returns after what time a message is enqueued again, or `None` if its wait is shorter than the
+/// roll window, which is the longest wait in the wheel. That time is normally one window, but only
+/// half a window if the remaining wait would be under a third of a window.
+fn roll_delay_ms(settings: &TimerOptions, max_window_ms: i64, wait_ms: i64) -> Option<i64> {
+    let slots_to_ms = |slots: i64| slots.saturating_mul(settings.precision_ms);
+    let max_window = java_div(max_window_ms, settings.precision_ms);
+    let window = match settings.roll_window_slot {
+        window if (2..=max_window).contains(&window) => window,
+        _ => max_window,
+    };
+    if wait_ms < slots_to_ms(window) {
+        return None;
+    }
+    let remaining_ms = wait_ms.saturating_sub(slots_to_ms(window));
+    if remaining_ms < slots_to_ms(java_div(window, 3)) {
+        Some(slots_to_ms(java_div(window, 2)))
+    } else {
+        Some(slots_to_ms(window))
+    }
 }
 
 /// The messages that the timer takes out of the wheel's slots.
@@ -169,49 +193,47 @@ pub struct DequeuedMessages {
 /// over the timer log. A slot with a link that does not point backwards is read separately.
 pub fn dequeue_all(timer: &TimerStore) -> Result<DequeuedMessages, ReadError> {
     let slots = timer.wheel.slots_from(timer.curr_read_time_ms);
-    let mut next: BinaryHeap<(i64, i64)> = slots
+    // The heap holds each slot's next unread record, and yields the highest offset first.
+    let mut unread: BinaryHeap<(i64, i64)> = slots
         .iter()
         .map(|(time, slot)| (slot.last_pos, *time))
         .collect();
-    let mut log = timer.log.reader();
-    let mut out = DequeuedMessages::default();
-    let mut irregular_slots: BTreeSet<i64> = BTreeSet::new();
-    while let Some((pos, time)) = next.pop() {
-        let record = match pos {
-            -1 => None,
-            pos => log.read_record(pos)?,
-        };
-        let Some(record) = record else {
-            continue;
-        };
-        if record.prev_pos >= pos {
-            irregular_slots.insert(time);
+    let mut reader = timer.log.reader();
+    let mut messages = Vec::new();
+    let mut irregular_slots = BTreeSet::new();
+    while let Some((record_pos, slot_time)) = unread.pop() {
+        if record_pos == NO_RECORD {
             continue;
         }
-        out.messages.push(TimerEntry {
-            at: time,
+        let Some(record) = reader.read_record(record_pos)? else {
+            continue;
+        };
+        if record.prev_pos >= record_pos {
+            irregular_slots.insert(slot_time);
+            continue;
+        }
+        messages.push(TimerEntry {
+            at: slot_time,
             ..TimerEntry::from_record(&record)
         });
-        next.push((record.prev_pos, time));
+        unread.push((record.prev_pos, slot_time));
     }
-    out.messages
-        .retain(|timed| !irregular_slots.contains(&timed.at));
-    for (time, slot) in slots
-        .iter()
-        .filter(|(time, _)| irregular_slots.contains(time))
-    {
-        match dequeue_slot(timer, *time, slot.last_pos)? {
-            Some(messages) => out.messages.extend(messages),
-            None => {
-                out.cycle_at = Some(*time);
-                break;
-            }
+
+    messages.retain(|entry| !irregular_slots.contains(&entry.at));
+    let mut cycle_at = None;
+    for (slot_time, slot) in slots {
+        if !irregular_slots.contains(&slot_time) {
+            continue;
         }
+        let Some(slot_messages) = dequeue_slot(timer, slot_time, slot.last_pos)? else {
+            // The broker never leaves the cycle, so it drains no later slot.
+            messages.retain(|entry| entry.at < slot_time);
+            cycle_at = Some(slot_time);
+            break;
+        };
+        messages.extend(slot_messages);
     }
-    if let Some(cycle_time) = out.cycle_at {
-        out.messages.retain(|timed| timed.at < cycle_time);
-    }
-    Ok(out)
+    Ok(DequeuedMessages { messages, cycle_at })
 }
 
 /// Follows one wheel slot's linked list of timer log records, and returns `None` if the list has a
@@ -219,34 +241,34 @@ pub fn dequeue_all(timer: &TimerStore) -> Result<DequeuedMessages, ReadError> {
 /// the same position of the current file.
 fn dequeue_slot(
     timer: &TimerStore,
-    time: i64,
-    last: i64,
+    slot_time: i64,
+    last_pos: i64,
 ) -> Result<Option<Vec<TimerEntry>>, ReadError> {
     let files = &timer.log.files;
-    let mut log = timer.log.reader();
+    let mut reader = timer.log.reader();
     let mut messages = Vec::new();
-    let mut seen: BTreeSet<i64> = BTreeSet::new();
+    let mut visited: BTreeSet<i64> = BTreeSet::new();
     let mut current_file_start: Option<i64> = None;
-    let mut next = last;
-    while next != -1 {
-        if current_file_start.is_none_or(|start| start > next) {
-            current_file_start = files.find(next, false).map(|file| file.from);
+    let mut link = last_pos;
+    while link != NO_RECORD {
+        if current_file_start.is_none_or(|start| start > link) {
+            current_file_start = files.file_containing(link).map(|file| file.from);
         }
         let Some(start) = current_file_start else {
             break;
         };
-        let pos = start.saturating_add(i64::from(files.position_of(next)));
-        if !seen.insert(pos) {
+        let record_pos = start.saturating_add(i64::from(files.position_of(link)));
+        if !visited.insert(record_pos) {
             return Ok(None);
         }
-        let Some(record) = log.read_record(pos)? else {
+        let Some(record) = reader.read_record(record_pos)? else {
             break;
         };
         messages.push(TimerEntry {
-            at: time,
+            at: slot_time,
             ..TimerEntry::from_record(&record)
         });
-        next = record.prev_pos;
+        link = record.prev_pos;
     }
     Ok(Some(messages))
 }

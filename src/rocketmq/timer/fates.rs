@@ -10,6 +10,7 @@ use super::deliver::{DequeuedMessages, MAX_MESSAGES_READ, ReenqueuedMessages, Ti
 use super::log::scan_file;
 use super::messages::{MessageReader, TimerProperties};
 use super::recover::TimerStore;
+use crate::decode::num::{pos_of, usize_of};
 use crate::recovery::Location;
 use crate::rocketmq::analysis::losses::records::{self, RecordDetail, ScanItem};
 use crate::rocketmq::contents::running::RunningBroker;
@@ -141,8 +142,8 @@ pub fn predict_message_deliveries(
     for (entry, count) in dequeues.values() {
         predictor.add_dequeued(entry, *count)?;
     }
-    // A record of the timer log takes precedence over an entry that was derived from the message,
-    // so it comes later.
+    // In the map, a later entry replaces an earlier one. A record of the timer log takes precedence
+    // over an entry that was derived from the message, so it comes later.
     let scheduled = unrecorded
         .iter()
         .rev()
@@ -186,14 +187,13 @@ impl DeliveryPredictor<'_> {
     /// Classifies a message that the timer dequeues from the wheel `count` times after startup.
     fn add_dequeued(&mut self, entry: &TimerEntry, count: u64) -> Result<(), ReadError> {
         let may_be_delivered_twice = count > 1 || entry.at <= self.times.last_write;
+        // The message is read only if its properties matter. Otherwise it only has to exist.
         if may_be_delivered_twice || !self.cancelled.is_empty() {
             let Some(message) = self.messages.read(entry.unit)? else {
                 return Ok(());
             };
-            if message
-                .facts
-                .is_recalled_by(&self.cancelled.keys_cancelled_in_slot(entry))
-            {
+            let cancelled_keys = self.cancelled.keys_cancelled_in_slot(entry);
+            if message.facts.is_recalled_by(&cancelled_keys) {
                 return Ok(());
             }
             if may_be_delivered_twice {
@@ -236,7 +236,8 @@ impl DeliveryPredictor<'_> {
     }
 
     /// Searches the log for delivered copies of the messages that were set aside, and classifies
-    /// those messages.
+    /// those messages: one without a copy is late if it is dequeued and lost if not. One that is
+    /// dequeued again after a surviving copy, or dequeued repeatedly, is delivered twice.
     fn finish(
         mut self,
         original: &Store,
@@ -248,23 +249,28 @@ impl DeliveryPredictor<'_> {
             ..
         } = self.times;
         let copies_by_key = find_delivered_copies(original, &self.possibly_delivered, last_write)?;
-        for PossiblyDeliveredMessage { doubtful, dequeues } in self.possibly_delivered {
-            let key = doubtful.facts.uniq_key.as_ref();
-            let copies = key
-                .and_then(|key| copies_by_key.get(key))
+        for PossiblyDeliveredMessage {
+            doubtful: message,
+            dequeues,
+        } in self.possibly_delivered
+        {
+            let key = message.facts.uniq_key.as_ref();
+            let copy_offsets = key.and_then(|key| copies_by_key.get(key));
+            let first_copy = copy_offsets
                 .into_iter()
-                .flatten();
-            let first_copy = copies.filter(|copy| **copy > doubtful.offset).min();
-            let was_due = doubtful.due <= last_write && doubtful.due < startup;
+                .flatten()
+                .filter(|offset| **offset > message.offset)
+                .min();
+            let was_due = message.due <= last_write && message.due < startup;
             if dequeues > 0 && first_copy.is_none() && was_due {
-                self.prediction.late.add(doubtful.due);
+                self.prediction.late.add(message.due);
             }
             // A delivered copy that recovery truncates is reported separately, as a lost message.
-            let keeps_copy = first_copy.is_some_and(|copy| *copy < log_end);
+            let keeps_copy = first_copy.is_some_and(|offset| *offset < log_end);
             if dequeues == 0 && first_copy.is_none() {
-                self.prediction.lost.push(doubtful);
+                self.prediction.lost.push(message);
             } else if dequeues > 1 || (dequeues == 1 && keeps_copy) {
-                self.prediction.twice.push(doubtful);
+                self.prediction.twice.push(message);
             }
         }
         Ok(self.prediction)
@@ -325,93 +331,117 @@ fn find_messages_without_timer_record(
     timer_log: &TimerLogContents,
     since: i64,
 ) -> Result<Vec<TimerEntry>, ReadError> {
-    let ends = running.offset_range(TIMER_TOPIC, 0);
-    let read_to = timer.curr_queue_offset.min(ends.max_offset);
-    let number_of = |offset: i64| {
-        running.first_offset_where((ends.min_offset, read_to), |number| {
-            let unit = running.unit(TIMER_TOPIC, 0, number)?;
-            Ok(unit.is_some_and(|unit| unit.offset >= offset))
-        })
-    };
-    let mut from = ends.min_offset;
-    let mut gaps = Vec::new();
-    for range in &timer_log.covered {
-        gaps.push(from..number_of(range.start)?);
-        from = from.max(number_of(range.end)?);
-    }
-    gaps.push(from..read_to);
-    let mut messages = MessageReader::new(running);
+    let gaps = uncovered_queue_ranges(timer, running, timer_log)?;
+    let mut reader = MessageReader::new(running);
     let mut unrecorded = Vec::new();
-    let mut left = MAX_MESSAGES_READ;
-    for number in gaps.into_iter().flatten() {
-        left = left.saturating_sub(1);
-        if left < 0 {
-            break;
-        }
-        let Some(unit) = running.unit(TIMER_TOPIC, 0, number)? else {
-            continue;
-        };
-        let Some(message) = messages.read(unit)? else {
-            continue;
-        };
-        let magic = match message.facts.recalls {
-            Some(_) => MAGIC_DELETE,
-            None => 0,
-        };
-        if let Some(at) = message.due.filter(|due| *due >= since) {
-            unrecorded.push(TimerEntry { at, unit, magic });
+    let max_messages = usize_of(pos_of(MAX_MESSAGES_READ));
+    for queue_offset in gaps.into_iter().flatten().take(max_messages) {
+        if let Some(unit) = running.unit(TIMER_TOPIC, 0, queue_offset)?
+            && let Some(message) = reader.read(unit)?
+            && let Some(due) = message.due
+            && due >= since
+        {
+            let is_cancellation = message.facts.recalls.is_some();
+            let magic = if is_cancellation { MAGIC_DELETE } else { 0 };
+            unrecorded.push(TimerEntry {
+                at: due,
+                unit,
+                magic,
+            });
         }
     }
     Ok(unrecorded)
 }
 
-/// Searches the commit log for the copies that the timer wrote when it delivered these messages.
-/// Returns their offsets by unique key.
+/// Returns the ranges of the timer topic's queue that the timer has read, but whose messages are
+/// outside the commit log ranges that the timer log covers.
+fn uncovered_queue_ranges(
+    timer: &TimerStore,
+    running: &RunningBroker<'_>,
+    timer_log: &TimerLogContents,
+) -> Result<Vec<Range<i64>>, ReadError> {
+    let queue = running.offset_range(TIMER_TOPIC, 0);
+    let read_to = timer.curr_queue_offset.min(queue.max_offset);
+    let first_entry_from = |log_offset: i64| {
+        running.first_offset_where((queue.min_offset, read_to), |queue_offset| {
+            let entry = running.unit(TIMER_TOPIC, 0, queue_offset)?;
+            Ok(entry.is_some_and(|entry| entry.offset >= log_offset))
+        })
+    };
+    let mut gap_start = queue.min_offset;
+    let mut gaps = Vec::new();
+    for covered in &timer_log.covered {
+        gaps.push(gap_start..first_entry_from(covered.start)?);
+        gap_start = gap_start.max(first_entry_from(covered.end)?);
+    }
+    gaps.push(gap_start..read_to);
+    Ok(gaps)
+}
+
+/// Searches the commit log for the copies that the timer wrote when it delivered those of the
+/// `candidates` that were due by `last_write`. Returns the copies' offsets by unique key.
 fn find_delivered_copies(
     original: &Store,
-    checks: &[PossiblyDeliveredMessage],
-    written: i64,
+    candidates: &[PossiblyDeliveredMessage],
+    last_write: i64,
 ) -> Result<BTreeMap<String, Vec<i64>>, ReadError> {
-    let mut copies: BTreeMap<String, Vec<i64>> = BTreeMap::new();
-    let doubtful = checks.iter().map(|checks| &checks.doubtful);
-    let due = doubtful.clone().filter(|message| message.due <= written);
-    let Some(first_due) = due.clone().map(|message| message.due).min() else {
-        return Ok(copies);
+    let due_messages: Vec<&AffectedMessage> = candidates
+        .iter()
+        .map(|candidate| &candidate.doubtful)
+        .filter(|message| message.due <= last_write)
+        .collect();
+    let Some(scan_start) = first_file_with_copies(original, &due_messages)? else {
+        return Ok(BTreeMap::new());
     };
-    let first = due.clone().map(|message| message.offset).min();
-    let keys = due.filter_map(|message| message.facts.uniq_key.clone());
-    copies.extend(keys.map(|key| (key, Vec::new())));
-    // Skip the log files that cannot hold a delivered copy: a copy follows its original and is
-    // stored no earlier than the due time.
-    let mut from = i64::MIN;
-    for (start, path) in records::commit_log_files(original) {
-        let Some(file) = original.get(&path) else {
-            continue;
-        };
-        let mut window = ReadWindow::for_point_reads(&**file);
-        let time = records::read_record_at(&mut window, &path, start, start)?;
-        let time = time.and_then(|record| record.store_timestamp);
-        if first.is_some_and(|first| start <= first) || time.is_some_and(|time| time <= first_due) {
-            from = start;
-        }
-    }
-    records::scan_log_from(original, from, RecordDetail::Fields, &mut |piece| {
-        let ScanItem::Record(record) = piece else {
+    let mut copies: BTreeMap<String, Vec<i64>> = due_messages
+        .iter()
+        .filter_map(|message| message.facts.uniq_key.clone())
+        .map(|key| (key, Vec::new()))
+        .collect();
+    records::scan_log_from(original, scan_start, RecordDetail::Fields, &mut |item| {
+        let ScanItem::Record(record) = item else {
             return Ok(());
         };
-        let topic = record.topic.unwrap_or(&[]);
+        // Most records are no copies, which this search shows faster than parsing does.
         if memchr::memmem::find(record.properties, b"TIMER_DEQUEUE_MS\x01").is_none() {
             return Ok(());
         }
-        let info = TimerProperties::parse(topic, record.properties);
-        let copies = info.uniq_key.and_then(|key| copies.get_mut(&key));
-        if let Some(copies) = copies
-            && info.came_out
-            && info.recalls.is_none()
+        let properties = TimerProperties::parse(record.topic.unwrap_or(&[]), record.properties);
+        let is_delivered_copy = properties.came_out && properties.recalls.is_none();
+        if is_delivered_copy
+            && let Some(key) = &properties.uniq_key
+            && let Some(offsets) = copies.get_mut(key)
         {
-            copies.push(record.offset);
+            offsets.push(record.offset);
         }
         Ok(())
     })?;
     Ok(copies)
+}
+
+/// Returns the log offset before which no file can hold a delivered copy of these messages, or
+/// `None` if there are no messages. A copy follows its original and is stored no earlier than the
+/// due time.
+fn first_file_with_copies(
+    original: &Store,
+    messages: &[&AffectedMessage],
+) -> Result<Option<i64>, ReadError> {
+    let first_due = messages.iter().map(|message| message.due).min();
+    let first_offset = messages.iter().map(|message| message.offset).min();
+    let Some((first_due, first_offset)) = first_due.zip(first_offset) else {
+        return Ok(None);
+    };
+    let mut scan_start = i64::MIN;
+    for (file_start, path) in records::commit_log_files(original) {
+        let Some(file) = original.get(&path) else {
+            continue;
+        };
+        let mut window = ReadWindow::for_point_reads(&**file);
+        let first_record = records::read_record_at(&mut window, &path, file_start, file_start)?;
+        let store_time = first_record.and_then(|record| record.store_timestamp);
+        if file_start <= first_offset || store_time.is_some_and(|time| time <= first_due) {
+            scan_start = file_start;
+        }
+    }
+    Ok(Some(scan_start))
 }

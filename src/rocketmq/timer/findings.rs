@@ -2,7 +2,7 @@
 
 use super::dangling::{DANGLING_SLOTS, dangling_slots};
 use super::deliver::{MAX_MESSAGES_READ, ReenqueuedMessages};
-use super::fates::{AffectedMessage, CountAndEarliestDueTime, TimerDeliveryPrediction};
+use super::fates::{AffectedMessage, TimerDeliveryPrediction};
 use super::recover::{TimerStore, wheel_file};
 use crate::decode::num::pos_of;
 use crate::facts;
@@ -26,36 +26,35 @@ fn releases_with_timer_wheel(is_affected: impl Fn(SupportedRelease) -> bool) -> 
     known.map(|known| known.name().to_owned()).collect()
 }
 
-fn timer_delivery_risk_finding(
-    id: &str,
-    severity: Severity,
-    facts: Facts,
-    places: Vec<Location>,
-    messages: u64,
-) -> Finding {
-    let place = places.first().cloned();
-    let place = place.or_else(|| Some(Location::whole(&wheel_file(), 0)));
-    let mut finding = Finding::new(id, severity, place, facts);
+/// Builds a warning about `messages` scheduled messages, of which those at `locations` are listed.
+fn delivery_warning(id: &str, facts: Facts, locations: Vec<Location>, messages: u64) -> Finding {
+    let location = locations.first().cloned().unwrap_or_else(wheel_location);
+    let mut finding = Finding::new(id, Severity::Warning, Some(location), facts);
     finding.hazard = Some(Hazard {
         releases: releases_with_timer_wheel(|_| true),
         messages: Some(messages),
-        places,
+        places: locations,
         ..Hazard::default()
     });
     finding
 }
 
+fn wheel_location() -> Location {
+    Location::whole(&wheel_file(), 0)
+}
+
 /// Builds a finding for a list of affected messages, with their count, their due times and the one
-/// that is due first.
+/// that is due first. Returns `None` if no message of a user's topic is affected.
 fn affected_messages_finding(id: &str, messages: &[AffectedMessage]) -> Option<Finding> {
     // Leave out internal topics: the broker also uses the timer for the bookkeeping records of POP
     // consumers.
-    let of_users = messages
+    let user_messages = messages
         .iter()
         .filter(|message| !topics::is_internal(&message.facts.topic));
-    let mut messages: Vec<&AffectedMessage> = of_users.collect();
+    let mut messages: Vec<&AffectedMessage> = user_messages.collect();
     messages.sort_by_key(|message| (message.due, message.offset));
-    let (first, last) = (messages.first()?, messages.last()?);
+    let first = messages.first()?;
+    let last = messages.last()?;
     let key = first.facts.keys.as_ref().or(first.facts.uniq_key.as_ref());
     let facts = facts! {
         messages = messages.len(),
@@ -64,16 +63,10 @@ fn affected_messages_finding(id: &str, messages: &[AffectedMessage]) -> Option<F
         topic = Fact::topic(&*first.facts.topic),
         key = Fact::text(key.cloned().unwrap_or_default()),
     };
-    let places = messages.iter().take(MAX_LISTED_LOCATIONS);
-    let places = places.map(|message| message.place.clone()).collect();
+    let listed = messages.iter().take(MAX_LISTED_LOCATIONS);
+    let locations = listed.map(|message| message.place.clone()).collect();
     let count = u64::try_from(messages.len()).unwrap_or(u64::MAX);
-    Some(timer_delivery_risk_finding(
-        id,
-        Severity::Warning,
-        facts,
-        places,
-        count,
-    ))
+    Some(delivery_warning(id, facts, locations, count))
 }
 
 /// Builds the finding for a timer log file of the wrong size, which fails startup after the store
@@ -95,86 +88,56 @@ pub fn dangling_slots_finding(timer: &TimerStore) -> Option<Finding> {
     let (first, _) = slots.first()?;
     let facts = facts! { slots = slots.len(), time = *first, end = timer.process_offset };
     let place = Location::before(&wheel_file(), timer.wheel.file_offset(*first), SLOT);
-    Some(timer_delivery_risk_finding(
-        DANGLING_SLOTS,
-        Severity::Warning,
-        facts,
-        vec![place],
-        0,
-    ))
+    Some(delivery_warning(DANGLING_SLOTS, facts, vec![place], 0))
 }
 
-/// Builds all other findings about the timer. `now` is the startup time, if the user gave one.
+/// Builds the findings about the delivery of scheduled messages. `cycle_at` is the time of a slot
+/// whose records form a cycle, and `now` is the startup time, if the user gave one.
 pub fn findings(
     timer: &TimerStore,
-    fates: &TimerDeliveryPrediction,
+    prediction: &TimerDeliveryPrediction,
     reenqueued: &ReenqueuedMessages,
     cycle_at: Option<i64>,
     now: Option<i64>,
 ) -> Vec<Finding> {
+    let info = |id, facts| Finding::new(id, Severity::Info, Some(wheel_location()), facts);
+    let TimerDeliveryPrediction {
+        lost,
+        twice,
+        late,
+        waiting,
+    } = prediction;
     let mut findings = Vec::new();
-    findings.extend(affected_messages_finding(
-        ids::HAZARD_TIMER_LOST,
-        &fates.lost,
-    ));
-    findings.extend(affected_messages_finding(
-        ids::HAZARD_TIMER_TWICE,
-        &fates.twice,
-    ));
+    findings.extend(affected_messages_finding(ids::HAZARD_TIMER_LOST, lost));
+    findings.extend(affected_messages_finding(ids::HAZARD_TIMER_TWICE, twice));
     if let Some(time) = cycle_at {
         let facts = facts! { time = time };
-        findings.push(timer_delivery_risk_finding(
-            ids::HAZARD_TIMER_CIRCLE,
-            Severity::Warning,
-            facts,
-            Vec::new(),
-            0,
-        ));
+        let finding = delivery_warning(ids::HAZARD_TIMER_CIRCLE, facts, Vec::new(), 0);
+        findings.push(finding);
     }
     if reenqueued.skipped > 0 {
         let facts = facts! { messages = reenqueued.skipped, offset = timer.curr_queue_offset };
-        let messages = pos_of(reenqueued.skipped);
-        findings.push(timer_delivery_risk_finding(
-            ids::HAZARD_TIMER_PASSED_BY,
-            Severity::Warning,
-            facts,
-            Vec::new(),
-            messages,
-        ));
+        let skipped = pos_of(reenqueued.skipped);
+        let finding = delivery_warning(ids::HAZARD_TIMER_PASSED_BY, facts, Vec::new(), skipped);
+        findings.push(finding);
     }
-    let info = |id, facts| {
-        let place = Some(Location::whole(&wheel_file(), 0));
-        Finding::new(id, Severity::Info, place, facts)
-    };
     if reenqueued.more > 0 {
-        findings.push(info(
-            ids::TIMER_MORE,
-            facts! { messages = reenqueued.more, looked = MAX_MESSAGES_READ },
-        ));
+        let facts = facts! { messages = reenqueued.more, looked = MAX_MESSAGES_READ };
+        findings.push(info(ids::TIMER_MORE, facts));
     }
-    if let CountAndEarliestDueTime {
-        messages,
-        first: Some(first),
-    } = fates.late
-        && now.is_some()
+    if now.is_some()
+        && let Some(first_due) = late.first
     {
-        findings.push(info(
-            ids::TIMER_LATE,
-            facts! { messages = messages, first = first },
-        ));
+        let facts = facts! { messages = late.messages, first = first_due };
+        findings.push(info(ids::TIMER_LATE, facts));
     }
-    if let CountAndEarliestDueTime {
-        messages,
-        first: Some(first),
-    } = fates.waiting
-    {
+    if let Some(first_due) = waiting.first {
         // `until` is the latest startup time that still delivers the first message, because the
         // timer skips slots that are too old.
-        let until = first.saturating_add(timer.wheel.max_lookback_ms());
         let facts = facts! {
-            messages = messages,
-            first = first,
-            until = until,
+            messages = waiting.messages,
+            first = first_due,
+            until = first_due.saturating_add(timer.wheel.max_lookback_ms()),
             queue = Fact::word(TIMER_TOPIC),
             offset = timer.curr_queue_offset,
         };

@@ -1,8 +1,9 @@
 //! The timer log (`TimerLog`), which has a record for each scheduled message. The records of a slot
 //! form a linked list, newest first.
 
-use crate::decode::num::{java_int, java_rem, pos_of, u64_of, usize_of};
+use crate::decode::num::{java_int, java_rem, long_of, pos_of, usize_of};
 use crate::decode::{Cursor, java};
+use crate::rocketmq::format::layout;
 use crate::rocketmq::format::timer::{self, BLANK_MAGIC, LOG_RECORD, TimerLogRecord};
 use crate::rocketmq::startup::common::mapped_file_queue::{MappedFile, MappedFileQueue};
 use crate::store::overlay::{LastUsedFileReadBuffer, Overlay};
@@ -11,6 +12,9 @@ use std::collections::BTreeMap;
 
 /// The size of the padding record that follows the last record of a full timer log file.
 const MIN_BLANK_LEN: i32 = 16;
+
+/// The position of the magic in a record, after its size and its link to the previous record.
+const MAGIC_AT: usize = 12;
 
 /// Returns the directory of the timer log.
 pub fn timer_log_dir() -> StorePath {
@@ -34,20 +38,24 @@ pub struct TimerLogReader<'l> {
 }
 
 impl TimerLog {
-    /// Loads the timer log's files. An empty last file is ignored.
+    /// Loads the timer log's files. An empty last file and files with non-numeric names are
+    /// ignored, and loading stops at the first other file of the wrong size.
     pub fn load(disk: Overlay, file_size: i32) -> Self {
         let mut files = MappedFileQueue::new(file_size);
         let mut stopped_at = None;
         let names = disk.names_in(&timer_log_dir());
-        for (no, name) in names.iter().enumerate() {
+        for (index, name) in names.iter().enumerate() {
             let path = timer_log_dir().join(name);
-            let (Some(file), Some(from)) = (disk.find(&path), java::parse_long(name)) else {
+            let (Some(file), Some(start_offset)) = (disk.find(&path), java::parse_long(name))
+            else {
                 continue;
             };
-            let is_last = no.saturating_add(1) == names.len();
+            let is_last = index.saturating_add(1) == names.len();
             match disk.size(file) {
                 0 if is_last => {}
-                size if size == pos_of(file_size.into()) => files.add_loaded(file, no, name, from),
+                size if size == pos_of(file_size.into()) => {
+                    files.add_loaded(file, index, name, start_offset)
+                }
                 _ => {
                     stopped_at = Some(path);
                     break;
@@ -98,60 +106,61 @@ impl TimerLog {
         Ok(cursor.i64().ok().zip(cursor.i32().ok()))
     }
 
-    /// Appends a record and returns its offset.
+    /// Appends a record, in a new file if the last one is full, and returns its offset.
     pub fn append(&mut self, record: &TimerLogRecord) -> Result<i64, ReadError> {
-        let len = java_int(i64::try_from(LOG_RECORD).unwrap_or(0));
-        let size = self.files.file_size;
-        let left = |file: &MappedFile| size.saturating_sub(file.wrote);
-        let is_full = |file: &MappedFile| len.saturating_add(MIN_BLANK_LEN) > left(file);
-        if let Some(last) = self
-            .files
-            .files
-            .last()
-            .filter(|file| is_full(file))
-            .cloned()
-            && left(&last) >= MIN_BLANK_LEN
-        {
-            let mut blank = Vec::new();
-            blank.extend(left(&last).to_be_bytes());
-            blank.extend([0; 8]);
-            blank.extend(BLANK_MAGIC.to_be_bytes());
-            let at = pos_of(last.wrote.into());
-            self.disk.write(last.file, at, &blank)?;
+        let record_len = java_int(long_of(LOG_RECORD));
+        let file_size = self.files.file_size;
+        // A file must keep enough room for its padding record.
+        let needed = record_len.saturating_add(MIN_BLANK_LEN);
+        let last_file = self.files.files.last();
+        if last_file.is_none_or(|file| file_size.saturating_sub(file.wrote) < needed) {
+            self.roll_to_new_file()?;
         }
-        if self.files.files.last().is_none_or(is_full) {
-            let last = self.files.files.last();
-            let from = last.map_or(0, |last| last.from.saturating_add(size.into()));
-            let name = crate::rocketmq::format::layout::file_name(from);
-            let file = self
-                .disk
-                .create(timer_log_dir().join(&name), pos_of(size.into()));
-            let no = self.files.files.len();
-            if let Some(last) = self.files.files.last_mut() {
-                last.wrote = size;
-            }
-            self.files.add_loaded(file, no, &name, from);
-            if let Some(new) = self.files.files.last_mut() {
-                new.wrote = 0;
-            }
-        }
-        let Some(last) = self.files.files.last_mut() else {
+        let Some(file) = self.files.last_mut() else {
             return Ok(-1);
         };
-        let at = last.wrote;
-        last.wrote = at.saturating_add(len);
-        let file = last.file;
-        let pos = last.from.saturating_add(at.into());
-        self.disk.write(file, pos_of(at.into()), &record.bytes())?;
-        Ok(pos)
+        let position = file.wrote;
+        file.wrote = position.saturating_add(record_len);
+        self.disk
+            .write(file.file, pos_of(position.into()), &record.bytes())?;
+        Ok(file.from.saturating_add(position.into()))
+    }
+
+    /// Ends the last file with a padding record, if one fits, and appends an empty file.
+    fn roll_to_new_file(&mut self) -> Result<(), ReadError> {
+        let file_size = self.files.file_size;
+        let mut start_offset = 0;
+        if let Some(full_file) = self.files.last_mut() {
+            let remaining = file_size.saturating_sub(full_file.wrote);
+            if remaining >= MIN_BLANK_LEN {
+                let mut padding = Vec::new();
+                padding.extend(remaining.to_be_bytes());
+                padding.extend(0i64.to_be_bytes());
+                padding.extend(BLANK_MAGIC.to_be_bytes());
+                let position = pos_of(full_file.wrote.into());
+                self.disk.write(full_file.file, position, &padding)?;
+            }
+            full_file.wrote = file_size;
+            start_offset = full_file.from.saturating_add(file_size.into());
+        }
+        let name = layout::file_name(start_offset);
+        let path = timer_log_dir().join(&name);
+        let file = self.disk.create(path, pos_of(file_size.into()));
+        let index = self.files.files.len();
+        self.files.files.push(MappedFile {
+            flushed: file_size,
+            ..MappedFile::empty(file, index, name, start_offset)
+        });
+        Ok(())
     }
 }
 
 impl<'l> TimerLogReader<'l> {
     /// Reads the record at an offset without validating it. Returns `None` beyond the written data.
     pub fn read_record(&mut self, offset: i64) -> Result<Option<TimerLogRecord>, ReadError> {
+        const BLOCK: u64 = 32 << 10;
         let files = &self.log.files;
-        let Some(file) = files.find(offset, false) else {
+        let Some(file) = files.file_containing(offset) else {
             return Ok(None);
         };
         let position = pos_of(java_rem(offset, files.file_size.into()));
@@ -162,17 +171,12 @@ impl<'l> TimerLogReader<'l> {
         let window = self.window.of(&self.log.disk, file.file);
         // A slot's records are read newest first. Read from the start of the block, so that the
         // older records before this one are buffered too.
-        const BLOCK: u64 = 32 << 10;
-        let start = position.saturating_sub(position % BLOCK);
-        let skip = usize_of(position.saturating_sub(start));
-        let want = skip.saturating_add(usize_of(LOG_RECORD));
-        let bytes = window.bytes_at(start, want)?;
-        let bytes = bytes.get(skip..).unwrap_or(&[]);
-        Ok(timer::parse_log_record(
-            &mut Cursor::new(bytes, end.saturating_sub(position)),
-            &mut (),
-        )
-        .ok())
+        let block_start = position.saturating_sub(position % BLOCK);
+        let in_block = usize_of(position % BLOCK);
+        let block = window.bytes_at(block_start, in_block.saturating_add(usize_of(LOG_RECORD)))?;
+        let bytes = block.get(in_block..).unwrap_or(&[]);
+        let mut cursor = Cursor::new(bytes, end.saturating_sub(position));
+        Ok(timer::parse_log_record(&mut cursor, &mut ()).ok())
     }
 }
 
@@ -186,42 +190,32 @@ pub enum ScanEnd {
     Bad,
 }
 
-/// Visits the valid records of one file up to position `to`, and returns where and why the scan
-/// ended. An invalid record ends the scan if `checked` is set, and is skipped otherwise.
+/// Visits the valid records of one file up to position `limit`, and returns where and why the scan
+/// ended. An invalid record ends the scan if `stop_at_invalid` is set, and is skipped otherwise.
 pub fn scan_file(
     log: &TimerLog,
     file: &MappedFile,
-    to: i32,
-    checked: bool,
+    limit: i32,
+    stop_at_invalid: bool,
     mut visit: impl FnMut(i64, &TimerLogRecord),
 ) -> Result<(i64, ScanEnd), ReadError> {
     let mut window = ReadWindow::scan(log.disk.reader(file.file));
-    let to = pos_of(to.into());
+    let limit = pos_of(limit.into());
+    let offset_of = |position: u64| file.from.saturating_add(long_of(position));
     let mut position = 0u64;
-    let mut end = ScanEnd::Full;
-    while position < to {
-        let left = to.saturating_sub(position);
+    while position < limit {
         let bytes = window.bytes_at(position, usize_of(LOG_RECORD))?;
-        let mut cursor = Cursor::new(bytes, left);
-        let magic = cursor.take(12).and_then(|_| cursor.i32());
-        if magic == Ok(BLANK_MAGIC) {
+        let mut cursor = Cursor::new(bytes, limit.saturating_sub(position));
+        let mut lookahead = cursor.clone();
+        if lookahead.take(MAGIC_AT).and_then(|_| lookahead.i32()) == Ok(BLANK_MAGIC) {
             break;
         }
-        let record = timer::parse_log_record(&mut Cursor::new(bytes, left), &mut ());
-        let Ok(record) = record else {
-            end = ScanEnd::Bad;
-            break;
-        };
-        if checked && !record.is_good() {
-            end = ScanEnd::Bad;
-            break;
+        match timer::parse_log_record(&mut cursor, &mut ()) {
+            Ok(record) if record.is_good() => visit(offset_of(position), &record),
+            Ok(_) if !stop_at_invalid => {}
+            _ => return Ok((offset_of(position), ScanEnd::Bad)),
         }
-        let at = i64::try_from(position).unwrap_or(i64::MAX);
-        if record.is_good() {
-            visit(file.from.saturating_add(at), &record);
-        }
-        position = position.saturating_add(u64_of(usize_of(LOG_RECORD)));
+        position = position.saturating_add(LOG_RECORD);
     }
-    let at = i64::try_from(position).unwrap_or(i64::MAX);
-    Ok((file.from.saturating_add(at), end))
+    Ok((offset_of(position), ScanEnd::Full))
 }

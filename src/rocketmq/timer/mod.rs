@@ -37,6 +37,10 @@ use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
+/// Messages that were due in this period before the last write are checked too: recovery may have
+/// truncated their delivered copies, and the timer may have been running some seconds late.
+const DELIVERY_MARGIN_MS: i64 = 60_000;
+
 /// The result of simulating the timer's startup.
 #[derive(Default)]
 struct TimerOutcome {
@@ -53,7 +57,7 @@ struct TimerOutcome {
 /// outcome.
 pub fn simulate_recovery(
     original: &Store,
-    started: &mut RecoveryResult,
+    recovery: &mut RecoveryResult,
     options: &RecoveryOptions,
     release: &Release,
 ) -> Result<(), ReadError> {
@@ -61,110 +65,120 @@ pub fn simulate_recovery(
         release: release.known,
         ..settings_of(original, options)
     };
-    let is_on = settings.timer.wheel_enable && release.known.policy().has_timer_wheel;
-    if !is_on || auxiliary::timer_unsupported_reason(original).is_some() {
+    let is_enabled = settings.timer.wheel_enable && release.known.policy().has_timer_wheel;
+    if !is_enabled || auxiliary::timer_unsupported_reason(original).is_some() {
         return Ok(());
     }
-    let Some(running) = RunningBroker::new(started, release).filter(|running| running.serves)
-    else {
+    let Some(running) = RunningBroker::new(recovery, release) else {
         return Ok(());
     };
-    let wheel = running.disk.find(&recover::wheel_file());
-    let wheel = wheel.map_or(0, |wheel| running.disk.size(wheel));
-    // A timer wheel file of the wrong size stops the broker, so there is nothing to simulate. The
-    // wrong size was reported when the store was opened.
-    let is_loaded = wheel == 0 || wheel == WHEEL_LENGTH;
-    let waits = running.offset_range(TIMER_TOPIC, 0).max_offset > 0;
-    if !is_loaded || !(waits || recover::has_timer_files(running.disk)) {
+    if !running.serves || !has_recoverable_timer(&running) {
         return Ok(());
     }
-    let newest = started.outcome.map.clock.last();
-    let written = newest.map_or(0, |(_, time)| *time);
-    let simulated =
-        recover_and_predict_deliveries(original, &running, &settings, written, options.at)?;
-    let memory = Rc::get_mut(&mut started.memory).and_then(|memory| memory.downcast_mut());
+    let last_write = recovery
+        .outcome
+        .map
+        .clock
+        .last()
+        .map_or(0, |(_, time)| *time);
+    let timer =
+        recover_and_predict_deliveries(original, &running, &settings, last_write, options.at)?;
+    let memory = Rc::get_mut(&mut recovery.memory).and_then(|memory| memory.downcast_mut());
     if let Some(BrokerStateAfterStartup { undelivered, .. }) = memory {
-        *undelivered = simulated.undelivered;
+        *undelivered = timer.undelivered;
     }
-    let outcome = &mut started.outcome;
-    outcome.findings.extend(simulated.findings);
-    record_timer_file_changes(outcome.files_mut(), &simulated.ends);
-    let after_load = outcome.state.as_mut();
-    if let Some(Value::Object(members)) = after_load.and_then(|state| state.get_mut("afterLoad")) {
-        members.insert("timer".to_owned(), simulated.state);
+    let outcome = &mut recovery.outcome;
+    outcome.findings.extend(timer.findings);
+    record_timer_file_changes(outcome.files_mut(), &timer.ends);
+    if let Some(state) = &mut outcome.state
+        && let Some(Value::Object(members)) = state.get_mut("afterLoad")
+    {
+        members.insert("timer".to_owned(), timer.state);
     }
     Ok(())
 }
 
-/// Recovers the timer and predicts its deliveries. `written` is the last store time, and `at` the
-/// startup time, if given.
+/// Returns true if the store has timer messages or timer files that the broker can load.
+fn has_recoverable_timer(running: &RunningBroker<'_>) -> bool {
+    let wheel_file = running.disk.find(&recover::wheel_file());
+    let wheel_size = wheel_file.map_or(0, |file| running.disk.size(file));
+    // A timer wheel file of the wrong size stops the broker, so there is nothing to simulate. The
+    // wrong size was reported when the store was opened.
+    if wheel_size != 0 && wheel_size != WHEEL_LENGTH {
+        return false;
+    }
+    let has_messages = running.offset_range(TIMER_TOPIC, 0).max_offset > 0;
+    has_messages || recover::has_timer_files(running.disk)
+}
+
+/// Recovers the timer and predicts its deliveries. `last_write` is the last store time.
 fn recover_and_predict_deliveries(
     original: &Store,
     running: &RunningBroker<'_>,
     settings: &Settings,
-    written: i64,
-    at: Option<i64>,
+    last_write: i64,
+    startup_time: Option<i64>,
 ) -> Result<TimerOutcome, ReadError> {
     // Without a given startup time, assume that the broker restarts at the time of its last write.
-    let now = at.unwrap_or(written);
+    let now = startup_time.unwrap_or(last_write);
     let queue = running.memory.timer_queue;
     let mut timer = recover::recover_timer(running.disk, running, queue, settings, now)?;
+    let mut outcome = TimerOutcome::default();
     if let Some(path) = &timer.log.stopped_at {
-        let size = settings.timer.mapped_file_size_timer_log;
-        return Ok(TimerOutcome {
-            findings: vec![findings::wrong_log_size_finding(running.disk, path, size)],
-            ..TimerOutcome::default()
-        });
+        let file_size = settings.timer.mapped_file_size_timer_log;
+        outcome.findings = vec![findings::wrong_log_size_finding(
+            running.disk,
+            path,
+            file_size,
+        )];
+        return Ok(outcome);
     }
-    let ends = timer.log.write_positions();
-    let slots = timer.wheel.slots();
-    let slots = slots.map(|slot| json!([slot.delayed_time, slot.first_pos, slot.last_pos]));
-    let state = json!({
+    outcome.ends = timer.log.write_positions();
+    outcome.state = state_dump(&timer);
+    // The timer's progress is in `config/timercheck`. Without it, every delivered message would
+    // seem to be delivered again.
+    if !original.is_dir(&layout::config_dir()) {
+        return Ok(outcome);
+    }
+
+    let margin_start = last_write.saturating_sub(DELIVERY_MARGIN_MS);
+    let times = fates::DeliveryTimes {
+        delivered_before: timer.curr_read_time_ms.min(margin_start),
+        last_write,
+        startup: now,
+    };
+    // These two look at the timer as recovered, so they must precede enqueuing.
+    outcome
+        .findings
+        .extend(findings::dangling_slots_finding(&timer));
+    let timer_log = fates::scan_timer_log(&timer, times.delivered_before)?;
+    let reenqueued =
+        deliver::enqueue_unread_timer_messages(&mut timer, running, &settings.timer, now)?;
+    let dequeued = deliver::dequeue_all(&timer)?;
+    let activity = (&reenqueued, &dequeued);
+    let prediction =
+        fates::predict_message_deliveries(original, &timer, running, &timer_log, activity, times)?;
+    let cycle_at = dequeued.cycle_at;
+    let delivery_findings =
+        findings::findings(&timer, &prediction, &reenqueued, cycle_at, startup_time);
+    outcome.findings.extend(delivery_findings);
+    outcome.undelivered = prediction.lost.iter().map(|lost| lost.offset).collect();
+    Ok(outcome)
+}
+
+/// Returns the timer's state in the format of the state dumps of real brokers.
+fn state_dump(timer: &recover::TimerStore) -> Value {
+    let slots: Vec<Value> = timer
+        .wheel
+        .slots()
+        .map(|slot| json!([slot.delayed_time, slot.first_pos, slot.last_pos]))
+        .collect();
+    json!({
         "currReadTimeMs": timer.curr_read_time_ms,
         "currQueueOffset": timer.curr_queue_offset,
         "timerLogEnd": timer.log.files.max_offset(),
         "flushedWhere": timer.process_offset,
-        "slots": slots.collect::<Vec<_>>(),
-    });
-    // The timer's progress is in `config/timercheck`. Without it, every delivered message would
-    // seem to be delivered again.
-    if !original.is_dir(&layout::config_dir()) {
-        return Ok(TimerOutcome {
-            state,
-            ends,
-            ..TimerOutcome::default()
-        });
-    }
-    // Also check the messages that were due in the minute before the last write: recovery may have
-    // truncated their delivered copies, and the timer may have been running some seconds late.
-    const DELIVERY_MARGIN_MS: i64 = 60_000;
-    let since = timer
-        .curr_read_time_ms
-        .min(written.saturating_sub(DELIVERY_MARGIN_MS));
-    let dangling = findings::dangling_slots_finding(&timer);
-    let timer_log = fates::scan_timer_log(&timer, since)?;
-    let reenqueued =
-        deliver::enqueue_unread_timer_messages(&mut timer, running, &settings.timer, now)?;
-    let dequeued = deliver::dequeue_all(&timer)?;
-    let both = (&reenqueued, &dequeued);
-    let fates = fates::predict_message_deliveries(
-        original,
-        &timer,
-        running,
-        &timer_log,
-        both,
-        fates::DeliveryTimes {
-            delivered_before: since,
-            last_write: written,
-            startup: now,
-        },
-    )?;
-    let findings = findings::findings(&timer, &fates, &reenqueued, dequeued.cycle_at, at);
-    Ok(TimerOutcome {
-        findings: dangling.into_iter().chain(findings).collect(),
-        state,
-        ends,
-        undelivered: fates.lost.iter().map(|message| message.offset).collect(),
+        "slots": slots,
     })
 }
 

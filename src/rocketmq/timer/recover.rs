@@ -52,13 +52,13 @@ pub struct TimerFiles {
 }
 
 /// Recovers the timer store. `queue` holds the bounds of the timer topic's queue after `load()`, if
-/// it exists. `at` is the startup time.
+/// it exists.
 pub fn recover_timer(
     disk: &Overlay,
     running: &RunningBroker<'_>,
     queue: Option<LogEnds>,
     settings: &Settings,
-    at: i64,
+    startup_time: i64,
 ) -> Result<TimerStore, ReadError> {
     let TimerFiles {
         wheel,
@@ -66,18 +66,20 @@ pub fn recover_timer(
         checkpoint,
         curr_read_time_ms,
         process_offset,
-    } = recover_files(disk, settings, at)?;
-    let read = revise_queue_offset(&log, running, queue, process_offset)?;
-    let read = read.map_or(checkpoint.last_timer_queue_offset, |last| {
-        last.saturating_add(1)
-    });
-    let mut curr_queue_offset = read.min(checkpoint.master_timer_queue_offset);
+    } = recover_files(disk, settings, startup_time)?;
+    let next_unread = match revise_queue_offset(&log, running, queue, process_offset)? {
+        Some(last_read) => last_read.saturating_add(1),
+        None => checkpoint.last_timer_queue_offset,
+    };
+    let mut curr_queue_offset = next_unread.min(checkpoint.master_timer_queue_offset);
     if let Some(queue) = queue
         && settings.release.policy().timer_keeps_to_queue
     {
-        curr_queue_offset = match curr_queue_offset {
-            read if read < queue.min_offset => queue.min_offset,
-            read => read.min(queue.max_offset),
+        // `clamp` would panic on a damaged queue whose minimum exceeds its maximum.
+        curr_queue_offset = if curr_queue_offset < queue.min_offset {
+            queue.min_offset
+        } else {
+            curr_queue_offset.min(queue.max_offset)
         };
     }
     Ok(TimerStore {
@@ -89,37 +91,41 @@ pub fn recover_timer(
     })
 }
 
-/// Truncates the timer log at its first invalid record and revises the wheel. `at` is the startup
-/// time.
+/// Truncates the timer log at its first invalid record and revises the wheel.
 pub fn recover_files(
     disk: &Overlay,
     settings: &Settings,
-    at: i64,
+    startup_time: i64,
 ) -> Result<TimerFiles, ReadError> {
-    let timer = &settings.timer;
-    let mut wheel = TimerWheel::new(timer.precision_ms);
+    let options = &settings.timer;
+    let mut wheel = TimerWheel::new(options.precision_ms);
     if let Some(file) = disk.find(&wheel_file()) {
         wheel.read(disk.reader(file))?;
     }
     let checkpoint = read_checkpoint(disk)?;
-    let mut log = TimerLog::load(disk.clone(), timer.mapped_file_size_timer_log);
+    let mut log = TimerLog::load(disk.clone(), options.mapped_file_size_timer_log);
 
-    let file_size = match log.files.files.is_empty() {
-        true => 0,
-        false => i64::from(log.files.file_size),
+    // The scan starts one file before the position that the checkpoint records as flushed.
+    let file_size = if log.files.files.is_empty() {
+        0
+    } else {
+        i64::from(log.files.file_size)
     };
-    let from = checkpoint
+    let scan_start = checkpoint
         .last_timer_log_flush_pos
-        .saturating_sub(file_size);
-    let process_offset = recover_and_revise(&mut log, &mut wheel, from.max(0), true)?;
+        .saturating_sub(file_size)
+        .max(0);
+    let truncate = true;
+    let process_offset = recover_and_revise(&mut log, &mut wheel, scan_start, truncate)?;
 
-    let earliest = wheel
-        .round_to_tick(at)
+    let oldest_slot_time = wheel
+        .round_to_tick(startup_time)
         .saturating_sub(wheel.max_lookback_ms());
-    let curr_read_time_ms = checkpoint.last_read_time_ms.max(earliest);
-    let min_first = wheel.first_pos_of_dangling_slots(curr_read_time_ms, process_offset);
-    if min_first < process_offset {
-        recover_and_revise(&mut log, &mut wheel, min_first, false)?;
+    let curr_read_time_ms = checkpoint.last_read_time_ms.max(oldest_slot_time);
+    // Slots that point past the end of the log are rebuilt from their surviving records.
+    let oldest_record = wheel.first_pos_of_dangling_slots(curr_read_time_ms, process_offset);
+    if oldest_record < process_offset {
+        revise_slots_from(&mut log, &mut wheel, oldest_record)?;
     }
     Ok(TimerFiles {
         wheel,
@@ -147,34 +153,44 @@ pub(crate) fn read_checkpoint(disk: &Overlay) -> Result<TimerCheckpoint, ReadErr
 }
 
 /// Scans the timer log from the file that contains `begin`, updates the slots and returns the end
-/// of the log. With `check`, the log is truncated at the first invalid record; without it, invalid
-/// records are skipped.
+/// of the log. With `truncate`, the log is truncated at the first invalid record; without it,
+/// invalid records are skipped.
 pub fn recover_and_revise(
     log: &mut TimerLog,
     wheel: &mut TimerWheel,
     begin: i64,
-    check: bool,
+    truncate: bool,
 ) -> Result<i64, ReadError> {
     let files = &log.files.files;
-    let first = files.iter().rposition(|file| begin >= file.from);
-    let from = files.get(first.unwrap_or(0)..).unwrap_or(&[]);
-    let mut offset = from.first().map_or(0, |file| file.from);
-    for file in from {
-        let to = match check {
-            true => log.files.file_size,
-            false => file.wrote,
+    let first_file = files.iter().rposition(|file| begin >= file.from);
+    let mut log_end = 0;
+    for file in files.iter().skip(first_file.unwrap_or(0)) {
+        let limit = if truncate {
+            log.files.file_size
+        } else {
+            file.wrote
         };
-        let revise = |pos, record: &timer::TimerLogRecord| wheel.revise(record.due(), pos);
-        let end;
-        (offset, end) = scan_file(log, file, to, check, revise)?;
-        if end == ScanEnd::Bad {
+        let revise = |offset, record: &timer::TimerLogRecord| wheel.revise(record.due(), offset);
+        let (end_offset, scan_end) = scan_file(log, file, limit, truncate, revise)?;
+        log_end = end_offset;
+        if scan_end == ScanEnd::Bad {
             break;
         }
     }
-    if check && !log.files.files.is_empty() {
-        log.truncate(offset);
+    if truncate && !files.is_empty() {
+        log.truncate(log_end);
     }
-    Ok(offset)
+    Ok(log_end)
+}
+
+/// Updates the slots from the valid records in the file that contains `begin` and in later files.
+pub(super) fn revise_slots_from(
+    log: &mut TimerLog,
+    wheel: &mut TimerWheel,
+    begin: i64,
+) -> Result<(), ReadError> {
+    recover_and_revise(log, wheel, begin, false)?;
+    Ok(())
 }
 
 /// Returns the queue offset of the message that the last timer log record points to. The message is
@@ -187,8 +203,10 @@ fn revise_queue_offset(
 ) -> Result<Option<i64>, ReadError> {
     /// The number of bytes from the start of the `offsetPy` field to the end of a timer log record.
     const POINTER_TO_RECORD_END: i64 = 24;
-    let at = log.read_message_pointer(process_offset.saturating_sub(POINTER_TO_RECORD_END))?;
-    let Some((offset, size)) = at else {
+    /// The most queue entries that are searched for the message.
+    const MAX_LOOKBACK: i64 = 20_000;
+    let pointer_offset = process_offset.saturating_sub(POINTER_TO_RECORD_END);
+    let Some((offset, size)) = log.read_message_pointer(pointer_offset)? else {
         return Ok(None);
     };
     let unit = Unit {
@@ -201,19 +219,20 @@ fn revise_queue_offset(
     };
     let stored_offset = message.queue_offset;
     // The timer topic has only queue 0.
-    let Some(queue) = queue.filter(|_| message.queue_id == 0) else {
-        return Ok(Some(stored_offset));
-    };
-    const MAX_LOOKBACK: i64 = 20_000;
-    let last = stored_offset.min(queue.max_offset.saturating_sub(1));
-    let least = stored_offset.saturating_sub(MAX_LOOKBACK).max(-1);
-    let mut number = last;
-    while number > least {
-        let there = running.unit(TIMER_TOPIC, 0, number)?;
-        if there.is_some_and(|there| (there.offset, there.size) == (offset, size)) {
-            return Ok(Some(number));
+    if message.queue_id == 0
+        && let Some(queue) = queue
+    {
+        let newest = stored_offset.min(queue.max_offset.saturating_sub(1));
+        let oldest = stored_offset
+            .saturating_sub(MAX_LOOKBACK)
+            .saturating_add(1)
+            .max(0);
+        for queue_offset in (oldest..=newest).rev() {
+            let entry = running.unit(TIMER_TOPIC, 0, queue_offset)?;
+            if entry.is_some_and(|entry| entry.offset == offset && entry.size == size) {
+                return Ok(Some(queue_offset));
+            }
         }
-        number = number.saturating_sub(1);
     }
     Ok(Some(stored_offset))
 }

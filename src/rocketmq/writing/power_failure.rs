@@ -25,57 +25,55 @@ use crate::rocketmq::options::Settings;
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, Store};
 
-/// Returns the log and queue ranges that may be unflushed, starting from the message at `place`.
+/// Returns the log and queue ranges that may be unflushed, starting from the message at
+/// `location`. There are none after a clean shutdown.
 pub fn unflushed_ranges(
     store: &Store,
-    place: &Location,
+    location: &Location,
     settings: &Settings,
 ) -> Result<Vec<UnflushedRange>, ReadError> {
     let layout = Layout::of(store);
-    let FileRole::CommitLog { start: Some(start) } = layout.role(&place.file) else {
+    let FileRole::CommitLog { start: Some(start) } = layout.role(&location.file) else {
         return Ok(Vec::new());
     };
     if store.get(&layout::abort_file()).is_none() {
         return Ok(Vec::new());
     }
-    let record = inspect::fields(store, place, settings)?;
-    let mut rows = record.rows.iter();
-    let Some(Value::Time(stored)) = rows
-        .find(|row| row.name == "storeTimestamp")
-        .map(|row| &row.value)
-    else {
+    let record = inspect::fields(store, location, settings)?;
+    let time_row = record.rows.iter().find(|row| row.name == "storeTimestamp");
+    let Some(&Value::Time(store_time)) = time_row.map(|row| &row.value) else {
         return Ok(Vec::new());
     };
-    let flushed = read_checkpoint(store)?;
-    let from = start.saturating_add(long_of(record.start));
-    let mut written = Vec::new();
+    let checkpoint = read_checkpoint(store)?;
+    let is_log_unflushed = store_time > checkpoint.physic_msg_timestamp;
+    let is_queue_unflushed = store_time > checkpoint.logics_msg_timestamp;
+    let log_offset = start.saturating_add(long_of(record.start));
+    let mut ranges = Vec::new();
     for (path, role) in layout.files() {
         let Some(file) = store.get(path) else {
             continue;
         };
-        let (begins, is_log) = match role {
-            FileRole::CommitLog { start: Some(start) }
-                if *stored > flushed.physic_msg_timestamp =>
-            {
-                (pos_of(from.saturating_sub(*start)).min(file.size()), true)
+        let from = match role {
+            FileRole::CommitLog { start: Some(start) } if is_log_unflushed => {
+                pos_of(log_offset.saturating_sub(*start)).min(file.size())
             }
-            FileRole::Queue { .. } if *stored > flushed.logics_msg_timestamp => {
-                (first_entry_position_from_offset(&**file, from)?, false)
+            FileRole::Queue { .. } if is_queue_unflushed => {
+                first_entry_position_from_offset(&**file, log_offset)?
             }
             _ => continue,
         };
-        let to = end_of_data(&**file, begins)?;
-        if begins < to {
-            written.push(UnflushedRange {
+        let to = end_of_data(&**file, from)?;
+        if from < to {
+            ranges.push(UnflushedRange {
                 file: path.clone(),
-                from: begins,
+                from,
                 to,
-                is_log,
+                is_log: matches!(role, FileRole::CommitLog { .. }),
                 grows: false,
             });
         }
     }
-    Ok(written)
+    Ok(ranges)
 }
 
 /// Reads the checkpoint. A missing or short file gives all zeros.

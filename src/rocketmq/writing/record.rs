@@ -14,15 +14,17 @@ pub fn encode_message(
     topic: &[u8],
     properties: &[u8],
 ) -> Option<Vec<u8>> {
-    let long_topic = topic.len() > 127;
-    let magic = if long_topic {
+    // A version 1 message stores the length of its topic in one signed byte.
+    let has_long_topic = i8::try_from(topic.len()).is_err();
+    let magic = if has_long_topic {
         MESSAGE_MAGIC_V2
     } else {
         MESSAGE_MAGIC
     };
     let mut record = Vec::new();
     let mut put = |bytes: &[u8]| record.extend_from_slice(bytes);
-    put(&[0; 4]);
+    // The total size is filled in at the end.
+    put(&0i32.to_be_bytes());
     put(&magic.to_be_bytes());
     put(&rocketmq_crc32(head.body).to_be_bytes());
     put(&head.queue_id.to_be_bytes());
@@ -38,7 +40,7 @@ pub fn encode_message(
     put(&head.prepared_transaction_offset.to_be_bytes());
     put(&i32::try_from(head.body.len()).ok()?.to_be_bytes());
     put(head.body);
-    if long_topic {
+    if has_long_topic {
         put(&i16::try_from(topic.len()).ok()?.to_be_bytes());
     } else {
         put(&i8::try_from(topic.len()).ok()?.to_be_bytes());
@@ -47,7 +49,7 @@ pub fn encode_message(
     put(&i16::try_from(properties.len()).ok()?.to_be_bytes());
     put(properties);
     let size = i32::try_from(record.len()).ok()?.to_be_bytes();
-    record.get_mut(..4)?.copy_from_slice(&size);
+    *record.first_chunk_mut()? = size;
     Some(record)
 }
 

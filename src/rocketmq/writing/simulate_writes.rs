@@ -31,168 +31,213 @@ use crate::store::{ReadError, Store, StorePath};
 /// file, no queues and a zeroed checkpoint.
 pub fn empty_store_edits(store: &Store) -> Vec<Edit> {
     let layout = Layout::of(store);
-    let is_log = |role: &FileRole| matches!(role, FileRole::CommitLog { .. });
-    let size = layout.files().find(|(_, role)| is_log(role));
-    let size = size.and_then(|(path, _)| store.get(path));
-    let size = size.map_or(checkpoint::FILE_SIZE, |file| file.size());
-    let folders = [
+    // The new log file is as large as the old ones, or one page if there are none.
+    let log_file_size = layout
+        .files()
+        .find(|(_, role)| matches!(role, FileRole::CommitLog { .. }))
+        .and_then(|(path, _)| store.get(path))
+        .map_or(checkpoint::FILE_SIZE, |file| file.size());
+    let mut edits = Vec::new();
+    for dir in [
         layout::commit_log_dir(),
         layout::consume_queue_dir(),
         layout::extension_dir(),
         layout::index_dir(),
-    ];
-    let inside = folders.iter().flat_map(|folder| {
-        let entries = store.list(folder).unwrap_or_default().into_iter();
-        entries.map(|entry| folder.join(&entry.name))
-    });
-    let mut edits: Vec<Edit> = inside.map(Edit::delete).collect();
-    edits.push(Edit::delete(layout::abort_file()));
-    let first = layout::commit_log_dir().join(&layout::file_name(0));
-    for (path, length) in [
-        (first, size),
-        (layout::checkpoint_file(), checkpoint::FILE_SIZE),
     ] {
-        edits.push(Edit::Create {
-            path: path.clone(),
-            bytes: HexBytes::default(),
-        });
-        edits.push(Edit::Truncate { path, length });
+        for entry in store.list(&dir).unwrap_or_default() {
+            edits.push(Edit::delete(dir.join(&entry.name)));
+        }
     }
+    edits.push(Edit::delete(layout::abort_file()));
+    let first_log_file = layout::commit_log_dir().join(&layout::file_name(0));
+    edits.extend(zeroed_file_edits(first_log_file, log_file_size));
+    edits.extend(zeroed_file_edits(
+        layout::checkpoint_file(),
+        checkpoint::FILE_SIZE,
+    ));
     edits
 }
 
+/// Returns the edits that create a file of `length` zeros.
+fn zeroed_file_edits(path: StorePath, length: u64) -> [Edit; 2] {
+    let create = Edit::Create {
+        path: path.clone(),
+        bytes: HexBytes::default(),
+    };
+    [create, Edit::Truncate { path, length }]
+}
+
 /// Returns the store after the broker appends messages and stops at the write stage `until`.
-/// `started` must be a successful startup.
+/// `recovery` must be a successful startup. Returns `None` if the writes cannot be simulated.
 pub fn simulate_writes(
-    started: &RecoveryResult,
+    recovery: &RecoveryResult,
     options: &RecoveryOptions,
     message: &SimulatedMessageSpec,
     until: WriteStage,
 ) -> Result<Option<Store>, BadRequest> {
-    let Some(ready) = started.stages.last().map(|stage| stage.after.to_store()) else {
+    let Some(running_store) = final_store(recovery) else {
         return Ok(None);
     };
     // A DLedger log is written by a group of brokers, which is not simulated.
-    if layout::dledger_dir(&ready).is_some() {
+    if layout::dledger_dir(&running_store).is_some() {
         return Ok(None);
     }
-    let Ok(Some((stored, last_time))) = append_messages(&ready, started, message) else {
+    let Ok(Some((appended, last_store_time))) = append_messages(&running_store, recovery, message)
+    else {
         return Ok(None);
     };
     if until == WriteStage::Stored {
-        return Ok(Some(stored));
+        return Ok(Some(appended));
     }
-    let without_abort = edit::apply(&stored, &[Edit::delete(layout::abort_file())]);
+    let without_abort = edit::apply(&appended, &[Edit::delete(layout::abort_file())]);
     let Ok(without_abort) = without_abort else {
         return Ok(None);
     };
-    let (release, _) = Release::choose(Some("rocketmq-4.9.3"), &without_abort, detect_version)?;
-    let dispatched = simulate_startup(&without_abort, options, release, false, None, &mut |_| {})?;
-    let Some(dispatched) = dispatched.stages.last().map(|stage| stage.after.to_store()) else {
+    let Some(dispatched) = dispatch_appended_messages(&without_abort, options)? else {
         return Ok(None);
     };
     // The startup above ran only to dispatch the messages. Set the checkpoint and `abort` to their
     // state at stage `until`.
     let mut edits = Vec::new();
-    edits.extend(checkpoint_edit(&ready, until, last_time).ok().flatten());
+    edits.extend(
+        checkpoint_edit(&running_store, until, last_store_time)
+            .ok()
+            .flatten(),
+    );
     if until == WriteStage::Stopped {
         edits.push(Edit::delete(layout::abort_file()));
     }
     Ok(edit::apply(&dispatched, &edits).ok())
 }
 
+/// Returns the store as the last stage of a startup leaves it.
+fn final_store(recovery: &RecoveryResult) -> Option<Store> {
+    recovery.stages.last().map(|stage| stage.after.to_store())
+}
+
+/// Adds the missing queue and index entries to a store without `abort`. A 4.9 startup after a clean
+/// shutdown does that and changes nothing else.
+fn dispatch_appended_messages(
+    store: &Store,
+    options: &RecoveryOptions,
+) -> Result<Option<Store>, BadRequest> {
+    let (release, _) = Release::choose(Some("rocketmq-4.9.3"), store, detect_version)?;
+    let recovery = simulate_startup(store, options, release, false, None, &mut |_| {})?;
+    Ok(final_store(&recovery))
+}
+
 /// Appends the messages to the commit log and returns the new store and the last store time.
 /// Returns `None` if they cannot be appended.
 fn append_messages(
-    ready: &Store,
-    started: &RecoveryResult,
-    message: &SimulatedMessageSpec,
+    store: &Store,
+    recovery: &RecoveryResult,
+    spec: &SimulatedMessageSpec,
 ) -> Result<Option<(Store, i64)>, ReadError> {
-    let outcome = &started.outcome;
-    let layout = Layout::of(ready);
-    let is_log = |role: &FileRole| matches!(role, FileRole::CommitLog { start: Some(_) });
-    let mut files = layout.files().filter(|(_, role)| is_log(role));
-    let size = files.next().and_then(|(path, _)| ready.get(path));
-    let end = outcome.marks.get(&Mark::new("maxOffset"));
-    let (Some(size), Some(end)) = (
-        size.map(|file| long_of(file.size())),
-        end.and_then(|end| end.after),
-    ) else {
+    let layout = Layout::of(store);
+    let Some(mut log) = LogAppender::at_end_of_log(store, &layout, recovery) else {
         return Ok(None);
     };
-    let (topic, queue) = storage_topic_and_queue(message);
-    let queue_key = QueueKey {
-        topic: topic.clone(),
-        id: queue,
-    };
-    let mut queue_offset = next_queue_offset(ready, &layout, &queue_key)?;
-    let last = outcome.map.clock.last().map(|(_, time)| *time);
-    let mut time = last.unwrap_or(FIRST_STORE_TIME_MS);
-    let (mut at, mut edits) = (end, Vec::new());
-    for number in 0..message.count.clamp(1, MAX_MESSAGES) {
-        time = time.saturating_add(1000);
-        let properties = encode_properties(message, queue_offset);
-        let body = message.body_of(number);
-        let record = |physical_offset| {
+    let (topic, id) = storage_topic_and_queue(spec);
+    let queue = QueueKey { topic, id };
+    let mut queue_offset = next_queue_offset(store, &layout, &queue)?;
+    let last_tick = recovery.outcome.map.clock.last();
+    let mut store_time = last_tick.map_or(FIRST_STORE_TIME_MS, |(_, time)| *time);
+    for number in 0..spec.count.clamp(1, MAX_MESSAGES) {
+        store_time = store_time.saturating_add(MESSAGE_INTERVAL_MS);
+        let properties = encode_properties(spec, queue_offset);
+        let body = spec.body_of(number);
+        let encode_at = |physical_offset| {
             let head = RecordHeaderAndBody {
                 body_crc: 0,
-                queue_id: queue,
+                queue_id: queue.id,
                 flag: 0,
                 queue_offset,
                 physical_offset,
                 sys_flag: 0,
-                born_timestamp: time.saturating_sub(3),
+                born_timestamp: store_time.saturating_sub(SEND_LATENCY_MS),
                 born_host: Host(&BORN_HOST),
-                store_timestamp: time,
+                store_timestamp: store_time,
                 store_host: Host(&STORE_HOST),
                 reconsume_times: 0,
                 prepared_transaction_offset: 0,
                 body_len: 0,
                 body: body.as_bytes(),
             };
-            record::encode_message(&head, topic.as_bytes(), properties.as_bytes())
+            record::encode_message(&head, queue.topic.as_bytes(), properties.as_bytes())
         };
-        let Some(mut bytes) = record(at) else {
+        if log.append_record(encode_at).is_none() {
             return Ok(None);
-        };
-        let into = at.checked_rem(size).unwrap_or(0);
-        let left = size.saturating_sub(into);
-        if !record::fits_in_file(&bytes, left) {
-            edits.push(log_write_edit(
-                at,
-                size,
-                record::encode_end_of_file_padding(left),
-            ));
-            at = at.saturating_add(left);
-            bytes = record(at).unwrap_or_default();
-            if !record::fits_in_file(&bytes, size) {
-                return Ok(None);
-            }
         }
-        let file = log_file_path_for_offset(at, size);
-        if at.checked_rem(size) == Some(0) && ready.get(&file).is_none() {
-            edits.push(Edit::Create {
-                path: file.clone(),
-                bytes: HexBytes::default(),
-            });
-            edits.push(Edit::Truncate {
-                path: file,
-                length: pos_of(size),
-            });
-        }
-        let length = long_len(bytes.len());
-        edits.push(log_write_edit(at, size, bytes));
-        at = at.saturating_add(length);
         // Transactional half messages advance the queue offset too, because they get entries in the
         // queue of `RMQ_SYS_TRANS_HALF_TOPIC`.
         queue_offset = queue_offset.saturating_add(1);
     }
-    Ok(Some((edit::apply(ready, &edits)?, time)))
+    Ok(Some((edit::apply(store, &log.edits)?, store_time)))
+}
+
+/// Collects the edits that append records to the commit log.
+struct LogAppender<'s> {
+    store: &'s Store,
+    file_size: i64,
+    /// The log offset of the next record.
+    offset: i64,
+    edits: Vec<Edit>,
+}
+
+impl<'s> LogAppender<'s> {
+    /// Starts where recovery found the log to end. Returns `None` if there is no log.
+    fn at_end_of_log(store: &'s Store, layout: &Layout, recovery: &RecoveryResult) -> Option<Self> {
+        let (first_file, _) = layout
+            .files()
+            .find(|(_, role)| matches!(role, FileRole::CommitLog { start: Some(_) }))?;
+        Some(Self {
+            store,
+            file_size: long_of(store.get(first_file)?.size()),
+            offset: recovery.outcome.marks.get(&Mark::new("maxOffset"))?.after?,
+            edits: Vec::new(),
+        })
+    }
+
+    /// Appends the record that `encode_at` produces for a log offset, in the next file if it does
+    /// not fit into this one. Returns `None` if it cannot be encoded or fits into no file.
+    fn append_record(&mut self, encode_at: impl Fn(i64) -> Option<Vec<u8>>) -> Option<()> {
+        let mut bytes = encode_at(self.offset)?;
+        let position = self.offset.checked_rem(self.file_size).unwrap_or(0);
+        let rest_of_file = self.file_size.saturating_sub(position);
+        if !record::fits_in_file(&bytes, rest_of_file) {
+            let padding = record::encode_end_of_file_padding(rest_of_file);
+            self.write_and_advance(padding, rest_of_file);
+            bytes = encode_at(self.offset)?;
+            if !record::fits_in_file(&bytes, self.file_size) {
+                return None;
+            }
+        }
+        let path = log_file_path_for_offset(self.offset, self.file_size);
+        let starts_file = self.offset.checked_rem(self.file_size) == Some(0);
+        if starts_file && self.store.get(&path).is_none() {
+            self.edits
+                .extend(zeroed_file_edits(path, pos_of(self.file_size)));
+        }
+        let len = long_len(bytes.len());
+        self.write_and_advance(bytes, len);
+        Some(())
+    }
+
+    fn write_and_advance(&mut self, bytes: Vec<u8>, len: i64) {
+        self.edits
+            .push(log_write_edit(self.offset, self.file_size, bytes));
+        self.offset = self.offset.saturating_add(len);
+    }
 }
 
 /// The maximum number of messages that one simulated write appends. The feature is meant for small
 /// stores.
 const MAX_MESSAGES: u32 = 1000;
+
+/// The time between two simulated messages.
+const MESSAGE_INTERVAL_MS: i64 = 1000;
+/// The time from sending a simulated message to storing it.
+const SEND_LATENCY_MS: i64 = 3;
 /// The time from which store timestamps count if the store has no messages yet: 2026-01-01.
 const FIRST_STORE_TIME_MS: i64 = 1_767_225_600_000;
 /// The producer's address (`bornHost`) in simulated messages: 10.0.0.2:50911.
@@ -276,27 +321,31 @@ fn next_queue_offset(store: &Store, layout: &Layout, queue: &QueueKey) -> Result
 }
 
 /// Returns the edit that writes the checkpoint: unchanged if the broker stopped before the flush,
-/// otherwise advanced to `last`.
-fn checkpoint_edit(ready: &Store, until: WriteStage, last: i64) -> Result<Option<Edit>, ReadError> {
+/// otherwise advanced to `last_store_time`. Returns `None` without a checkpoint of the right size.
+fn checkpoint_edit(
+    store: &Store,
+    until: WriteStage,
+    last_store_time: i64,
+) -> Result<Option<Edit>, ReadError> {
     let path = layout::checkpoint_file();
-    let Some(file) = ready.get(&path) else {
+    let Some(file) = store.get(&path) else {
         return Ok(None);
     };
-    const LONGS: usize = 6;
-    let mut bytes = vec![0; LONGS * 8];
     if file.size() != checkpoint::FILE_SIZE {
         return Ok(None);
     }
+    let field_count = checkpoint::FIELDS_WITH_LOGICS_OFFSET;
+    let mut bytes = vec![0; field_count.saturating_mul(size_of::<i64>())];
     file.read_exact_at(0, &mut bytes)?;
     if until != WriteStage::Dispatched
-        && let Ok(was) = parse_checkpoint(&mut Cursor::whole(&bytes), &mut ())
+        && let Ok(old) = parse_checkpoint(&mut Cursor::whole(&bytes), &mut ())
     {
-        let now = Checkpoint {
-            physic_msg_timestamp: last,
-            logics_msg_timestamp: last,
-            ..was
+        let advanced = Checkpoint {
+            physic_msg_timestamp: last_store_time,
+            logics_msg_timestamp: last_store_time,
+            ..old
         };
-        bytes = now.to_bytes(LONGS);
+        bytes = advanced.to_bytes(field_count);
     }
     Ok(Some(Edit::Write {
         path,

@@ -28,6 +28,19 @@ pub struct MappedFile {
 }
 
 impl MappedFile {
+    /// Describes a file to which nothing has been written yet.
+    pub(crate) fn empty(file: FileNo, on_map: usize, name: String, from: i64) -> Self {
+        Self {
+            file,
+            on_map,
+            name,
+            from,
+            wrote: 0,
+            flushed: 0,
+            first_in_queue: false,
+        }
+    }
+
     fn end(&self, size: i32) -> i64 {
         self.from.wrapping_add(i64::from(size))
     }
@@ -137,6 +150,11 @@ impl MappedFileQueue {
             _ => true,
         };
         self.files.windows(2).all(follows)
+    }
+
+    /// Returns the file that contains an offset, if any.
+    pub(crate) fn file_containing(&self, offset: i64) -> Option<&MappedFile> {
+        self.find(offset, false)
     }
 
     /// Returns the file that contains an offset (`findMappedFileByOffset`). If no file does,

@@ -62,36 +62,46 @@ impl<'s> DLedgerIndex<'s> {
         disk: &mut Overlay,
         entry: EntryHeader,
     ) -> Result<bool, ReadError> {
-        let offset = index_record_offset(entry.index);
+        // Once one record has been rebuilt, all later ones are rebuilt without a comparison.
         if self.rebuilt_from.is_none() {
             if self.matches_entry(disk, entry)? {
                 return Ok(true);
             }
-            self.truncate(disk, entry.index);
-            if self.files.max_offset() != offset {
-                // The index files do not reach `offset`, so the broker replaces them all with one
-                // file that contains it (`rebuildWithPos`).
-                self.truncate(disk, -1);
-                self.create_file_if_needed(disk, offset);
-                self.truncate(disk, entry.index);
-            }
-            if self.files.max_offset() != offset {
+            if !self.move_end_to(disk, entry.index) {
                 return Ok(false);
             }
             self.rebuilt_from = Some(entry.index);
         }
         self.create_file_if_needed(disk, 0);
         let writable = 0..=self.files.file_size.saturating_sub(UNIT);
-        let Some(last) = self
+        let Some(last_file) = self
             .files
             .last_mut()
-            .filter(|last| writable.contains(&last.wrote))
+            .filter(|last_file| writable.contains(&last_file.wrote))
         else {
             return Ok(false);
         };
-        disk.write(last.file, pos_of(last.wrote.into()), &entry.unit())?;
-        last.wrote = last.wrote.saturating_add(UNIT);
+        disk.write(
+            last_file.file,
+            pos_of(last_file.wrote.into()),
+            &entry.unit(),
+        )?;
+        last_file.wrote = last_file.wrote.saturating_add(UNIT);
         Ok(true)
+    }
+
+    /// Makes the index end just before the record of entry `number`. Returns false if it cannot.
+    fn move_end_to(&mut self, disk: &mut Overlay, number: i64) -> bool {
+        let offset = index_record_offset(number);
+        self.truncate(disk, number);
+        if self.files.max_offset() != offset {
+            // The index files do not reach `offset`, so the broker replaces them all with one file
+            // that contains it (`rebuildWithPos`).
+            self.truncate(disk, -1);
+            self.create_file_if_needed(disk, offset);
+            self.truncate(disk, number);
+        }
+        self.files.max_offset() == offset
     }
 
     /// Returns the log offset at which an entry ends, according to its index record (unit).

@@ -49,6 +49,9 @@ enum EntryScanEnd {
     Bad(&'static str),
 }
 
+/// The value of an entry index that refers to no entry.
+const NO_ENTRY: i64 = -1;
+
 impl DLedgerState<'_> {
     /// Validates the header of the next DLedger entry, and returns the name of the first invalid
     /// field. The entry is at log offset `offset`, with `left` bytes remaining in its file.
@@ -58,7 +61,7 @@ impl DLedgerState<'_> {
         offset: i64,
         left: u64,
     ) -> Option<&'static str> {
-        let follows = self.end_index == -1 || entry.index == self.end_index.wrapping_add(1);
+        let follows = self.end_index == NO_ENTRY || entry.index == self.end_index.wrapping_add(1);
         let fields = [
             ("pos", entry.pos == offset),
             (
@@ -105,9 +108,10 @@ impl<'s> StartupContext<'s> {
         folder: StorePath,
         last_exit_ok: bool,
     ) -> StartupResult {
-        let mode = match last_exit_ok {
-            true => RecoveryMode::Normal,
-            false => RecoveryMode::Abnormal,
+        let mode = if last_exit_ok {
+            RecoveryMode::Normal
+        } else {
+            RecoveryMode::Abnormal
         };
         self.scan.mode = Some(mode);
         self.log = self.load_dledger_files(&folder.join(dledger::DATA), self.log.file_size)?;
@@ -119,10 +123,10 @@ impl<'s> StartupContext<'s> {
         let mut state = DLedgerState {
             folder,
             index: DLedgerIndex::new(self.store, index_dir, index),
-            begin_index: -1,
-            end_index: -1,
+            begin_index: NO_ENTRY,
+            end_index: NO_ENTRY,
             end_term: -1,
-            committed_index: -1,
+            committed_index: NO_ENTRY,
             committed_pos: -1,
         };
         self.scan.start = self.dledger_start_file(&mut state.index)?;
@@ -135,44 +139,63 @@ impl<'s> StartupContext<'s> {
 
     /// Reproduces `MmapFileList#load` and `#checkSelf`. Unlike the commit log, DLedger skips no
     /// file and tolerates no gap.
-    fn load_dledger_files(&mut self, dir: &StorePath, size: i32) -> StartupResult<MappedFileQueue> {
-        let mut files = MappedFileQueue::new(size);
+    fn load_dledger_files(
+        &mut self,
+        dir: &StorePath,
+        file_size: i32,
+    ) -> StartupResult<MappedFileQueue> {
+        let mut files = MappedFileQueue::new(file_size);
         for entry in self.store.list(dir).unwrap_or_default() {
             let path = dir.join(&entry.name);
             let file = self.disk.find(&path);
-            let found = file.map_or(0, |file| self.disk.size(file));
-            let place = Some(Location::whole(&path, found));
-            let fits = long_of(found) == i64::from(size);
-            if self.rule_applies(&rules::DLEDGER_LENGTH, !fits) {
-                let facts = facts! { path = &path, found = found, expected = size };
-                return Err(self.record_startup_failure(&rules::DLEDGER_LENGTH, place, facts));
+            let actual_size = file.map_or(0, |file| self.disk.size(file));
+            let location = Some(Location::whole(&path, actual_size));
+            let has_right_size = long_of(actual_size) == i64::from(file_size);
+            if self.rule_applies(&rules::DLEDGER_LENGTH, !has_right_size) {
+                let facts = facts! { path = &path, found = actual_size, expected = file_size };
+                return Err(self.record_startup_failure(&rules::DLEDGER_LENGTH, location, facts));
             }
-            let from = java::parse_long(&entry.name);
-            if self.rule_applies(&rules::DLEDGER_NAME, from.is_none()) {
+            let start_offset = java::parse_long(&entry.name);
+            if self.rule_applies(&rules::DLEDGER_NAME, start_offset.is_none()) {
                 return Err(self.record_startup_failure(
                     &rules::DLEDGER_NAME,
-                    place,
+                    location,
                     facts! { path = &path },
                 ));
             }
-            if let (Some(file), Some(from), true) = (file, from, fits) {
-                files.add_loaded(file, self.diagram_file_index(&path), &entry.name, from);
+            if has_right_size
+                && let Some(file) = file
+                && let Some(start_offset) = start_offset
+            {
+                files.add_loaded(
+                    file,
+                    self.diagram_file_index(&path),
+                    &entry.name,
+                    start_offset,
+                );
             }
         }
-        for pair in files.files.windows(2) {
-            let [before, following] = pair else { continue };
-            let expected = before.from.wrapping_add(i64::from(size));
-            if self.rule_applies(&rules::DLEDGER_HOLE, following.from != expected) {
-                let path = dir.join(&layout::file_name(expected));
-                let facts = facts! { path = &path, next = &dir.join(&following.name) };
-                return Err(self.record_startup_failure(
-                    &rules::DLEDGER_HOLE,
-                    Some(Location::missing(&path)),
-                    facts,
-                ));
-            }
-        }
+        self.refuse_gap_in_dledger_files(dir, &files)?;
         Ok(files)
+    }
+
+    /// Fails startup unless each file starts where the previous one ends (`checkSelf`).
+    fn refuse_gap_in_dledger_files(
+        &mut self,
+        dir: &StorePath,
+        files: &MappedFileQueue,
+    ) -> StartupResult {
+        for pair in files.files.windows(2) {
+            let [previous, next] = pair else { continue };
+            let expected = previous.from.wrapping_add(i64::from(files.file_size));
+            if self.rule_applies(&rules::DLEDGER_HOLE, next.from != expected) {
+                let path = dir.join(&layout::file_name(expected));
+                let location = Some(Location::missing(&path));
+                let facts = facts! { path = &path, next = &dir.join(&next.name) };
+                return Err(self.record_startup_failure(&rules::DLEDGER_HOLE, location, facts));
+            }
+        }
+        Ok(())
     }
 
     fn first_dledger_entry(&self, file: &MappedFile) -> Result<Option<EntryHeader>, ReadError> {
@@ -209,35 +232,39 @@ impl<'s> StartupContext<'s> {
     /// Scans from the start file and returns the offset at which the valid entries end.
     fn scan_dledger_log(&mut self, state: &mut DLedgerState<'s>) -> StartupResult<i64> {
         self.report_progress(self.log_bytes_before_file(self.scan.start));
-        let mut end = 0;
+        let mut end_offset = 0;
         for file in self.log.files.clone().iter().skip(self.scan.start) {
-            let (good, following) = self.scan_dledger_file(state, file)?;
-            end = file.from.wrapping_add(long_of(good));
+            let (valid_len, scan_end) = self.scan_dledger_file(state, file)?;
+            end_offset = file.from.wrapping_add(long_of(valid_len));
             let path = self.disk.path(file.file);
-            let mut facts = facts! { path = &path, offset = end };
-            match following {
+            let mut facts = facts! { path = &path, offset = end_offset };
+            match scan_end {
                 EntryScanEnd::Filler => {
-                    self.record_end_padding_step(&rules::SCAN_NEXT_FILE, file, good);
-                    end = file.from.wrapping_add(i64::from(self.log.file_size));
+                    self.record_end_padding_step(&rules::SCAN_NEXT_FILE, file, valid_len);
+                    end_offset = file.from.wrapping_add(i64::from(self.log.file_size));
                     continue;
                 }
                 EntryScanEnd::Unwritten => {}
                 EntryScanEnd::Bad(field) => {
                     facts.extend(facts! { field = field });
-                    let left = self.disk.size(file.file).saturating_sub(good);
-                    let place = Some(Location::before(&path, good, left.min(dledger::BODY_AT)));
-                    self.record_step(&rules::DLEDGER_BAD, place, facts.clone(), Vec::new());
+                    let rest_of_file = self.disk.size(file.file).saturating_sub(valid_len);
+                    let location = Some(Location::before(
+                        &path,
+                        valid_len,
+                        rest_of_file.min(dledger::BODY_AT),
+                    ));
+                    self.record_step(&rules::DLEDGER_BAD, location, facts.clone(), Vec::new());
                 }
             }
-            let place = Some(Location::before(&path, good, 0));
-            self.record_step(&rules::SCAN_END, place, facts, Vec::new());
+            let location = Some(Location::before(&path, valid_len, 0));
+            self.record_step(&rules::SCAN_END, location, facts, Vec::new());
             break;
         }
-        if let Some(first) = state.index.rebuilt_from {
-            let facts = facts! { first = first, last = state.end_index };
+        if let Some(first_rebuilt) = state.index.rebuilt_from {
+            let facts = facts! { first = first_rebuilt, last = state.end_index };
             self.record_step(&rules::DLEDGER_INDEX, None, facts, Vec::new());
         }
-        Ok(end)
+        Ok(end_offset)
     }
 
     /// Scans one data file and ensures that each valid entry is indexed. Returns the length of the
@@ -252,28 +279,18 @@ impl<'s> StartupContext<'s> {
             return Ok((0, EntryScanEnd::Unwritten));
         };
         let mut window = ReadWindow::scan(&**data);
-        let (mut good, mut messages) = (0u64, 0u64);
-        let end = loop {
-            let header = window.bytes_at(good, dledger::HEADER);
-            let header = header.map_err(|error| error.in_file(path.as_str()))?;
-            if Cursor::whole(header).i32() == Ok(dledger::FILLER_MAGIC) {
-                break EntryScanEnd::Filler;
-            }
-            let is_zeros = header.iter().take(dledger::HEADER).all(|byte| *byte == 0);
-            if is_zeros || !self.is_rule_enabled(&rules::DLEDGER_ENTRIES) {
-                break EntryScanEnd::Unwritten;
-            }
-            let Ok(entry) = dledger::parse_entry_header(&mut Cursor::whole(header), &mut ()) else {
-                break EntryScanEnd::Bad("size");
+        let mut valid_len = 0u64;
+        let mut messages = 0u64;
+        let scan_end = loop {
+            let header = window
+                .bytes_at(valid_len, dledger::HEADER)
+                .map_err(|error| error.in_file(path.as_str()))?;
+            let offset = file.from.wrapping_add(long_of(valid_len));
+            let rest_of_file = data.size().saturating_sub(valid_len);
+            let entry = match self.check_entry_header(state, header, offset, rest_of_file) {
+                Ok(entry) => entry,
+                Err(scan_end) => break scan_end,
             };
-            let offset = file.from.wrapping_add(long_of(good));
-            match state.first_invalid_field(entry, offset, data.size().saturating_sub(good)) {
-                Some(field) if self.is_rule_enabled(&rules::DLEDGER_BAD) => {
-                    break EntryScanEnd::Bad(field);
-                }
-                Some(_) => break EntryScanEnd::Filler,
-                None => {}
-            }
             if self.is_rule_enabled(&rules::DLEDGER_INDEX)
                 && !state
                     .index
@@ -281,51 +298,97 @@ impl<'s> StartupContext<'s> {
             {
                 break EntryScanEnd::Bad("index");
             }
-            (state.end_index, state.end_term) = (entry.index, entry.term);
-            good = good.saturating_add(pos_of(entry.size.into()));
+            state.end_index = entry.index;
+            state.end_term = entry.term;
+            valid_len = valid_len.saturating_add(pos_of(entry.size.into()));
             messages = messages.saturating_add(1);
-            self.record_message_playback_step(
-                Phase::Scan,
-                offset,
-                offset.wrapping_add(entry.size.into()),
-            );
+            let entry_end = offset.wrapping_add(entry.size.into());
+            self.record_message_playback_step(Phase::Scan, offset, entry_end);
         };
         self.report_progress(data.size());
+        self.record_scanned_dledger_file(ScannedFile {
+            path,
+            from: file.from,
+            good: valid_len,
+            messages,
+            blank: matches!(scan_end, EntryScanEnd::Filler),
+        });
+        Ok((valid_len, scan_end))
+    }
+
+    /// Parses and validates the entry header at log offset `offset`. Anything but a valid entry
+    /// ends the scan of the file, for the returned reason.
+    fn check_entry_header(
+        &self,
+        state: &DLedgerState<'s>,
+        header: &[u8],
+        offset: i64,
+        rest_of_file: u64,
+    ) -> Result<EntryHeader, EntryScanEnd> {
+        if Cursor::whole(header).i32() == Ok(dledger::FILLER_MAGIC) {
+            return Err(EntryScanEnd::Filler);
+        }
+        let is_zeros = header.iter().take(dledger::HEADER).all(|byte| *byte == 0);
+        if is_zeros || !self.is_rule_enabled(&rules::DLEDGER_ENTRIES) {
+            return Err(EntryScanEnd::Unwritten);
+        }
+        let Ok(entry) = dledger::parse_entry_header(&mut Cursor::whole(header), &mut ()) else {
+            return Err(EntryScanEnd::Bad("size"));
+        };
+        match state.first_invalid_field(entry, offset, rest_of_file) {
+            Some(field) if self.is_rule_enabled(&rules::DLEDGER_BAD) => {
+                Err(EntryScanEnd::Bad(field))
+            }
+            Some(_) => Err(EntryScanEnd::Filler),
+            None => Ok(entry),
+        }
+    }
+
+    /// Keeps the result of scanning a data file, and records its valid entries as a step.
+    fn record_scanned_dledger_file(&mut self, file: ScannedFile) {
+        let ScannedFile {
+            from,
+            good,
+            messages,
+            ..
+        } = file;
         if messages > 0 {
-            let (from, to) = (file.from, file.from.wrapping_add(long_of(good)));
+            let path = &file.path;
+            let to = from.wrapping_add(long_of(good));
             self.record_step(
                 &rules::DLEDGER_ENTRIES,
-                Some(Location::before(&path, 0, good)),
-                facts! { messages = messages, bytes = good, from = from, to = to, path = &path },
+                Some(Location::before(path, 0, good)),
+                facts! { messages = messages, bytes = good, from = from, to = to, path = path },
                 vec![Change::Verified { from, to, messages }],
             );
         }
-        self.scan.files.push(ScannedFile {
-            path,
-            from: file.from,
-            good,
-            messages,
-            blank: matches!(end, EntryScanEnd::Filler),
-        });
-        Ok((good, end))
+        self.scan.files.push(file);
     }
 
     /// Truncates data and index after the last valid entry. Startup fails if that would delete an
     /// entire file other than the last.
     fn truncate_dledger(&mut self, state: &mut DLedgerState<'s>, end: i64) -> StartupResult {
-        let last = self.log.files.last().map_or(0, |file| file.from);
-        let is_far = last.wrapping_sub(end) > i64::from(self.log.file_size);
-        if self.rule_applies(&rules::DLEDGER_TOO_FAR, is_far) {
-            let place = super::log_location(self, end, 0);
-            let facts = facts! { path = &place.file, offset = end };
-            return Err(self.record_startup_failure(&rules::DLEDGER_TOO_FAR, Some(place), facts));
+        let last_file_start = self.log.files.last().map_or(0, |file| file.from);
+        let deletes_earlier_file =
+            last_file_start.wrapping_sub(end) > i64::from(self.log.file_size);
+        if self.rule_applies(&rules::DLEDGER_TOO_FAR, deletes_earlier_file) {
+            let location = super::log_location(self, end, 0);
+            let facts = facts! { path = &location.file, offset = end };
+            return Err(self.record_startup_failure(
+                &rules::DLEDGER_TOO_FAR,
+                Some(location),
+                facts,
+            ));
         }
-        if let Some(first) = self.log.files.first().filter(|_| state.end_index != -1) {
+        if state.end_index != NO_ENTRY
+            && let Some(first_file) = self.log.files.first()
+        {
             // The log's first entry number comes from the first header of the first file. The
             // broker trusts that header even if the scan skipped the file.
             let begin_index = self
-                .first_dledger_entry(first)?
+                .first_dledger_entry(first_file)?
                 .map_or(0, |entry| entry.index);
+            // The result is not needed, but startup fails if the index lacks the last entry.
             self.dledger_entry_end(state, state.end_index)?;
             state.begin_index = begin_index;
             state.index.delete_files_before(&mut self.disk, begin_index);
@@ -363,36 +426,39 @@ impl<'s> StartupContext<'s> {
     }
 
     /// Reads the committed index from DLedger's checkpoint, which is written every three seconds.
-    /// The backup is not read.
+    /// The backup is not read. Warns if committed entries are missing from the log.
     fn read_dledger_checkpoint(&mut self, state: &mut DLedgerState<'s>) -> StartupResult {
         let path = state.folder.join(dledger::CHECKPOINT);
         let text = config::read_text(self.store, &path)?.unwrap_or_default();
-        let stored = properties(text.as_bytes()).remove("committedIndex");
-        let stored = stored.unwrap_or_default();
-        let stored = stored.trim_matches(|letter| letter <= ' ');
-        let place = self.disk.find(&path).map(|file| self.file_location(file));
-        let number = java::parse_long(stored);
-        if self.rule_applies(
-            &rules::DLEDGER_CHECKPOINT,
-            number.is_none() && !stored.is_empty(),
-        ) {
-            return Err(self.record_startup_failure(
-                &rules::DLEDGER_CHECKPOINT,
-                place,
-                facts! { path = &path },
-            ));
+        let property = properties(text.as_bytes())
+            .remove("committedIndex")
+            .unwrap_or_default();
+        // Java's `String#trim` removes control characters too.
+        let value = property.trim_matches(|letter| letter <= ' ');
+        let location = self.disk.find(&path).map(|file| self.file_location(file));
+        let committed_index = java::parse_long(value);
+        let is_malformed = committed_index.is_none() && !value.is_empty();
+        if self.rule_applies(&rules::DLEDGER_CHECKPOINT, is_malformed) {
+            let facts = facts! { path = &path };
+            return Err(self.record_startup_failure(&rules::DLEDGER_CHECKPOINT, location, facts));
         }
-        if let Some(number) = number.filter(|_| self.is_rule_enabled(&rules::DLEDGER_COMMITTED)) {
-            self.update_committed_index(state, number)?;
-            if number > state.end_index {
-                let facts = facts! { committed = number, last = state.end_index };
-                let lost =
-                    Finding::new(ids::DLEDGER_SHORT, Severity::Warning, place.clone(), facts);
-                self.observations.findings.push(lost);
+        if let Some(committed_index) = committed_index
+            && self.is_rule_enabled(&rules::DLEDGER_COMMITTED)
+        {
+            self.update_committed_index(state, committed_index)?;
+            if committed_index > state.end_index {
+                let facts = facts! { committed = committed_index, last = state.end_index };
+                let finding = Finding::new(
+                    ids::DLEDGER_SHORT,
+                    Severity::Warning,
+                    location.clone(),
+                    facts,
+                );
+                self.observations.findings.push(finding);
             }
         }
         let facts = facts! { committed = state.committed_index, last = state.end_index };
-        self.record_step_with_dispatch(&rules::DLEDGER_COMMITTED, place, facts);
+        self.record_step_with_dispatch(&rules::DLEDGER_COMMITTED, location, facts);
         Ok(())
     }
 
@@ -402,7 +468,10 @@ impl<'s> StartupContext<'s> {
         state: &mut DLedgerState<'s>,
         number: i64,
     ) -> StartupResult {
-        if state.end_index != -1 && number > state.committed_index && number >= state.begin_index {
+        if state.end_index != NO_ENTRY
+            && number > state.committed_index
+            && number >= state.begin_index
+        {
             state.committed_index = number.min(state.end_index);
             state.committed_pos = self.dledger_entry_end(state, state.committed_index)?;
         }

@@ -4,6 +4,7 @@
 //! `DLedgerRoleChangeHandler`. It assumes that this node is elected leader and that a majority has
 //! all its entries. A follower, which first aligns its log with the leader's, is not simulated.
 
+use super::NO_ENTRY;
 use crate::decode::Cursor;
 use crate::decode::num::{long_of, pos_of, u64_of, usize_of};
 use crate::facts;
@@ -14,7 +15,6 @@ use crate::rocketmq::ids;
 use crate::rocketmq::release::{CrashRecoveryScanStart, ReputStart, TruncationOrder};
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::common::mapped_file_queue::MappedFile;
-use crate::rocketmq::startup::key_index::lazy_rebuild::DispatchRecord;
 use crate::rocketmq::startup::record::check_message::{NeedMore, RecordCheckResult, check_message};
 use crate::rocketmq::startup::record::dispatch_request::DispatchRequest;
 use crate::rocketmq::startup::recover::RecoveryMode;
@@ -23,8 +23,18 @@ use crate::rocketmq::startup::{
     REPUT_FROM_OFFSET, StartupContext, StartupError, StartupResult, log_location,
 };
 use crate::store::ReadWindow;
-use std::cell::OnceCell;
+
 use std::ops::Range;
+
+/// Whether the validation of a message reads its body (`readBody`).
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum BodyCheck {
+    Read,
+    Skip,
+}
+
+/// The number of bytes that are read for a message before its size is known.
+const FIRST_READ_BYTES: usize = 4096;
 
 impl StartupContext<'_> {
     /// Truncates the queues to the recovered DLedger log. After a crash, 5.2 and later first
@@ -33,26 +43,27 @@ impl StartupContext<'_> {
         if !self.rule_applies(&rules::DLEDGER_AGAIN, mode == RecoveryMode::Abnormal) {
             return self.truncate_queues(self.observations.queues_max, self.log.max_offset());
         }
-        let (before, checkpointed) = (
-            self.observations.queues_max,
-            self.checkpoint.logics_physical_offset,
-        );
-        let end = self.redispatch_dledger()?;
-        let now = self.queues.max_physic_offset();
-        let ahead = match self.is_rule_enabled(&rules::DLEDGER_QUEUES_LEFT) {
-            true => checkpointed,
-            false => before,
+        // The broker decides by how far the queues reached before it dispatched the log again.
+        let queues_end = if self.is_rule_enabled(&rules::DLEDGER_QUEUES_LEFT) {
+            self.checkpoint.logics_physical_offset
+        } else {
+            self.observations.queues_max
         };
-        let facts = facts! { offset = end, max = self.log.max_offset(), ahead = ahead };
-        if self.rule_applies(&rules::DLEDGER_QUEUES_LEFT, ahead < end) {
+        let log_end = self.redispatch_dledger()?;
+        let facts = facts! { offset = log_end, max = self.log.max_offset(), ahead = queues_end };
+        if self.rule_applies(&rules::DLEDGER_QUEUES_LEFT, queues_end < log_end) {
             self.record_step(&rules::DLEDGER_QUEUES_LEFT, None, facts, Vec::new());
             return Ok(());
         }
         let truncation = self.settings.release.policy().truncation;
-        let is_spared = truncation == TruncationOrder::QueuesMeasuredAgainThenLog && now < end;
-        if self.rule_applies(&rules::DLEDGER_QUEUES_SHORT, ahead >= end && !is_spared) {
+        let measures_again = truncation == TruncationOrder::QueuesMeasuredAgainThenLog;
+        let is_spared = measures_again && self.queues.max_physic_offset() < log_end;
+        if self.rule_applies(
+            &rules::DLEDGER_QUEUES_SHORT,
+            queues_end >= log_end && !is_spared,
+        ) {
             self.record_step(&rules::DLEDGER_QUEUES_SHORT, None, facts, Vec::new());
-            self.truncate_dirty_logic_files(end)?;
+            self.truncate_dirty_logic_files(log_end)?;
         }
         Ok(())
     }
@@ -63,40 +74,41 @@ impl StartupContext<'_> {
     /// last file.
     fn redispatch_dledger(&mut self) -> StartupResult<i64> {
         let files = self.log.files.clone();
-        let mut start = 0;
-        for (at, file) in files.iter().enumerate().rev() {
+        let mut first_file = 0;
+        for (file_index, file) in files.iter().enumerate().rev() {
             if self.is_covered_by_checkpoint(file)? {
-                start = at;
+                first_file = file_index;
                 break;
             }
         }
-        let mut end = 0;
-        for file in files.iter().skip(start) {
+        let mut log_end = 0;
+        for file in files.iter().skip(first_file) {
             let Some(data) = self.store.get(&self.disk.path(file.file)) else {
                 break;
             };
             let mut window = ReadWindow::scan(&**data);
-            let (mut at, mut messages) = (0u64, 0u64);
-            end = file.from;
-            let stop = loop {
-                let (body, checked) =
-                    self.check_dledger_entry(&mut window, at..data.size(), true)?;
-                let RecordCheckResult::Message(request) = checked else {
-                    break checked;
+            let mut position = 0u64;
+            let mut messages = 0u64;
+            log_end = file.from;
+            let last_result = loop {
+                let (message_position, result) =
+                    self.check_dledger_entry(&mut window, position..data.size(), BodyCheck::Read)?;
+                let RecordCheckResult::Message(request) = result else {
+                    break result;
                 };
-                self.dispatch_entry(&mut window, file, body, &request)?;
+                self.dispatch_entry(&mut window, file, message_position, &request)?;
                 messages = messages.saturating_add(1);
-                end = end.wrapping_add(request.msg_size.into());
-                at = body.saturating_add(u64_of(request.read));
+                log_end = log_end.wrapping_add(request.msg_size.into());
+                position = message_position.saturating_add(u64_of(request.read));
             };
-            let place = Location::before(&self.disk.path(file.file), 0, at);
-            let facts = facts! { path = &place.file, messages = messages };
-            self.record_step_with_dispatch(&rules::DLEDGER_AGAIN, Some(place), facts);
-            if stop != RecordCheckResult::Blank {
+            let location = Location::before(&self.disk.path(file.file), 0, position);
+            let facts = facts! { path = &location.file, messages = messages };
+            self.record_step_with_dispatch(&rules::DLEDGER_AGAIN, Some(location), facts);
+            if last_result != RecordCheckResult::Blank {
                 break;
             }
         }
-        Ok(end)
+        Ok(log_end)
     }
 
     /// Returns true if the checkpoint shows that everything before this file was dispatched
@@ -131,37 +143,36 @@ impl StartupContext<'_> {
         &mut self,
         window: &mut ReadWindow<'_>,
         within: Range<u64>,
-        with_body: bool,
+        body_check: BodyCheck,
     ) -> StartupResult<(u64, RecordCheckResult)> {
-        let left = |at: u64| within.end.saturating_sub(at);
-        let at = within.start;
-        let body = match message::parse_size_and_magic(
-            &mut Cursor::new(window.bytes_at(at, 8)?, left(at)),
-            &mut (),
-        ) {
-            Ok(frame) if MessageVersion::is_message(frame.magic) => at,
-            Ok(frame) if frame.magic == message::BLANK_MAGIC => at,
+        let Range { start, end } = within;
+        let front = window.bytes_at(start, usize_of(message::FRAME_LEN))?;
+        let mut cursor = Cursor::new(front, end.saturating_sub(start));
+        let position = match message::parse_size_and_magic(&mut cursor, &mut ()) {
+            Ok(frame) if MessageVersion::is_message(frame.magic) => start,
+            Ok(frame) if frame.magic == message::BLANK_MAGIC => start,
+            // DLedger's magic is where a plain record has its size.
             Ok(frame) if frame.total_size == dledger::FILLER_MAGIC => {
-                return Ok((at, RecordCheckResult::Blank));
+                return Ok((start, RecordCheckResult::Blank));
             }
-            _ => at.saturating_add(BODY_AT).min(within.end),
+            _ => start.saturating_add(BODY_AT).min(end),
         };
-        let check = self
-            .record_validation_options(with_body && self.settings.check_crc_on_recover, with_body);
-        let mut want = 4096;
-        let checked = loop {
-            match check_message(
-                &mut Cursor::new(window.bytes_at(body, want)?, left(body)),
-                check,
-            ) {
-                Ok(checked) => break checked,
-                Err(NeedMore(more)) => want = more,
+        let read_body = body_check == BodyCheck::Read;
+        let check_crc = read_body && self.settings.check_crc_on_recover;
+        let options = self.record_validation_options(check_crc, read_body);
+        let mut read_len = FIRST_READ_BYTES;
+        let result = loop {
+            let bytes = window.bytes_at(position, read_len)?;
+            let mut cursor = Cursor::new(bytes, end.saturating_sub(position));
+            match check_message(&mut cursor, options) {
+                Ok(result) => break result,
+                Err(NeedMore(needed)) => read_len = needed,
             }
         };
-        if let RecordCheckResult::Message(request) = &checked {
+        if let RecordCheckResult::Message(request) = &result {
             self.buffer.grow_for(request.msg_size);
         }
-        Ok((body, checked))
+        Ok((position, result))
     }
 
     fn dispatch_entry(
@@ -171,14 +182,8 @@ impl StartupContext<'_> {
         at: u64,
         request: &DispatchRequest,
     ) -> StartupResult {
-        self.dispatch(&DispatchRecord {
-            request,
-            texts: window.bytes_at(at, request.read)?,
-            log: file.file,
-            at,
-            splits_values: self.settings.release.policy().splits_values,
-            parsed_properties: OnceCell::new(),
-        })
+        let texts = window.bytes_at(at, request.read)?;
+        self.dispatch(&self.dispatch_record(request, texts, file.file, at))
     }
 
     /// Reproduces `DefaultMessageStore#start` before an election. 4.9 resumes dispatch at the
@@ -211,32 +216,38 @@ impl StartupContext<'_> {
     /// Simulates this DLedger node's election as leader. The leader becomes master once all its
     /// entries are committed and dispatch has reached exactly their end.
     pub(crate) fn become_leader(&mut self) -> StartupResult {
-        let is_enabled = self.is_rule_enabled(&rules::DLEDGER_LEADER);
-        let Some(mut state) = self.dledger.take_if(|_| is_enabled) else {
+        if !self.is_rule_enabled(&rules::DLEDGER_LEADER) {
+            return Ok(());
+        }
+        // The state is taken out while it is updated, because that needs the rest of `self`.
+        let Some(mut state) = self.dledger.take() else {
             return Ok(());
         };
-        let last = state.end_index;
-        let known = state
+        let last_index = state.end_index;
+        let last_committed = state
             .committed_index
             .max(state.begin_index.saturating_sub(1));
-        let facts = facts! { entries = last.saturating_sub(known).max(0), last = last, term = state.end_term };
+        let uncommitted = last_index.saturating_sub(last_committed).max(0);
+        let facts = facts! { entries = uncommitted, last = last_index, term = state.end_term };
         self.record_step(&rules::DLEDGER_LEADER, None, facts.clone(), Vec::new());
-        let assumed = Finding::new(ids::DLEDGER_LEADER, Severity::Info, None, facts);
-        self.observations.findings.push(assumed);
-        self.update_committed_index(&mut state, last)?;
-        let is_committed = state.committed_index == last;
+        let finding = Finding::new(ids::DLEDGER_LEADER, Severity::Info, None, facts);
+        self.observations.findings.push(finding);
+        self.update_committed_index(&mut state, last_index)?;
+        let is_committed = state.committed_index == last_index;
         self.dledger = Some(state);
-        let reached = self.dispatch_committed_entries()?;
-        let is_ready = last == -1 || is_committed && reached == self.max_phy_offset();
+
+        let dispatched_to = self.dispatch_committed_entries()?;
+        let is_ready =
+            last_index == NO_ENTRY || (is_committed && dispatched_to == self.max_phy_offset());
         if self.rule_applies(&rules::DLEDGER_STUCK, !is_ready) {
-            return Err(self.hang_before_becoming_master(reached));
+            return Err(self.hang_before_becoming_master(dispatched_to));
         }
         let change = self.record_tracked_value_change(
             &REPUT_FROM_OFFSET,
             self.observations.reput_from_at_start,
-            Some(reached),
+            Some(dispatched_to),
         );
-        let facts = facts! { offset = reached };
+        let facts = facts! { offset = dispatched_to };
         self.record_step_with_changes(&rules::REPUT_CAUGHT_UP, None, facts, vec![change]);
         self.recover_topic_queue_table()
     }
@@ -273,67 +284,85 @@ impl StartupContext<'_> {
         Ok(from)
     }
 
-    /// Dispatches the committed entries of a DLedger file from position `at`, and returns the
-    /// offset at which dispatch continues. A message whose field lengths do not add up is skipped.
-    /// As with a plain commit log, its size does not count towards the bytes read.
+    /// Dispatches the committed entries of a DLedger file from `position`, and returns the offset
+    /// at which dispatch continues. A message whose field lengths do not add up is skipped. As with
+    /// a plain commit log, its size does not count towards the bytes read.
     fn dispatch_committed_entries_in_file(
         &mut self,
         file: &MappedFile,
-        mut at: u64,
+        mut position: u64,
     ) -> StartupResult<i64> {
-        let mut from = file.from.wrapping_add(long_of(at));
+        let mut offset = file.from.wrapping_add(long_of(position));
         let Some(data) = self.store.get(&self.disk.path(file.file)) else {
-            return Ok(from);
+            return Ok(offset);
         };
-        let committed = self.max_phy_offset();
-        let limit = pos_of(committed.saturating_sub(file.from).min(file.wrote.into()));
-        // In 5.x, dispatch stops at the end of the committed entries. Older releases have no such
-        // limit.
-        let max_offset = match self.settings.release.policy().reput_start {
-            ReputStart::ConfirmOffset => committed,
-            _ => i64::MAX,
-        };
+        let committed_len = self.max_phy_offset().saturating_sub(file.from);
+        let end = pos_of(committed_len.min(file.wrote.into()));
+        let max_offset = self.dledger_dispatch_limit();
         let mut window = ReadWindow::scan(&**data);
-        let mut unread = long_of(limit.saturating_sub(at));
-        let mut run = DispatchedMessagesSinceLastStep { from, messages: 0 };
-        while unread > 0 && from < max_offset {
-            let (body, checked) = self.check_dledger_entry(&mut window, at..limit, false)?;
-            let header = long_of(body.saturating_sub(at));
-            let (size, read) = match &checked {
+        let mut unread = long_of(end.saturating_sub(position));
+        let mut run = DispatchedMessagesSinceLastStep {
+            from: offset,
+            messages: 0,
+        };
+        while unread > 0 && offset < max_offset {
+            let (message_position, result) =
+                self.check_dledger_entry(&mut window, position..end, BodyCheck::Skip)?;
+            let (size, parsed_len) = match &result {
                 RecordCheckResult::Message(request) => (Some(request.msg_size), request.read),
                 RecordCheckResult::Bad(bad) => (bad.size.filter(|size| *size > 0), bad.stopped_at),
                 RecordCheckResult::Blank => {
-                    self.record_dispatched_messages_step(&mut run, from);
-                    return Ok(self.log.next_file_offset(from));
+                    self.record_dispatched_messages_step(&mut run, offset);
+                    return Ok(self.log.next_file_offset(offset));
                 }
             };
-            let bytes = size.map_or(unread, |size| header.saturating_add(size.into()));
-            let next = from.saturating_add(bytes);
-            if size.is_some() && next > max_offset {
+            // A record of unknown size takes up the rest of the data.
+            let header_len = long_of(message_position.saturating_sub(position));
+            let entry_len = size.map_or(unread, |size| header_len.saturating_add(size.into()));
+            let next_offset = offset.saturating_add(entry_len);
+            if size.is_some() && next_offset > max_offset {
                 break;
             }
-            if let RecordCheckResult::Message(request) = &checked {
-                self.dispatch_entry(&mut window, file, body, request)?;
-                self.record_message_playback_step(Phase::Reput, from, next);
+            if let RecordCheckResult::Message(request) = &result {
+                self.dispatch_entry(&mut window, file, message_position, request)?;
+                self.record_message_playback_step(Phase::Reput, offset, next_offset);
                 run.messages = run.messages.saturating_add(1);
-                unread = unread.saturating_sub(bytes);
+                unread = unread.saturating_sub(entry_len);
             } else if self.is_rule_enabled(&rules::DLEDGER_SKIPPED) {
-                self.record_dispatched_messages_step(&mut run, from);
-                let (place, facts) = (
-                    log_location(self, from, 0),
-                    facts! { offset = from, bytes = bytes },
-                );
-                self.record_step(&rules::DLEDGER_SKIPPED, Some(place), facts, Vec::new());
+                self.record_skipped_entry(&mut run, offset, entry_len);
                 if size.is_none() {
-                    return Ok(next);
+                    return Ok(next_offset);
                 }
-                run.from = next;
             } else {
                 break;
             }
-            (from, at) = (next, body.saturating_add(u64_of(read)));
+            offset = next_offset;
+            position = message_position.saturating_add(u64_of(parsed_len));
         }
-        self.record_dispatched_messages_step(&mut run, from);
-        Ok(from)
+        self.record_dispatched_messages_step(&mut run, offset);
+        Ok(offset)
+    }
+
+    /// Returns the offset at which dispatch stops: in 5.x, the end of the committed entries. Older
+    /// releases have no such limit.
+    fn dledger_dispatch_limit(&self) -> i64 {
+        match self.settings.release.policy().reput_start {
+            ReputStart::ConfirmOffset => self.max_phy_offset(),
+            _ => i64::MAX,
+        }
+    }
+
+    /// Records that dispatch skips `len` bytes at `offset`, and restarts `run` after them.
+    fn record_skipped_entry(
+        &mut self,
+        run: &mut DispatchedMessagesSinceLastStep,
+        offset: i64,
+        len: i64,
+    ) {
+        self.record_dispatched_messages_step(run, offset);
+        let location = log_location(self, offset, 0);
+        let facts = facts! { offset = offset, bytes = len };
+        self.record_step(&rules::DLEDGER_SKIPPED, Some(location), facts, Vec::new());
+        run.from = offset.saturating_add(len);
     }
 }

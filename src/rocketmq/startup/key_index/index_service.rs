@@ -27,6 +27,13 @@ use crate::store::overlay::{FileNo, Overlay};
 use crate::store::{ReadError, Store, StorePath};
 use std::rc::Rc;
 
+/// The bytes of `endTimestamp` in an index file's header.
+const END_TIMESTAMP_AT: u64 = 8;
+const END_TIMESTAMP_LEN: u64 = 8;
+/// The bytes of `indexCount` in an index file's header.
+const INDEX_COUNT_AT: u64 = 36;
+const INDEX_COUNT_LEN: u64 = 4;
+
 /// An index file in memory.
 pub(crate) struct IndexFile {
     pub file: FileNo,
@@ -116,6 +123,20 @@ impl IndexService {
     }
 }
 
+/// Returns the header of an empty index file that starts where the `previous` file ends.
+fn header_after(previous: IndexHeader) -> IndexHeader {
+    let offset = previous.end_phy_offset.max(0);
+    let timestamp = previous.end_timestamp.max(0);
+    IndexHeader {
+        begin_phy_offset: offset,
+        end_phy_offset: offset,
+        begin_timestamp: timestamp,
+        end_timestamp: timestamp,
+        index_count: 1,
+        ..IndexHeader::default()
+    }
+}
+
 /// Returns the log offset of an index file's first entry, for the diagram of the store, or −1 if
 /// there is none.
 pub(crate) fn begin_phy_offset(store: &Store, path: &StorePath) -> i64 {
@@ -151,24 +172,24 @@ impl StartupContext<'_> {
         name: &str,
         last_exit_ok: bool,
     ) -> StartupResult {
-        let found = self.disk.find(path);
+        let existing = self.disk.find(path);
         if self.rule_applies(&rules::INDEX_NAME, java::parse_long(name).is_none()) {
-            let place = Location::whole(path, found.map_or(0, |file| self.disk.size(file)));
+            let location = Location::whole(path, existing.map_or(0, |file| self.disk.size(file)));
             let facts = facts! { path = path, name = Fact::path(name) };
             self.store_log.print(&lines::INDEX_NAME, || facts.clone());
-            self.record_step(&rules::INDEX_NAME, Some(place), facts, Vec::new());
+            self.record_step(&rules::INDEX_NAME, Some(location), facts, Vec::new());
             return Ok(());
         }
-        let Some(file) = found else {
+        let Some(file) = existing else {
             self.stop_at_index_directory(path);
             return Ok(());
         };
-        let loaded = self.open_index_file(path, name, file)?;
-        let is_newer = loaded.header.end_timestamp > self.checkpoint.index_msg_timestamp;
+        let index_file = self.open_index_file(path, name, file)?;
+        let is_newer = index_file.header.end_timestamp > self.checkpoint.index_msg_timestamp;
         if !last_exit_ok && self.rule_applies(&rules::INDEX_DESTROYED, is_newer) {
-            self.destroy_index_file(path, &loaded);
+            self.destroy_index_file(path, &index_file);
         } else if self.is_rule_enabled(&rules::INDEX_KEPT) {
-            self.keep_index_file(path, loaded);
+            self.keep_index_file(path, index_file);
         }
         Ok(())
     }
@@ -200,18 +221,18 @@ impl StartupContext<'_> {
         self.check_and_extend_index_file(path, file);
         let mut header = read_header(path, self.disk.reader(file))?.unwrap_or_default();
         if self.rule_applies(&rules::INDEX_COUNT, header.index_count <= 0) {
-            let place = Location::before(path, 36, 4);
+            let location = Location::before(path, INDEX_COUNT_AT, INDEX_COUNT_LEN);
             let facts = facts! { path = path, found = header.index_count };
-            self.record_step(&rules::INDEX_COUNT, Some(place), facts, Vec::new());
+            self.record_step(&rules::INDEX_COUNT, Some(location), facts, Vec::new());
             header.index_count = 1;
         }
         let diagram_index = self.diagram_file_index(path);
-        let in_diagram = self.map.before.files.get(diagram_index);
+        let diagram_file = self.map.before.files.get(diagram_index);
         Ok(IndexFile {
             file,
             name: name.to_owned(),
             header,
-            lane: in_diagram.map_or(usize::MAX, |file| file.lane),
+            lane: diagram_file.map_or(usize::MAX, |file| file.lane),
             end_at_last_step: None,
             puts: None,
         })
@@ -219,35 +240,36 @@ impl StartupContext<'_> {
 
     /// Deletes an index file that is newer than the checkpoint, and remembers it for the count of
     /// lost entries.
-    fn destroy_index_file(&mut self, path: &StorePath, loaded: &IndexFile) {
-        let end = loaded.end();
+    fn destroy_index_file(&mut self, path: &StorePath, index_file: &IndexFile) {
+        let end = index_file.end();
         self.index.destroyed.push(DeletedIndexFile {
-            file: loaded.file,
+            file: index_file.file,
             entries: end.entries,
-            begin_timestamp: loaded.header.begin_timestamp,
+            begin_timestamp: index_file.header.begin_timestamp,
         });
+        // The broker never moves the write and flush positions of an index file.
         self.log_file_deletion(path, 0, 0);
         let facts = facts! {
             path = path,
-            end = loaded.header.end_timestamp,
+            end = index_file.header.end_timestamp,
             checkpoint = self.checkpoint.index_msg_timestamp,
             entries = end.entries,
         };
         let changes = vec![
-            loaded.change_on_load(),
+            index_file.change_on_load(),
             Change::Deleted {
                 file: self.diagram_file_index(path),
             },
             Change::Lane {
-                lane: loaded.lane,
+                lane: index_file.lane,
                 from: end,
                 to: LaneEnd::EMPTY,
                 how: LaneMove::Destroyed,
             },
         ];
-        let place = Location::before(path, 8, 8);
-        self.record_step(&rules::INDEX_DESTROYED, Some(place), facts, changes);
-        self.disk.delete(loaded.file);
+        let location = Location::before(path, END_TIMESTAMP_AT, END_TIMESTAMP_LEN);
+        self.record_step(&rules::INDEX_DESTROYED, Some(location), facts, changes);
+        self.disk.delete(index_file.file);
     }
 
     fn keep_index_file(&mut self, path: &StorePath, loaded: IndexFile) {
@@ -277,19 +299,19 @@ impl StartupContext<'_> {
     }
 
     /// Resizes an index file as the broker's memory mapping does: a file below the configured size
-    /// is extended, and only the front of a longer file is used.
+    /// is extended, and only the front of a longer file is used. Warns about either.
     fn check_and_extend_index_file(&mut self, path: &StorePath, file: FileNo) {
         let expected = self.settings.index_file_size();
-        let found = self.disk.size(file);
-        if pos_of(expected) == found {
+        let actual = self.disk.size(file);
+        if pos_of(expected) == actual {
             return;
         }
         self.observations.findings.push(
             Finding::new(
                 ids::INDEX_SIZE,
                 Severity::Warning,
-                Some(Location::whole(path, found)),
-                facts! { path = path, found = found, expected = expected },
+                Some(Location::whole(path, actual)),
+                facts! { path = path, found = actual, expected = expected },
             )
             .decisive(),
         );
@@ -297,8 +319,8 @@ impl StartupContext<'_> {
             self.disk.extend(file, pos_of(expected));
             self.record_step(
                 &rules::INDEX_RESIZED,
-                Some(Location::whole(path, found)),
-                facts! { path = path, found = found, expected = expected },
+                Some(Location::whole(path, actual)),
+                facts! { path = path, found = actual, expected = expected },
                 Vec::new(),
             );
         }
@@ -312,57 +334,65 @@ impl StartupContext<'_> {
             self.dispatched.count_rule_application(&rules::INDEX_OFF);
             return Ok(());
         }
-        let Some(at) = self.get_or_create_index_file()? else {
+        let Some(mut file_index) = self.get_or_create_index_file()? else {
             return Ok(());
         };
-        let end = self
+        let indexed_up_to = self
             .index
             .files
-            .get(at)
+            .get(file_index)
             .map_or(0, |file| file.header.end_phy_offset);
-        if self.rule_applies(&rules::INDEX_REPEATED, request.commit_log_offset < end) {
+        if self.rule_applies(
+            &rules::INDEX_REPEATED,
+            request.commit_log_offset < indexed_up_to,
+        ) {
             self.dispatched
                 .count_rule_application(&rules::INDEX_REPEATED);
             return Ok(());
         }
-        if let Some(IndexFile {
-            puts: Some(puts), ..
-        }) = self.index.files.get_mut(at)
+        if let Some(file) = self.index.files.get_mut(file_index)
+            && let Some(pending) = &mut file.puts
         {
-            puts.begin_record(record, 0);
+            pending.begin_record(record, 0);
         }
         let properties = record.properties();
-        let rollback = message::transaction(request.sys_flag) == Transaction::Rollback;
-        if self.rule_applies(&rules::INDEX_ROLLBACK, rollback) {
+        let is_rollback = message::transaction(request.sys_flag) == Transaction::Rollback;
+        if self.rule_applies(&rules::INDEX_ROLLBACK, is_rollback) {
             self.dispatched
                 .count_rule_application(&rules::INDEX_ROLLBACK);
         } else if self.rule_applies(&rules::INDEX_TAGS, properties.tags().is_some()) {
             self.dispatched.count_rule_application(&rules::INDEX_TAGS);
         }
+        // A file can fill up between two keys of one message.
         if self.index.counts_only {
-            let keys = indexed_keys(request, properties, self.rules).count();
-            let put = |at, before| self.put_key(at, None, record, before);
-            return (0..keys).try_fold(at, put).map(drop);
+            for key_number in 0..indexed_keys(request, properties, self.rules).count() {
+                file_index = self.put_key(file_index, None, record, key_number)?;
+            }
+        } else {
+            let hashes = key_hashes(request, record.topic_bytes(), properties, self.rules);
+            for (key_number, hash) in hashes.enumerate() {
+                file_index = self.put_key(file_index, Some(hash), record, key_number)?;
+            }
         }
-        let hashes = key_hashes(request, record.topic_bytes(), properties, self.rules);
-        let put = |at, (before, hash)| self.put_key(at, Some(hash), record, before);
-        hashes.enumerate().try_fold(at, put).map(drop)
+        Ok(())
     }
 
     /// Returns the last index file, and creates a new one if it is full
     /// (`getAndCreateLastIndexFile`). A new file starts where the full one ends.
     fn get_or_create_index_file(&mut self) -> StartupResult<Option<usize>> {
-        let last = self.index.files.len().checked_sub(1);
-        let full = match last.and_then(|last| self.index.files.get(last)) {
-            Some(file) if file.header.index_count < self.index.entries => {
-                return Ok(last);
+        let last_file = self.index.files.last();
+        let has_room = last_file.is_some_and(|file| file.header.index_count < self.index.entries);
+        if !has_room {
+            if !self.is_rule_enabled(&rules::INDEX_NEW_FILE) {
+                return Ok(None);
             }
-            Some(file) => Some(file.header),
-            None => None,
-        };
-        if !self.is_rule_enabled(&rules::INDEX_NEW_FILE) {
-            return Ok(None);
+            self.create_index_file()?;
         }
+        Ok(self.index.files.len().checked_sub(1))
+    }
+
+    /// Appends an empty index file, after closing the full one before it.
+    fn create_index_file(&mut self) -> StartupResult {
         self.index.new_files = self.index.new_files.saturating_add(1);
         let name = format!("<new-{}>", self.index.new_files);
         let dir = layout::index_dir();
@@ -373,37 +403,10 @@ impl StartupContext<'_> {
         let path = dir.join(&name);
         let size = pos_of(self.settings.index_file_size());
         let file = self.disk.create(path.clone(), size);
-        let mut header = IndexHeader {
-            index_count: 1,
-            ..IndexHeader::default()
-        };
-        if let Some(full) = full {
-            if full.end_phy_offset > 0 {
-                header.begin_phy_offset = full.end_phy_offset;
-                header.end_phy_offset = full.end_phy_offset;
-            }
-            if full.end_timestamp > 0 {
-                header.begin_timestamp = full.end_timestamp;
-                header.end_timestamp = full.end_timestamp;
-                // The broker flushes the full index file and then advances the checkpoint's index
-                // timestamp to that file's end.
-                let from = self.checkpoint.index_msg_timestamp;
-                self.checkpoint.index_msg_timestamp = full.end_timestamp;
-                let change = self.record_tracked_value_change(
-                    &INDEX_MSG_TIMESTAMP,
-                    Some(from),
-                    Some(full.end_timestamp),
-                );
-                self.dispatched.changes.push(change);
-                self.write_checkpoint()?;
-            }
-            self.write_index_file(self.index.files.len().saturating_sub(1))?;
-            if let Some(IndexFile {
-                puts: Some(puts), ..
-            }) = self.index.files.last_mut()
-            {
-                puts.close();
-            }
+        let previous_header = self.index.files.last().map(|file| file.header);
+        let header = header_after(previous_header.unwrap_or_default());
+        if let Some(previous_header) = previous_header {
+            self.close_last_index_file(previous_header.end_timestamp)?;
         }
         let lane = self.map.allocate_row_index();
         self.map.allocate_file_index();
@@ -436,7 +439,30 @@ impl StartupContext<'_> {
             end_at_last_step: None,
             puts: None,
         });
-        Ok(self.index.files.len().checked_sub(1))
+        Ok(())
+    }
+
+    /// Flushes the full index file and advances the checkpoint's index timestamp to that file's
+    /// `end_timestamp`.
+    fn close_last_index_file(&mut self, end_timestamp: i64) -> StartupResult {
+        if end_timestamp > 0 {
+            let old_timestamp = self.checkpoint.index_msg_timestamp;
+            self.checkpoint.index_msg_timestamp = end_timestamp;
+            let change = self.record_tracked_value_change(
+                &INDEX_MSG_TIMESTAMP,
+                Some(old_timestamp),
+                Some(end_timestamp),
+            );
+            self.dispatched.changes.push(change);
+            self.write_checkpoint()?;
+        }
+        self.write_index_file(self.index.files.len().saturating_sub(1))?;
+        if let Some(file) = self.index.files.last_mut()
+            && let Some(pending) = &mut file.puts
+        {
+            pending.close();
+        }
+        Ok(())
     }
 
     /// Adds a key to index file number `at`, or to a new file if file `at` is full
@@ -480,51 +506,47 @@ impl StartupContext<'_> {
     }
 
     /// Appends an index entry and makes it the head of its slot's chain (`IndexFile#putKey`).
-    /// Without a hash the entry is only counted.
+    /// Without a hash the entry is only counted. `key_number` counts the message's earlier keys.
     fn put_index_entry(
         &mut self,
-        at: usize,
+        file_index: usize,
         key_hash: Option<i32>,
         record: &DispatchRecord<'_>,
-        before: usize,
+        key_number: usize,
     ) -> StartupResult {
-        let Some(index) = self.index.files.get_mut(at) else {
+        let Some(file) = self.index.files.get_mut(file_index) else {
             return Ok(());
         };
-        let (file, header) = (index.file, index.header);
-        let puts = index.puts.get_or_insert_with(|| {
-            let mut puts = PendingIndexEntries::new(self.disk.shared(file), header);
-            puts.begin_record(record, before);
-            puts
+        let pending = file.puts.get_or_insert_with(|| {
+            let mut pending = PendingIndexEntries::new(self.disk.shared(file.file), file.header);
+            pending.begin_record(record, key_number);
+            pending
         });
         let slot = key_hash.map(|hash| hash.checked_rem(self.index.slots).unwrap_or(0));
-        let previous = puts.put(slot, header.index_count)?;
+        let slot_state = pending.put(slot, file.header.index_count)?;
         let is_out_of_range =
-            self.rule_applies(&rules::INDEX_SLOT, previous == SlotState::OutOfRange);
+            slot_state == SlotState::OutOfRange && self.rules.has(&rules::INDEX_SLOT);
         if is_out_of_range {
             self.dispatched.count_rule_application(&rules::INDEX_SLOT);
         }
-        let (offset, time) = (
-            record.request.commit_log_offset,
-            record.request.store_timestamp,
-        );
-        let (seconds, bounded) = seconds_since_file_start(&header, time);
-        if self.rule_applies(&rules::INDEX_TIME, bounded != seconds) {
+        let log_offset = record.request.commit_log_offset;
+        let store_time = record.request.store_timestamp;
+        let (seconds, clamped_seconds) = seconds_since_file_start(&file.header, store_time);
+        if clamped_seconds != seconds && self.rules.has(&rules::INDEX_TIME) {
             self.dispatched.count_rule_application(&rules::INDEX_TIME);
         }
         self.index.rebuilt = self.index.rebuilt.saturating_add(1);
-        self.dispatched.count_indexed(at);
-        if let Some(index) = self.index.files.get_mut(at) {
-            if index.end_at_last_step.is_none() {
-                index.end_at_last_step = Some(LaneEnd {
-                    log_offset: offset,
-                    ..index.end()
-                });
-            }
-            let counts_slots = self.settings.release.policy().counts_slots;
-            let opens_slot = is_out_of_range || previous == SlotState::Free || !counts_slots;
-            index.header.count(offset, time, opens_slot);
+        self.dispatched.count_indexed(file_index);
+        if file.end_at_last_step.is_none() {
+            file.end_at_last_step = Some(LaneEnd {
+                log_offset,
+                ..file.end()
+            });
         }
+        // Some releases count every entry as a newly used slot.
+        let counts_every_entry = !self.settings.release.policy().counts_slots;
+        let opens_slot = is_out_of_range || slot_state == SlotState::Free || counts_every_entry;
+        file.header.count(log_offset, store_time, opens_slot);
         Ok(())
     }
 

@@ -216,37 +216,37 @@ impl SlotTable {
         }
     }
 
-    /// Marks a slot as taken and returns its previous state.
+    /// Marks a slot as taken and returns its previous state. `count` is the number of the entry
+    /// that is being added.
     fn occupy(&mut self, slot: i32, count: i32) -> Result<SlotState, ReadError> {
-        let in_page = slot.checked_rem(SLOTS_PER_PAGE).unwrap_or(0);
-        let first = slot.saturating_sub(in_page);
-        let page = to_usize(first.checked_div(SLOTS_PER_PAGE).unwrap_or(0));
-        if self.pages.len() <= page {
-            self.pages.resize(page.saturating_add(1), None);
+        let index_in_page = slot.checked_rem(SLOTS_PER_PAGE).unwrap_or(0);
+        let first_slot = slot.saturating_sub(index_in_page);
+        let page_index = to_usize(first_slot.checked_div(SLOTS_PER_PAGE).unwrap_or(0));
+        if self.pages.len() <= page_index {
+            self.pages.resize(page_index.saturating_add(1), None);
         }
-        if matches!(self.pages.get(page), Some(None)) {
-            let numbers = self.read_slots(first, to_usize(SLOTS_PER_PAGE))?;
-            let slots = numbers
+        if matches!(self.pages.get(page_index), Some(None)) {
+            let numbers = self.read_slots(first_slot, to_usize(SLOTS_PER_PAGE))?;
+            let states = numbers
                 .into_iter()
                 .map(|number| SlotState::classify(number, count));
-            if let Some(page) = self.pages.get_mut(page) {
-                *page = Some(slots.collect());
+            if let Some(page) = self.pages.get_mut(page_index) {
+                *page = Some(states.collect());
             }
         }
-        let previous = match self.pages.get_mut(page) {
-            Some(Some(page)) => page.get_mut(to_usize(in_page)),
-            _ => None,
+        let page = self.pages.get_mut(page_index).and_then(Option::as_mut);
+        // A slot after the end of a short file counts as free.
+        let Some(state) = page.and_then(|page| page.get_mut(to_usize(index_in_page))) else {
+            return Ok(SlotState::Free);
         };
-        let before = previous.map_or(SlotState::Free, |previous| {
-            std::mem::replace(previous, SlotState::Taken)
-        });
-        if before == SlotState::OutOfRange {
+        let previous = std::mem::replace(state, SlotState::Taken);
+        if previous == SlotState::OutOfRange {
             // The cached state may be outdated: entries added since it was read can have made the
             // slot's entry number valid. Check the slot again.
             let number = self.read_slots(slot, 1)?.first().copied();
             return Ok(SlotState::classify(number.unwrap_or(0), count));
         }
-        Ok(before)
+        Ok(previous)
     }
 
     /// Reads the original values of up to the given number of slots, starting at `first`.
@@ -315,27 +315,31 @@ impl RebuiltIndexFile {
         offsets: &RangeInclusive<i64>,
         visit: &mut dyn FnMut(i32, i64, i64) -> Result<(), ReadError>,
     ) -> Result<(), ReadError> {
-        let check = self.validator.options();
+        let options = self.validator.options();
         let overlaps = |run: &IndexedRecordRange| {
             run.offsets.start() <= offsets.end() && offsets.start() <= run.offsets.end()
         };
-        for (log, run) in self.runs.iter().filter(|(_, it)| overlaps(it)) {
+        for (log, run) in self.runs.iter().filter(|(_, run)| overlaps(run)) {
             let mut scanner = LogScanner::new(&**log, run.from..log.size());
-            let mut at = run.from;
-            let mut skip = run.skip;
-            let mut left = run.entries;
-            while left > 0
+            let mut position = run.from;
+            // Only the first record can have keys that went into the previous index file.
+            let mut keys_to_skip = run.skip;
+            let mut entries_left = run.entries;
+            while entries_left > 0
                 && let (RecordCheckResult::Message(request), texts) =
-                    scanner.check_at(at, &check)?
+                    scanner.check_at(position, &options)?
             {
-                let properties = request.properties_for_release(texts, check.splits_values);
+                let properties = request.properties_for_release(texts, options.splits_values);
                 let topic = request.topic_bytes(texts);
-                let hashes = key_hashes(&request, topic, &properties, check.rules);
-                for hash in hashes.skip(std::mem::take(&mut skip)).take(usize_of(left)) {
-                    left = left.saturating_sub(1);
+                let hashes = key_hashes(&request, topic, &properties, options.rules);
+                for hash in hashes
+                    .skip(std::mem::take(&mut keys_to_skip))
+                    .take(usize_of(entries_left))
+                {
+                    entries_left = entries_left.saturating_sub(1);
                     visit(hash, request.commit_log_offset, request.store_timestamp)?;
                 }
-                at = at.saturating_add(record_len(request.msg_size));
+                position = position.saturating_add(record_len(request.msg_size));
             }
         }
         Ok(())
@@ -348,6 +352,7 @@ impl RebuiltIndexFile {
 
     /// Generates the file by applying `IndexFile#putKey` to each added entry.
     fn generate(&self) -> Result<Rc<dyn ReadAt>, ReadError> {
+        // A store with only this file provides a copy-on-write view of it.
         let path = StorePath::new("index");
         let mut store = Store::new("");
         store.insert(path.clone(), self.opened.clone());
@@ -355,34 +360,33 @@ impl RebuiltIndexFile {
         let Some(file) = disk.find(&path) else {
             return Ok(self.opened.clone());
         };
-        let rules = self.validator.options().rules;
+        let active_rules = self.validator.options().rules;
         let mut header = self.opened_header;
-        self.for_each_added_entry(&(i64::MIN..=i64::MAX), &mut |key_hash, phy_offset, time| {
-            let slot = slot_at(key_hash.checked_rem(self.slots).unwrap_or(0));
-            let count = header.index_count;
-            let previous = disk.exchange(file, slot, count.to_be_bytes())?;
-            let previous = i32::from_be_bytes(previous);
-            let is_out_of_range = SlotState::classify(previous, count) == SlotState::OutOfRange;
-            let (seconds, bounded) = seconds_since_file_start(&header, time);
+        let all_offsets = i64::MIN..=i64::MAX;
+        self.for_each_added_entry(&all_offsets, &mut |key_hash, phy_offset, time| {
+            let slot_position = slot_at(key_hash.checked_rem(self.slots).unwrap_or(0));
+            let number = header.index_count;
+            let old_slot = disk.exchange(file, slot_position, number.to_be_bytes())?;
+            let mut prev_index = i32::from_be_bytes(old_slot);
+            let is_out_of_range = SlotState::classify(prev_index, number) == SlotState::OutOfRange;
+            if is_out_of_range && active_rules.has(&rules::INDEX_SLOT) {
+                prev_index = 0;
+            }
+            let (seconds, clamped_seconds) = seconds_since_file_start(&header, time);
+            let clamps_time = active_rules.has(&rules::INDEX_TIME);
+            let time_diff = java_int(if clamps_time {
+                clamped_seconds
+            } else {
+                seconds
+            });
             let entry = IndexEntry {
                 key_hash,
                 phy_offset,
-                time_diff: java_int(if rules.has(&rules::INDEX_TIME) {
-                    bounded
-                } else {
-                    seconds
-                }),
-                prev_index: if is_out_of_range && rules.has(&rules::INDEX_SLOT) {
-                    0
-                } else {
-                    previous
-                },
+                time_diff,
+                prev_index,
             };
-            disk.write(
-                file,
-                entry_at(self.slots, i64::from(count)),
-                &entry.to_bytes(),
-            )?;
+            let entry_position = entry_at(self.slots, i64::from(number));
+            disk.write(file, entry_position, &entry.to_bytes())?;
             header.count(phy_offset, time, entry.prev_index == 0);
             Ok(())
         })?;

@@ -156,23 +156,27 @@ fn load_from_rocksdb(
     let file = load_one(store, release, name)?;
     let mut table = match config_in_rocksdb::read_table(store, name)? {
         Ok(table) => table,
-        Err(place) => {
+        Err(location) => {
             return Ok(LoadedConfig {
-                unreadable: vec![place],
+                unreadable: vec![location],
                 refused: true,
                 ..LoadedConfig::without_content(name)
             });
         }
     };
-    let in_file = file.said.get("dataVersion");
-    let is_newer =
-        in_file.is_some_and(|content| config_in_rocksdb::version_counter(content) > table.changes);
-    if is_newer {
-        let content = file.said.get(table.name).and_then(Value::as_object);
-        table.entries.extend(content.cloned().unwrap_or_default());
+    let file_version = file.said.get("dataVersion");
+    let is_file_newer = file_version
+        .is_some_and(|version| config_in_rocksdb::version_counter(version) > table.changes);
+    let mut source = table.folder;
+    if is_file_newer {
+        let file_entries = file.said.get(table.name).and_then(Value::as_object);
+        table
+            .entries
+            .extend(file_entries.cloned().unwrap_or_default());
+        source = file.taken.unwrap_or(source);
     }
     Ok(LoadedConfig {
-        taken: file.taken.filter(|_| is_newer).or(Some(table.folder)),
+        taken: Some(source),
         said: json!({ table.name: table.entries }),
         ..LoadedConfig::without_content(name)
     })
@@ -214,31 +218,33 @@ pub fn load_one(
 ) -> Result<LoadedConfig, ReadError> {
     let path = layout::config_dir().join(name);
     let backup = layout::config_dir().join(&format!("{name}.bak"));
-    let mut loaded = LoadedConfig::without_content(name);
+    let mut config = LoadedConfig::without_content(name);
     match parse_file(store, name, &path, release)? {
         ConfigParseResult::Parsed(content) => {
             return Ok(LoadedConfig {
                 taken: Some(path),
                 said: content,
-                ..loaded
+                ..config
             });
         }
-        ConfigParseResult::Nothing => loaded.empty.extend(store.get(&path).map(|_| path.clone())),
-        ConfigParseResult::Unreadable(place) => loaded.unreadable.push(place),
+        ConfigParseResult::Nothing if store.get(&path).is_some() => config.empty.push(path.clone()),
+        ConfigParseResult::Nothing => {}
+        ConfigParseResult::Unreadable(location) => config.unreadable.push(location),
     }
-    loaded.deleted = store.get(&path).is_some() && release.policy().config.deletes_unreadable;
+    config.deleted = store.get(&path).is_some() && release.policy().config.deletes_unreadable;
     match parse_file(store, name, &backup, release)? {
         ConfigParseResult::Parsed(content) => {
-            loaded.taken = Some(backup);
-            loaded.said = content;
+            config.taken = Some(backup);
+            config.said = content;
         }
-        ConfigParseResult::Nothing => loaded.empty.extend(store.get(&backup).map(|_| backup)),
-        ConfigParseResult::Unreadable(place) => {
-            loaded.unreadable.push(place);
-            loaded.refused = true;
+        ConfigParseResult::Nothing if store.get(&backup).is_some() => config.empty.push(backup),
+        ConfigParseResult::Nothing => {}
+        ConfigParseResult::Unreadable(location) => {
+            config.unreadable.push(location);
+            config.refused = true;
         }
     }
-    Ok(loaded)
+    Ok(config)
 }
 
 /// The result of parsing one copy of a metadata file.

@@ -102,31 +102,34 @@ pub fn read_table(store: &Store, file: &str) -> Result<Result<MetadataTable, Loc
 /// Reads a metadata table and its version counter from the shared database if there is one, and
 /// otherwise from the table's own.
 fn open_and_read_table(store: &Store, spec: &MetadataTableNames) -> DatabaseResult<MetadataTable> {
-    let is_together = has_database(store, SHARED_DATABASE);
-    let folder = if is_together {
+    let is_shared = has_database(store, SHARED_DATABASE);
+    let folder_name = if is_shared {
         SHARED_DATABASE
     } else {
         spec.folder
     };
-    let folder = layout::config_dir().join(folder);
-    let how = OpenOptions {
+    let folder = layout::config_dir().join(folder_name);
+    let options = OpenOptions {
         families: None,
         replay: WalRecoveryMode::PastDamage,
     };
-    let database = Database::open(store, &folder, how)?;
-    let (family, version) = if is_together {
+    let database = Database::open(store, &folder, options)?;
+    let (data_family, version_family) = if is_shared {
         (spec.family, format!("{}Version", spec.family))
     } else {
         ("default", "kvDataVersion".to_owned())
     };
-    let version = match database.family(&version) {
-        Some(family) => family.get(b"kvDataVersionKey")?,
+    let version = match database.family(&version_family) {
+        Some(family) => family
+            .get(b"kvDataVersionKey")?
+            .and_then(|json| parse_json(&json)),
         None => None,
     };
-    let version = version.and_then(|json| parse_json(&json));
-    let mut entries = database
-        .family(family)
-        .map_or(Ok(Map::new()), read_entries)?;
+    let mut entries = match database.family(data_family) {
+        Some(family) => read_entries(family)?,
+        None => Map::new(),
+    };
+    // In RocksDB, each group's offsets are wrapped in an object that the JSON file does not have.
     if spec.file == layout::CONSUMER_OFFSETS {
         for value in entries.values_mut() {
             let offsets = value.get_mut(spec.table);

@@ -336,6 +336,13 @@ impl<'f> QueueEntryReader<'f> {
     }
 }
 
+/// An invalid queue entry and its position in its file.
+#[derive(Clone, Copy)]
+struct InvalidEntry {
+    position: u64,
+    entry: Unit,
+}
+
 /// The result of scanning a queue's files for its end.
 struct QueueEndScanResult {
     /// The end of the valid entries, as a byte offset in the queue.
@@ -344,8 +351,8 @@ struct QueueEndScanResult {
     /// `maxExtAddr`: the offset in the queue's extension files (`ConsumeQueueExt`) from the last
     /// entry that has one.
     last_address: Option<i64>,
-    /// The file index, position and content of the first invalid entry.
-    ended_by: Option<(usize, u64, Unit)>,
+    /// The first invalid entry, which is in the last file that was read.
+    invalid_entry: Option<InvalidEntry>,
     /// The index of the last file that was read.
     last: usize,
     /// The number of leading files that were not read.
@@ -354,23 +361,29 @@ struct QueueEndScanResult {
 }
 
 impl StartupContext<'_> {
-    /// Registers a queue that was found on disk or is being created, and returns its index.
+    /// Registers a queue that was found on disk or is being created, and returns its index. `lane`
+    /// is the queue's row in the diagram of the store, if it already has one.
     pub(crate) fn add_queue(&mut self, key: QueueKey, lane: Option<usize>) -> usize {
-        let lane = match lane {
-            Some(lane) => lane,
-            None => self.map.allocate_row_index(),
-        };
-        let is_new = lane >= self.map.before.lanes.len();
-        let label = key.label();
-        let extension = || {
-            Box::new(QueueExtension::new(
-                self.settings.mapped_file_size_consume_queue_ext,
-            ))
-        };
-        let no = self.queues.put(ConsumeQueue {
+        let lane = lane.unwrap_or_else(|| self.map.allocate_row_index());
+        let is_new_lane = lane >= self.map.before.lanes.len();
+        if is_new_lane {
+            self.dispatched.changes.push(Change::NewLane {
+                lane: Lane {
+                    kind: LaneKind::Queue,
+                    name: key.label(),
+                    log_start: -1,
+                },
+            });
+        }
+        let extension_file_size = self.settings.mapped_file_size_consume_queue_ext;
+        let extension = self
+            .settings
+            .consume_queue_ext
+            .then(|| Box::new(QueueExtension::new(extension_file_size)));
+        self.queues.put(ConsumeQueue {
             key,
             files: MappedFileQueue::new(self.settings.mapped_file_size_consume_queue),
-            extension: self.settings.consume_queue_ext.then(extension),
+            extension,
             max_physic_offset: -1,
             min_logic_offset: 0,
             next_in_rocksdb: None,
@@ -380,17 +393,7 @@ impl StartupContext<'_> {
             rebuilt: 0,
             cut: 0,
             summaries: Vec::new(),
-        });
-        if is_new {
-            self.dispatched.changes.push(Change::NewLane {
-                lane: Lane {
-                    kind: LaneKind::Queue,
-                    name: label,
-                    log_start: -1,
-                },
-            });
-        }
-        no
+        })
     }
 
     /// Returns the `maxPhysicOffset` of a queue whose last entry is `unit`.
@@ -450,114 +453,134 @@ impl StartupContext<'_> {
     }
 
     /// Finds the end of one queue and truncates its files there (`ConsumeQueue#recover`).
-    fn recover_queue(&mut self, no: usize, ahead: &mut QueueSummaryPrefetcher) -> StartupResult {
-        let Some(queue) = self.queues.get(no) else {
+    fn recover_queue(
+        &mut self,
+        queue_index: usize,
+        prefetcher: &mut QueueSummaryPrefetcher,
+    ) -> StartupResult {
+        let Some(queue) = self.queues.get(queue_index) else {
             return Ok(());
         };
         if queue.files.files.is_empty() {
             return Ok(());
         }
+        let scan = self.scan_queue(queue, prefetcher)?;
+        self.print_queue_scan(queue_index, &scan);
+        self.record_queue_scan(queue_index, &scan);
+        if let Some(queue) = self.queues.get_mut(queue_index) {
+            if let Some(max) = scan.max_physic_offset {
+                queue.max_physic_offset = max;
+            }
+            queue.summaries = scan.summaries;
+        }
+        self.truncate_queue_files(queue_index, scan.process_offset);
+        self.recover_extension(queue_index, scan.last_address)
+    }
+
+    /// Records which files the scan of a queue skipped, and the invalid entry at which it stopped.
+    fn record_queue_scan(&mut self, queue_index: usize, scan: &QueueEndScanResult) {
+        let Some(queue) = self.queues.get(queue_index) else {
+            return;
+        };
         let label = queue.key.label();
-        let lane = queue.lane;
-        let files = queue.files.files.len();
-        let scan = self.scan_queue(queue, ahead)?;
-        self.print_queue_scan(no, &scan);
+        let file_count = queue.files.files.len();
+        let last_scanned = queue.files.files.get(scan.last).map(|file| file.file);
         if scan.skipped > 0 {
-            self.record_step(
-                &rules::QUEUE_LAST_THREE,
-                None,
-                facts! { queue = Fact::queue(label.as_str()), files = files, skipped = scan.skipped },
-                Vec::new(),
-            );
+            let facts = facts! {
+                queue = Fact::queue(label.as_str()),
+                files = file_count,
+                skipped = scan.skipped,
+            };
+            self.record_step(&rules::QUEUE_LAST_THREE, None, facts, Vec::new());
         }
-        if let Some((file, position, unit)) = scan.ended_by {
-            let place = self
-                .queues
-                .get(no)
-                .and_then(|queue| queue.files.files.get(file))
-                .map(|file| Location::before(&self.disk.path(file.file), position, UNIT_U64));
-            self.record_step(
-                &rules::QUEUE_END,
-                place,
-                facts! { queue = Fact::queue(label.as_str()), position = position, offset = unit.offset, size = unit.size },
-                Vec::new(),
-            );
+        if let Some(InvalidEntry { position, entry }) = scan.invalid_entry {
+            let location = last_scanned
+                .map(|file| Location::before(&self.disk.path(file), position, UNIT_U64));
+            let facts = facts! {
+                queue = Fact::queue(label),
+                position = position,
+                offset = entry.offset,
+                size = entry.size,
+            };
+            self.record_step(&rules::QUEUE_END, location, facts, Vec::new());
         }
-        let has_cut = self.is_rule_enabled(&rules::QUEUE_CUT);
+    }
+
+    /// Truncates a queue at byte offset `end_offset` and deletes its later files
+    /// (`truncateDirtyFiles`).
+    fn truncate_queue_files(&mut self, queue_index: usize, end_offset: i64) {
+        let rewinds = self.is_rule_enabled(&rules::QUEUE_CUT);
         let deletes_later_files = self.is_rule_enabled(&rules::QUEUE_FILE_BEHIND);
-        let Some(queue) = self.queues.get_mut(no) else {
-            return Ok(());
+        let Some(queue) = self.queues.get_mut(queue_index) else {
+            return;
         };
-        if let Some(max) = scan.max_physic_offset {
-            queue.max_physic_offset = max;
+        queue.files.flushed_where = end_offset;
+        let mut changes = Vec::new();
+        if rewinds {
+            for rewind in queue.files.rewind_write_position_to(end_offset) {
+                let file = queue.files.files.get(rewind.at);
+                changes
+                    .extend(file.map(|file| write_position_change(file, rewind.from, rewind.to)));
+            }
         }
-        queue.summaries = scan.summaries;
-        queue.files.flushed_where = scan.process_offset;
-        let moved = if has_cut {
-            queue.files.rewind_write_position_to(scan.process_offset)
-        } else {
-            Vec::new()
-        };
-        let mut changes: Vec<Change> = moved
-            .iter()
-            .filter_map(|moved| {
-                let file = queue.files.files.get(moved.at)?;
-                Some(write_position_change(file, moved.from, moved.to))
-            })
-            .collect();
-        let gone = if deletes_later_files {
-            queue.files.take_files_after(scan.process_offset)
+        let later_files = if deletes_later_files {
+            queue.files.take_files_after(end_offset)
         } else {
             Vec::new()
         };
         let end = queue.end();
         changes.push(Change::Lane {
-            lane,
+            lane: queue.lane,
             from: LaneEnd::EMPTY,
             to: end,
             how: LaneMove::Read,
         });
-        let place = queue.files.files.last().map(|file| file.file);
-        let place = place.map(|file| self.file_location(file));
-        self.record_step(
-            &rules::QUEUE_CUT,
-            place,
-            facts! { queue = Fact::queue(label), entries = end.entries, maxPhysicOffset = end.log_offset },
-            changes,
-        );
-        for file in gone {
+        let facts = facts! {
+            queue = Fact::queue(queue.key.label()),
+            entries = end.entries,
+            maxPhysicOffset = end.log_offset,
+        };
+        let last_file = queue.files.files.last().map(|file| file.file);
+        let location = last_file.map(|file| self.file_location(file));
+        self.record_step(&rules::QUEUE_CUT, location, facts, changes);
+        for file in later_files {
             self.log_mapped_file_deletion(&file);
             self.delete_mapped_file(
                 &file,
                 &rules::QUEUE_FILE_BEHIND,
-                facts! { end = scan.process_offset },
+                facts! { end = end_offset },
             );
         }
-        self.recover_extension(no, scan.last_address)
     }
 
-    /// Prints the lines that the broker logs while it searches for the end of the queue with the
-    /// index `no`.
-    fn print_queue_scan(&mut self, no: usize, scan: &QueueEndScanResult) {
-        let Some(queue) = self.queues.get(no) else {
+    /// Prints the lines that the broker logs while it searches for the end of a queue.
+    fn print_queue_scan(&mut self, queue_index: usize, scan: &QueueEndScanResult) {
+        let Some(queue) = self.queues.get(queue_index) else {
             return;
         };
-        let path_of = |at: usize| {
-            let file = queue.files.files.get(at);
+        let path_of = |index: usize| {
+            let file = queue.files.files.get(index);
             file.map_or_else(|| StorePath::new(""), |file| self.disk.path(file.file))
         };
-        for at in scan.skipped.saturating_add(1)..=scan.last {
-            self.store_log
-                .print(&lines::QUEUE_NEXT_FILE, || facts! { path = &path_of(at) });
+        for index in scan.skipped.saturating_add(1)..=scan.last {
+            self.store_log.print(
+                &lines::QUEUE_NEXT_FILE,
+                || facts! { path = &path_of(index) },
+            );
         }
         let path = path_of(scan.last);
-        let Some((_, _, unit)) = scan.ended_by else {
+        let Some(InvalidEntry { entry, .. }) = scan.invalid_entry else {
             self.store_log
                 .print(&lines::QUEUE_LAST_FILE, || facts! { path = &path });
             return;
         };
         self.store_log.print(&lines::QUEUE_UNIT_NONE, || {
-            facts! { path = &path, offset = unit.offset, size = unit.size, tags = Fact::content(unit.tags_code) }
+            facts! {
+                path = &path,
+                offset = entry.offset,
+                size = entry.size,
+                tags = Fact::content(entry.tags_code),
+            }
         });
         self.store_log.print(
             &lines::QUEUE_OVER,
@@ -576,22 +599,23 @@ impl StartupContext<'_> {
     fn scan_queue(
         &self,
         queue: &ConsumeQueue,
-        ahead: &mut QueueSummaryPrefetcher,
+        prefetcher: &mut QueueSummaryPrefetcher,
     ) -> StartupResult<QueueEndScanResult> {
-        let (files, skipped) = (&queue.files.files, self.unscanned_queue_file_count(queue));
+        let files = &queue.files.files;
+        let skipped = self.unscanned_queue_file_count(queue);
         let mut scan = QueueEndScanResult {
             process_offset: 0,
             max_physic_offset: None,
             last_address: None,
-            ended_by: None,
+            invalid_entry: None,
             last: skipped,
             skipped,
             summaries: Vec::new(),
         };
-        for (at, file) in files.iter().enumerate().skip(skipped) {
-            scan.last = at;
+        for (index, file) in files.iter().enumerate().skip(skipped) {
+            scan.last = index;
             scan.process_offset = file.from;
-            let summary = ahead.take(file.file, &self.disk);
+            let summary = prefetcher.take(file.file, &self.disk);
             if !self.scan_queue_file(queue, file, summary, &mut scan)? {
                 break;
             }
@@ -609,33 +633,35 @@ impl StartupContext<'_> {
         mut summary: QueueEntrySummary,
         scan: &mut QueueEndScanResult,
     ) -> StartupResult<bool> {
-        let of_file = queue.scanner_for(file);
-        let mut units = QueueEntryReader::new(self.disk.reader(file.file));
-        units.at = summary.bytes();
-        while summary.bytes() < of_file.size {
-            let Some(unit) = units.next()? else {
+        let scanner = queue.scanner_for(file);
+        let mut reader = QueueEntryReader::new(self.disk.reader(file.file));
+        reader.at = summary.bytes();
+        while summary.bytes() < scanner.size {
+            let Some(entry) = reader.next()? else {
                 // The file ends within an entry. This cannot happen for a loaded file, because
                 // loading checks its size.
                 return Ok(false);
             };
-            if self.rule_applies(&rules::QUEUE_END, !unit.is_valid()) {
-                scan.ended_by = Some((scan.last, summary.bytes(), unit));
+            if self.rule_applies(&rules::QUEUE_END, !entry.is_valid()) {
+                scan.invalid_entry = Some(InvalidEntry {
+                    position: summary.bytes(),
+                    entry,
+                });
                 break;
             }
-            summary.add(unit, of_file.queue, of_file.first);
+            summary.add(entry, scanner.queue, scanner.first);
         }
         scan.last_address = summary.last_address.or(scan.last_address);
         if let Some(last) = summary.last {
             scan.max_physic_offset = Some(self.max_physic_offset_for(last));
             // Cache the file's summary only if the scan stops at invalid entries (`QUEUE_END`). If
             // a test disabled that, the summary may include invalid entries.
-            scan.summaries.extend(
-                self.is_rule_enabled(&rules::QUEUE_END)
-                    .then_some((file.file, summary)),
-            );
+            if self.is_rule_enabled(&rules::QUEUE_END) {
+                scan.summaries.push((file.file, summary));
+            }
         }
         scan.process_offset = file.from.wrapping_add(long_of(summary.bytes()));
-        Ok(scan.ended_by.is_none())
+        Ok(scan.invalid_entry.is_none())
     }
 
     /// Deletes a log or queue file that the caller has already removed from its `MappedFileQueue`,

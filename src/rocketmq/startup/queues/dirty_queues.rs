@@ -22,145 +22,133 @@ impl StartupContext<'_> {
         if self.rocksdb.is_some() {
             return self.truncate_rocksdb_queues(phy_offset);
         }
-        for no in self.queues.indices_in_broker_order() {
-            let was = self.queues.get(no);
-            let was = was.map(|queue| (queue.end(), queue.first_in_files()));
-            let stopped = self.truncate_queue(no, phy_offset)?;
-            let (Some((before, first)), Some(queue)) = (was, self.queues.get_mut(no)) else {
-                continue;
-            };
-            let after = queue.end();
-            let lost = count_removed_entries(before, after, first);
-            queue.cut = queue.cut.saturating_add(pos_of(lost));
-            let (label, lane) = (queue.key.label(), queue.lane);
-            if let Some(stopped) = stopped {
-                let mut changes = stopped.changes;
-                changes.extend(queue_end_diagram_changes(
-                    lane,
-                    before,
-                    after,
-                    (lost, LaneMove::Cut),
-                ));
-                // A queue that lost no entries gets no trace step of its own. The reason why its
-                // truncation stopped is only counted.
-                if changes.is_empty() {
-                    self.dispatched.count_rule_application(stopped.rule);
-                    continue;
-                }
-                let place = stopped
-                    .file
-                    .map(|(file, at)| Location::before(&self.disk.path(file), at, UNIT_U64));
-                self.record_step(
-                    stopped.rule,
-                    place,
-                    facts! {
-                        queue = Fact::queue(label),
-                        cut = lost,
-                        entries = after.entries,
-                        offset = phy_offset,
-                    },
-                    changes,
-                );
-            } else {
-                let moves = queue_end_diagram_changes(lane, before, after, (lost, LaneMove::Cut));
-                self.dispatched.changes.extend(moves);
-            }
+        for queue_index in self.queues.indices_in_broker_order() {
+            self.truncate_queue_and_record(queue_index, phy_offset)?;
         }
         Ok(())
     }
 
-    /// Truncates one queue (`ConsumeQueue#truncateDirtyLogicFiles`).
+    /// Truncates one queue, counts the entries that it loses, and records the result in the trace.
+    fn truncate_queue_and_record(&mut self, queue_index: usize, phy_offset: i64) -> StartupResult {
+        let Some(queue) = self.queues.get(queue_index) else {
+            return Ok(());
+        };
+        let before = queue.end();
+        let first_entry = queue.first_in_files();
+        let stop = self.truncate_queue(queue_index, phy_offset)?;
+        let Some(queue) = self.queues.get_mut(queue_index) else {
+            return Ok(());
+        };
+        let after = queue.end();
+        let lost = count_removed_entries(before, after, first_entry);
+        queue.cut = queue.cut.saturating_add(pos_of(lost));
+        let end_changes = queue_end_diagram_changes(queue.lane, before, after, lost, LaneMove::Cut);
+        let Some(stop) = stop else {
+            self.dispatched.changes.extend(end_changes);
+            return Ok(());
+        };
+        let changes: Vec<Change> = stop.change.into_iter().chain(end_changes).collect();
+        // A queue that lost no entries gets no trace step of its own. The reason why its truncation
+        // stopped is only counted.
+        if changes.is_empty() {
+            self.dispatched.count_rule_application(stop.rule);
+            return Ok(());
+        }
+        let location = Location::before(&self.disk.path(stop.file), stop.position, UNIT_U64);
+        let facts = facts! {
+            queue = Fact::queue(queue.key.label()),
+            cut = lost,
+            entries = after.entries,
+            offset = phy_offset,
+        };
+        self.record_step(stop.rule, Some(location), facts, changes);
+        Ok(())
+    }
+
+    /// Truncates one queue, deleting files from its end until one is kept
+    /// (`ConsumeQueue#truncateDirtyLogicFiles`). Returns `None` if no file is left.
     fn truncate_queue(
         &mut self,
-        no: usize,
+        queue_index: usize,
         phy_offset: i64,
     ) -> StartupResult<Option<TruncationStop>> {
         let max_offset = match self.settings.release.policy().queue_end {
             QueueEnd::MessageBegins => phy_offset.wrapping_sub(1),
             QueueEnd::MessageEnds => phy_offset,
         };
-        if let Some(queue) = self.queues.get_mut(no) {
+        if let Some(queue) = self.queues.get_mut(queue_index) {
             queue.max_physic_offset = max_offset;
         }
-        let mut deleted = false;
-        loop {
-            let Some(queue) = self.queues.get(no) else {
-                return Ok(None);
-            };
-            let label = queue.key.label();
-            let size = queue.files.file_size;
-            let Some(last) = queue.files.files.last().cloned() else {
-                return Ok(None);
-            };
-            let scanned = self.scan_last_file(queue, &last, phy_offset)?;
-            let is_also_deleted =
-                deleted && size <= UNIT && self.is_rule_enabled(&rules::LOGIC_GOES_TOO);
-            if let Some(unit) = scanned.sole_entry.filter(|_| is_also_deleted) {
+        let mut has_deleted_file = false;
+        while let Some(queue) = self.queues.get(queue_index)
+            && let Some(last_file) = queue.files.files.last()
+        {
+            let scan = self.scan_last_file(queue, last_file, phy_offset)?;
+            let holds_one_entry = queue.files.file_size <= UNIT;
+            if let Some(entry) = scan.sole_entry
+                && self.rule_applies(&rules::LOGIC_GOES_TOO, has_deleted_file && holds_one_entry)
+            {
                 // This file is valid and holds only one entry. The broker deletes it anyway,
                 // because its "delete this file" flag is still set from deleting a later file.
-                if let Some(queue) = self.queues.get_mut(no) {
-                    queue.max_physic_offset = unit.end();
+                if let Some(queue) = self.queues.get_mut(queue_index) {
+                    queue.max_physic_offset = entry.end();
                 }
-                self.delete_last_file(no, &rules::LOGIC_GOES_TOO, unit.offset);
-                continue;
-            }
-            if let Some(first) = scanned.first_dirty {
-                deleted = true;
-                self.delete_last_file(no, &rules::LOGIC_FIRST_DIRTY, first.offset);
-                continue;
-            }
-            let Some(queue) = self.queues.get_mut(no) else {
-                return Ok(None);
-            };
-            if let Some(max) = scanned.max_physic_offset {
-                queue.max_physic_offset = max;
-            }
-            let mut changes = Vec::new();
-            if let Some(file) = queue.files.last_mut() {
-                if file.wrote != scanned.wrote {
-                    changes.push(write_position_change(file, file.wrote, scanned.wrote));
-                }
-                file.wrote = scanned.wrote;
-                file.flushed = scanned.wrote;
-            }
-            if scanned.kept_invalid_first {
-                self.dispatched
-                    .count_rule_application(&rules::LOGIC_FIRST_KEPT);
-            }
-            match scanned.stopped_by {
-                Some((rule, at)) => {
-                    return Ok(Some(TruncationStop {
-                        rule: if scanned.kept_invalid_first {
-                            &rules::LOGIC_FIRST_KEPT
-                        } else {
-                            rule
-                        },
-                        file: Some((last.file, at)),
-                        changes,
-                    }));
-                }
-                // If queue files hold only one entry, the broker reads the last file to its end
-                // without meeting a stop condition. It then picks the same file again, and loops
-                // forever.
-                None if self.rule_applies(&rules::LOGIC_ENDLESS, size <= UNIT) => {
-                    return Err(self.record_startup_hang(
-                        &rules::LOGIC_ENDLESS,
-                        None,
-                        facts! { queue = Fact::queue(label) },
-                    ));
-                }
-                // The broker read the whole file without finding an entry to truncate. If the
-                // queue's end moved anyway, the cause is the file's first entry, which the broker
-                // does not validate.
-                None => {
-                    return Ok(Some(TruncationStop {
-                        rule: &rules::LOGIC_FIRST_KEPT,
-                        file: Some((last.file, 0)),
-                        changes,
-                    }));
-                }
+                self.delete_last_file(queue_index, &rules::LOGIC_GOES_TOO, entry.offset);
+            } else if let Some(entry) = scan.first_dirty {
+                has_deleted_file = true;
+                self.delete_last_file(queue_index, &rules::LOGIC_FIRST_DIRTY, entry.offset);
+            } else {
+                return self.truncate_last_file(queue_index, &scan);
             }
         }
+        Ok(None)
+    }
+
+    /// Moves the end of a queue to where the scan of its last file stopped.
+    fn truncate_last_file(
+        &mut self,
+        queue_index: usize,
+        scan: &LastFileScan,
+    ) -> StartupResult<Option<TruncationStop>> {
+        let may_hang = self.is_rule_enabled(&rules::LOGIC_ENDLESS);
+        let Some(queue) = self.queues.get_mut(queue_index) else {
+            return Ok(None);
+        };
+        if let Some(max) = scan.max_physic_offset {
+            queue.max_physic_offset = max;
+        }
+        let holds_one_entry = queue.files.file_size <= UNIT;
+        let Some(file) = queue.files.last_mut() else {
+            return Ok(None);
+        };
+        let change =
+            (file.wrote != scan.wrote).then(|| write_position_change(file, file.wrote, scan.wrote));
+        file.wrote = scan.wrote;
+        file.flushed = scan.wrote;
+        if scan.kept_invalid_first {
+            self.dispatched
+                .count_rule_application(&rules::LOGIC_FIRST_KEPT);
+        }
+        let (rule, position) = match scan.stopped_by {
+            Some((_, position)) if scan.kept_invalid_first => (&rules::LOGIC_FIRST_KEPT, position),
+            Some(stop) => stop,
+            // If queue files hold only one entry, the broker reads the last file to its end without
+            // meeting a stop condition. It then picks the same file again, and loops forever.
+            None if may_hang && holds_one_entry => {
+                let facts = facts! { queue = Fact::queue(queue.key.label()) };
+                return Err(self.record_startup_hang(&rules::LOGIC_ENDLESS, None, facts));
+            }
+            // The broker read the whole file without finding an entry to truncate. If the queue's
+            // end moved anyway, the cause is the file's first entry, which the broker does not
+            // validate.
+            None => (&rules::LOGIC_FIRST_KEPT, 0),
+        };
+        Ok(Some(TruncationStop {
+            rule,
+            file: file.file,
+            position,
+            change,
+        }))
     }
 
     fn delete_last_file(&mut self, no: usize, rule: &'static Rule, offset: i64) {
@@ -183,54 +171,57 @@ impl StartupContext<'_> {
         }
     }
 
+    /// Reads a queue's last file up to the first entry that is invalid or points at or after
+    /// `phy_offset`.
     fn scan_last_file(
         &self,
         queue: &ConsumeQueue,
         file: &MappedFile,
         phy_offset: i64,
     ) -> StartupResult<LastFileScan> {
-        let mut units = QueueEntryReader::new(self.disk.reader(file.file));
-        let mut scanned = LastFileScan::default();
+        let mut reader = QueueEntryReader::new(self.disk.reader(file.file));
+        let mut scan = LastFileScan::default();
         // Shortcut: the file's cached summary shows that its leading entries all point before
         // `phy_offset`. They are kept, so resume reading at the last of them.
-        if let Some(front) =
+        if let Some(summary) =
             queue.cached_summary_if_before_offset(phy_offset, file.file, &self.disk)
         {
-            scanned.wrote = front.units.saturating_sub(1).saturating_mul(UNIT);
-            units.at = pos_of(scanned.wrote.into());
+            scan.wrote = summary.units.saturating_sub(1).saturating_mul(UNIT);
+            reader.at = pos_of(scan.wrote.into());
         }
-        while scanned.wrote < queue.files.file_size {
-            let at = units.at;
-            let Some(unit) = units.next()? else {
+        while scan.wrote < queue.files.file_size {
+            let position = reader.at;
+            let Some(entry) = reader.next()? else {
                 break;
             };
-            if at == 0 {
-                if self.rule_applies(&rules::LOGIC_FIRST_DIRTY, unit.offset >= phy_offset) {
-                    scanned.first_dirty = Some(unit);
-                    return Ok(scanned);
+            let is_first = position == 0;
+            let is_dirty = entry.offset >= phy_offset;
+            if is_first && self.rule_applies(&rules::LOGIC_FIRST_DIRTY, is_dirty) {
+                scan.first_dirty = Some(entry);
+                break;
+            }
+            if is_first && !entry.is_valid() {
+                if !self.is_rule_enabled(&rules::LOGIC_FIRST_KEPT) {
+                    scan.stopped_by = Some((&rules::LOGIC_UNIT_BAD, position));
+                    break;
                 }
                 // The broker accepts the first entry without checking its size or the sign of its
                 // offset.
-                let is_unit = unit.is_valid();
-                if !is_unit {
-                    if !self.is_rule_enabled(&rules::LOGIC_FIRST_KEPT) {
-                        scanned.stopped_by = Some((&rules::LOGIC_UNIT_BAD, at));
-                        return Ok(scanned);
-                    }
-                    scanned.kept_invalid_first = true;
-                }
-            } else if self.rule_applies(&rules::LOGIC_UNIT_BAD, !unit.is_valid()) {
-                scanned.stopped_by = Some((&rules::LOGIC_UNIT_BAD, at));
-                return Ok(scanned);
-            } else if self.rule_applies(&rules::LOGIC_UNIT_DIRTY, unit.offset >= phy_offset) {
-                scanned.stopped_by = Some((&rules::LOGIC_UNIT_DIRTY, at));
-                return Ok(scanned);
+                scan.kept_invalid_first = true;
             }
-            scanned.sole_entry = (at == 0).then_some(unit);
-            scanned.wrote = scanned.wrote.saturating_add(UNIT);
-            scanned.max_physic_offset = Some(self.max_physic_offset_for(unit));
+            if !is_first && self.rule_applies(&rules::LOGIC_UNIT_BAD, !entry.is_valid()) {
+                scan.stopped_by = Some((&rules::LOGIC_UNIT_BAD, position));
+                break;
+            }
+            if !is_first && self.rule_applies(&rules::LOGIC_UNIT_DIRTY, is_dirty) {
+                scan.stopped_by = Some((&rules::LOGIC_UNIT_DIRTY, position));
+                break;
+            }
+            scan.sole_entry = is_first.then_some(entry);
+            scan.wrote = scan.wrote.saturating_add(UNIT);
+            scan.max_physic_offset = Some(self.max_physic_offset_for(entry));
         }
-        Ok(scanned)
+        Ok(scan)
     }
 
     /// Deletes all consume queues because there is no commit log (`destroyLogics`).
@@ -241,8 +232,8 @@ impl StartupContext<'_> {
         }
         self.destroy_rocksdb_copy();
         let mut changes = Vec::new();
-        for no in self.queues.indices_in_broker_order() {
-            let Some(queue) = self.queues.get_mut(no) else {
+        for queue_index in self.queues.indices_in_broker_order() {
+            let Some(queue) = self.queues.get_mut(queue_index) else {
                 continue;
             };
             let before = queue.end();
@@ -250,21 +241,21 @@ impl StartupContext<'_> {
             queue.max_physic_offset = -1;
             queue.min_logic_offset = 0;
             queue.files.flushed_where = 0;
-            let gone = std::mem::take(&mut queue.files.files);
+            let files = std::mem::take(&mut queue.files.files);
             queue.cut = queue.cut.saturating_add(pos_of(lost));
             let lane = queue.lane;
-            for file in gone {
+            for file in files {
                 self.log_mapped_file_deletion(&file);
                 changes.push(Change::Deleted { file: file.on_map });
                 self.disk.delete(file.file);
             }
-            self.destroy_extension(no);
-            let destroyed = (lost, LaneMove::Destroyed);
+            self.destroy_extension(queue_index);
             changes.extend(queue_end_diagram_changes(
                 lane,
                 before,
                 LaneEnd::EMPTY,
-                destroyed,
+                lost,
+                LaneMove::Destroyed,
             ));
         }
         self.record_step(
@@ -289,7 +280,8 @@ fn queue_end_diagram_changes(
     lane: usize,
     from: LaneEnd,
     to: LaneEnd,
-    (lost, how): (i64, LaneMove),
+    lost: i64,
+    how: LaneMove,
 ) -> impl Iterator<Item = Change> {
     let cut = LaneEnd {
         entries: from.entries.saturating_sub(lost),
@@ -319,10 +311,11 @@ struct LastFileScan {
     stopped_by: Option<(&'static Rule, u64)>,
 }
 
-/// Why and where the truncation of a queue stopped, with the resulting changes to the diagram of
+/// Why and where the truncation of a queue stopped, with the resulting change to the diagram of
 /// the store.
 struct TruncationStop {
     rule: &'static Rule,
-    file: Option<(FileNo, u64)>,
-    changes: Vec<Change>,
+    file: FileNo,
+    position: u64,
+    change: Option<Change>,
 }

@@ -22,6 +22,11 @@ use crate::store::ReadWindow;
 
 /// The space reserved in every file for the end-of-file marker (`END_BLANK_DATA_LENGTH`).
 const END_BLANK: i32 = 4;
+
+/// The length of the size field with which every entry and the end-of-file marker begin.
+const SIZE_FIELD_LEN: i32 = 2;
+/// The number of bytes to read for a single entry's header.
+const HEADER_READ_BYTES: usize = 64;
 /// The number of attempts to append an extension entry (`retryTimes`).
 const MAX_APPEND_ATTEMPTS: usize = 3;
 
@@ -40,31 +45,34 @@ impl StartupContext<'_> {
         Fact::queue(label.unwrap_or_default())
     }
 
-    /// Recovers a queue's extension (`recover`, then `truncateByMaxAddress`). `last` is the last
-    /// extension address found in the queue.
-    pub(crate) fn recover_extension(&mut self, no: usize, last: Option<i64>) -> StartupResult {
-        let Some(files) = self
-            .queue_extension_files(no)
-            .map(|extension_files| extension_files.files.clone())
-        else {
+    /// Recovers a queue's extension (`recover`, then `truncateByMaxAddress`). `last_address` is the
+    /// last extension address found in the queue.
+    pub(crate) fn recover_extension(
+        &mut self,
+        queue_index: usize,
+        last_address: Option<i64>,
+    ) -> StartupResult {
+        let Some(extension_files) = self.queue_extension_files(queue_index) else {
             return Ok(());
         };
-        let mut end = None;
-        for file in &files {
-            end = Some(file.from.wrapping_add(self.find_extension_file_end(file)?));
+        // Every file is scanned, since any of them can fail startup, but only the last end counts.
+        let mut data_end = None;
+        for file in extension_files.files.clone() {
+            data_end = Some(file.from.wrapping_add(self.find_extension_file_end(&file)?));
         }
-        if let Some(end) = end {
-            self.truncate_extension(no, &rules::EXTENSION_END, end);
+        if let Some(data_end) = data_end {
+            self.truncate_extension(queue_index, &rules::EXTENSION_END, data_end);
         }
-        let needed = last.map(|last| self.extension_entry_end(no, last));
-        let needed = needed.transpose()?.flatten();
-        if let Some(needed) = needed.filter(|needed| Some(*needed) != end) {
-            self.truncate_extension(no, &rules::EXTENSION_CUT, needed);
+        if let Some(address) = last_address
+            && let Some(referenced_end) = self.extension_entry_end(queue_index, address)?
+            && Some(referenced_end) != data_end
+        {
+            self.truncate_extension(queue_index, &rules::EXTENSION_CUT, referenced_end);
         }
-        if let Some(queue) = self.queues.get_mut(no) {
-            let units = queue.max_offset_in_queue();
+        if let Some(queue) = self.queues.get_mut(queue_index) {
+            let entry_count = queue.max_offset_in_queue();
             if let Some(extension) = &mut queue.extension {
-                extension.recovered = (extension.files.max_offset(), units);
+                extension.recovered = (extension.files.max_offset(), entry_count);
             }
         }
         Ok(())
@@ -88,28 +96,33 @@ impl StartupContext<'_> {
     }
 
     /// Returns the end of the extension entry at `offset`, if there is one (`get`).
-    fn extension_entry_end(&mut self, no: usize, offset: i64) -> StartupResult<Option<i64>> {
-        let found = self.queue_extension_files(no).and_then(|extension_files| {
-            let file = extension_files.find(offset, offset == 0)?;
-            Some((file.clone(), extension_files.position_of(offset)))
-        });
-        let Some((file, at)) = found else {
+    fn extension_entry_end(
+        &mut self,
+        queue_index: usize,
+        offset: i64,
+    ) -> StartupResult<Option<i64>> {
+        let Some(files) = self.queue_extension_files(queue_index) else {
             return Ok(None);
         };
-        let (at, left) = (pos_of(at.into()), file.wrote.saturating_sub(at));
-        if left < 2 {
+        let Some(file) = files.find(offset, offset == 0).cloned() else {
+            return Ok(None);
+        };
+        let position = files.position_of(offset);
+        let remaining = file.wrote.saturating_sub(position);
+        if remaining < SIZE_FIELD_LEN {
             return Ok(None);
         }
-        let bytes = self.disk.shared(file.file);
-        let mut window = ReadWindow::with_block(&*bytes, 64);
-        let mut cursor = Cursor::whole(window.bytes_at(at, queue_ext::HEADER)?);
+        let position = pos_of(position.into());
+        let content = self.disk.shared(file.file);
+        let mut window = ReadWindow::with_block(&*content, HEADER_READ_BYTES);
+        let mut cursor = Cursor::whole(window.bytes_at(position, queue_ext::HEADER)?);
         match queue_ext::parse_extension_entry(&mut cursor, &mut ()) {
-            Ok(unit) if unit.size < 1 => Ok(None),
-            Ok(unit) if unit.bytes_read() <= left => {
-                Ok(Some(offset.wrapping_add(unit.size.into())))
+            Ok(entry) if entry.size < 1 => Ok(None),
+            Ok(entry) if entry.bytes_read() <= remaining => {
+                Ok(Some(offset.wrapping_add(entry.size.into())))
             }
             _ => self
-                .fail_on_extension_overrun(&file, at)
+                .fail_on_extension_overrun(&file, position)
                 .map_or(Ok(None), Err),
         }
     }
@@ -183,39 +196,39 @@ impl StartupContext<'_> {
     #[inline(never)]
     pub(crate) fn append_extension_entry(
         &mut self,
-        no: usize,
+        queue_index: usize,
         record: &DispatchRecord<'_>,
     ) -> StartupResult<Option<i64>> {
         if !self.is_rule_enabled(&rules::EXTENSION_PUT) {
             return Ok(None);
         }
-        let unit = ExtUnit::plain(record.tags_code(), record.request.store_timestamp);
-        let size = self.settings.mapped_file_size_consume_queue_ext;
+        let entry = ExtUnit::plain(record.tags_code(), record.request.store_timestamp);
+        let file_size = self.settings.mapped_file_size_consume_queue_ext;
         for _ in 0..MAX_APPEND_ATTEMPTS {
-            self.ensure_extension_file(no);
-            let Some(last) = self
-                .queue_extension_files_mut(no)
-                .and_then(|extension_files| extension_files.last_mut())
-            else {
+            self.ensure_extension_file(queue_index);
+            let files = self.queue_extension_files_mut(queue_index);
+            let Some(last_file) = files.and_then(MappedFileQueue::last_mut) else {
                 break;
             };
-            let (file, from, at) = (last.file, last.from, i64::from(last.wrote));
-            let end = last.wrote.saturating_add(unit.size.into());
-            if end > size.saturating_sub(END_BLANK) {
-                // If even the end-of-file marker does not fit, Java's `ByteBuffer` throws and the
-                // queue entry gets the plain tag code.
-                if size.saturating_sub(last.wrote) < 2 {
-                    break;
-                }
-                last.wrote = size;
-                self.disk.write(file, pos_of(at), &queue_ext::FILE_END)?;
-                continue;
+            let file = last_file.file;
+            let position = i64::from(last_file.wrote);
+            let entry_end = last_file.wrote.saturating_add(entry.size.into());
+            if entry_end <= file_size.saturating_sub(END_BLANK) {
+                let offset = last_file.from.wrapping_add(position);
+                last_file.wrote = entry_end;
+                self.disk.write(file, pos_of(position), &entry.header())?;
+                self.dispatched
+                    .count_rule_application(&rules::EXTENSION_PUT);
+                return Ok(queue_ext::tags_code_for(offset));
             }
-            last.wrote = end;
-            self.disk.write(file, pos_of(at), &unit.header())?;
-            self.dispatched
-                .count_rule_application(&rules::EXTENSION_PUT);
-            return Ok(queue_ext::tags_code_for(from.wrapping_add(at)));
+            // If even the end-of-file marker does not fit, Java's `ByteBuffer` throws and the queue
+            // entry gets the plain tag code.
+            if file_size.saturating_sub(last_file.wrote) < SIZE_FIELD_LEN {
+                break;
+            }
+            last_file.wrote = file_size;
+            self.disk
+                .write(file, pos_of(position), &queue_ext::FILE_END)?;
         }
         Ok(None)
     }
@@ -223,33 +236,28 @@ impl StartupContext<'_> {
     /// Creates a queue extension file if one is needed (`getLastMappedFile(0)`). The file may
     /// already exist: the broker does not load the extension files of a queue whose directory is
     /// missing, and overwrites them from the start.
-    fn ensure_extension_file(&mut self, no: usize) {
-        let from = self
-            .queue_extension_files(no)
-            .and_then(|extension_files| extension_files.new_file_for(0));
-        let (Some(from), Some(queue)) = (from, self.queues.get(no)) else {
+    fn ensure_extension_file(&mut self, queue_index: usize) {
+        let Some(queue) = self.queues.get_mut(queue_index) else {
             return;
         };
-        let name = file_name(from);
+        let Some(extension) = &mut queue.extension else {
+            return;
+        };
+        let Some(start_offset) = extension.files.new_file_for(0) else {
+            return;
+        };
+        let name = file_name(start_offset);
         let path = queue.key.extension_folder().join(&name);
+        // Java refuses to open a path that contains NUL.
         if path.as_str().contains('\0') {
             return;
         }
         let size = pos_of(self.settings.mapped_file_size_consume_queue_ext.into());
-        let there = self.disk.find(&path);
-        let file = there.unwrap_or_else(|| self.disk.create(path, size));
+        let existing = self.disk.find(&path);
+        let file = existing.unwrap_or_else(|| self.disk.create(path, size));
         self.disk.extend(file, size);
-        if let Some(extension_files) = self.queue_extension_files_mut(no) {
-            extension_files.files.push(MappedFile {
-                file,
-                on_map: OFF_MAP,
-                name,
-                from,
-                wrote: 0,
-                flushed: 0,
-                first_in_queue: false,
-            });
-        }
+        let mapped_file = MappedFile::empty(file, OFF_MAP, name, start_offset);
+        extension.files.files.push(mapped_file);
     }
 
     /// Reports queues whose last entries point past the end of their extension files. That happens

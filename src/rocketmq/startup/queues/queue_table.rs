@@ -3,21 +3,31 @@
 
 use super::consume_queues::QueueEntryReader;
 use crate::decode::Cursor;
-use crate::decode::num::{java_div, long_of, pos_of, usize_of};
+use crate::decode::num::{java_div, long_of, pos_of, u32_bits, usize_of};
 use crate::facts;
 use crate::recovery::replay::trace::{Change, LaneMove};
-use crate::recovery::{Fact, Location};
+use crate::recovery::{Fact, Facts, Location};
 use crate::rocketmq::format::consume_queue::{self, UNIT, UNIT_U64, Unit};
-use crate::rocketmq::format::message::{self, MessageVersion};
+use crate::rocketmq::format::message;
 use crate::rocketmq::release::MinOffsetSearch;
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::common::mapped_file_queue::MappedFile;
 use crate::rocketmq::startup::common::store_log::lines::{self, BrokerLogStatement};
-use crate::rocketmq::startup::record::check_message::{
-    RecordCheckOptions, RecordCheckResult, check_message,
-};
+use crate::rocketmq::startup::record::check_message::{RecordCheckResult, check_message};
 use crate::rocketmq::startup::{StartupContext, StartupResult};
-use crate::store::ReadError;
+use crate::store::{ReadError, StorePath};
+
+/// A record that ends within the written data of its commit log file.
+struct CompleteRecord {
+    file: MappedFile,
+    position: i64,
+    size: i64,
+}
+
+/// Returns the facts of a step that moves a queue's minimum to byte offset `min_logic_offset`.
+fn min_offset_facts(label: String, min_logic_offset: i64) -> Facts {
+    facts! { queue = Fact::queue(label), offset = java_div(min_logic_offset, i64::from(UNIT)) }
+}
 
 impl StartupContext<'_> {
     /// Computes the next and the minimum offset of every queue (`recoverTopicQueueTable`).
@@ -31,24 +41,26 @@ impl StartupContext<'_> {
         let min_phy_offset = self.log.min_offset();
         let search = self.settings.release.policy().min_offset;
         self.topic_queue_table.clear();
-        for no in self.queues.indices_in_broker_order() {
+        for queue_index in self.queues.indices_in_broker_order() {
             match search {
-                MinOffsetSearch::Forwards => self.correct_min_offset(no, min_phy_offset)?,
+                MinOffsetSearch::Forwards => {
+                    self.correct_min_offset(queue_index, min_phy_offset)?
+                }
                 MinOffsetSearch::Halves => {
-                    self.correct_min_offset_by_bisection(no, min_phy_offset)?
+                    self.correct_min_offset_by_bisection(queue_index, min_phy_offset)?
                 }
             }
-            if let Some(queue) = self.queues.get(no) {
+            if let Some(queue) = self.queues.get(queue_index) {
                 self.topic_queue_table.insert(
                     format!("{}-{}", queue.key.topic, queue.key.id),
                     queue.max_offset_in_queue(),
                 );
             }
         }
-        let counts_waiting =
+        let reserves_before_role =
             self.settings.waits_for_role() && self.settings.release.policy().counts_waiting;
-        let counts = self.settings.duplication_enable || counts_waiting;
-        if counts && self.is_rule_enabled(&rules::UNCONFIRMED_COUNTED) {
+        let reserves_offsets = self.settings.duplication_enable || reserves_before_role;
+        if self.rule_applies(&rules::UNCONFIRMED_COUNTED, reserves_offsets) {
             self.reserve_unconfirmed_queue_offsets()?;
         }
         self.record_step_with_dispatch(
@@ -61,163 +73,169 @@ impl StartupContext<'_> {
 
     /// Sets a queue's minimum offset to its first entry whose message is still in the commit log
     /// (`correctMinOffset`, 4.9). Only the first file is searched.
-    fn correct_min_offset(&mut self, no: usize, min_phy_offset: i64) -> StartupResult {
-        let Some(queue) = self.queues.get(no) else {
+    fn correct_min_offset(&mut self, queue_index: usize, min_phy_offset: i64) -> StartupResult {
+        let Some(queue) = self.queues.get(queue_index) else {
             return Ok(());
         };
-        let Some(first) = queue.files.files.first() else {
+        let Some(first_file) = queue.files.files.first() else {
             return Ok(());
         };
-        let (from, wrote, label) = (
-            first.from,
-            pos_of(i64::from(first.wrote)),
-            queue.key.label(),
-        );
-        let mut units = QueueEntryReader::new(self.disk.reader(first.file));
-        let mut found = None;
-        while units.at < wrote {
-            let at = units.at;
-            match units.next()? {
-                Some(unit)
-                    if self.is_rule_enabled(&rules::MIN_OFFSET)
-                        && unit.offset >= min_phy_offset =>
-                {
-                    found = Some((at, unit));
-                    break;
-                }
-                Some(_) => {}
-                None => break,
+        let label = queue.key.label();
+        let Some((position, entry)) = self.scan_for_unexpired_entry(first_file, min_phy_offset)?
+        else {
+            if first_file.wrote <= 0 {
+                return Ok(());
             }
-        }
-        match found {
-            Some((at, unit)) => {
-                let min = from.wrapping_add(long_of(at));
-                self.print_min_offset(&lines::MIN_OFFSET, no, min);
-                let moved = self
-                    .queues
-                    .get(no)
-                    .is_some_and(|queue| queue.min_logic_offset != min);
-                if let Some(queue) = self.queues.get_mut(no) {
-                    queue.min_logic_offset = min;
-                }
-                if moved {
-                    self.record_step(
-                        &rules::MIN_OFFSET,
-                        None,
-                        facts! { queue = Fact::queue(label), offset = java_div(min, i64::from(UNIT)) },
-                        Vec::new(),
-                    );
-                } else {
-                    self.dispatched.count_rule_application(&rules::MIN_OFFSET);
-                }
-                self.drop_extension_before(no, unit.tags_code);
+            if self.is_rule_enabled(&rules::MIN_OFFSET_NONE) {
+                let facts = facts! { queue = Fact::queue(label) };
+                self.record_step(&rules::MIN_OFFSET_NONE, None, facts, Vec::new());
+            } else {
+                let file_end = first_file.from.wrapping_add(first_file.wrote.into());
+                self.set_min_logic_offset(queue_index, file_end);
             }
-            None if wrote > 0 && !self.is_rule_enabled(&rules::MIN_OFFSET_NONE) => {
-                if let Some(queue) = self.queues.get_mut(no) {
-                    queue.min_logic_offset = from.wrapping_add(long_of(wrote));
-                }
-            }
-            None if wrote > 0 => self.record_step(
-                &rules::MIN_OFFSET_NONE,
+            return Ok(());
+        };
+        let min = first_file.from.wrapping_add(long_of(position));
+        let has_moved = queue.min_logic_offset != min;
+        self.print_min_offset(&lines::MIN_OFFSET, queue_index, min);
+        self.set_min_logic_offset(queue_index, min);
+        if has_moved {
+            self.record_step(
+                &rules::MIN_OFFSET,
                 None,
-                facts! { queue = Fact::queue(label) },
+                min_offset_facts(label, min),
                 Vec::new(),
-            ),
-            None => {}
+            );
+        } else {
+            self.dispatched.count_rule_application(&rules::MIN_OFFSET);
         }
+        self.drop_extension_before(queue_index, entry.tags_code);
         Ok(())
+    }
+
+    /// Reads a queue file from its start, and returns the first entry whose message is still in the
+    /// commit log, with the entry's position.
+    fn scan_for_unexpired_entry(
+        &self,
+        file: &MappedFile,
+        min_phy_offset: i64,
+    ) -> StartupResult<Option<(u64, Unit)>> {
+        let mut reader = QueueEntryReader::new(self.disk.reader(file.file));
+        while reader.at < pos_of(i64::from(file.wrote)) {
+            let position = reader.at;
+            let Some(entry) = reader.next()? else {
+                break;
+            };
+            if self.rule_applies(&rules::MIN_OFFSET, entry.offset >= min_phy_offset) {
+                return Ok(Some((position, entry)));
+            }
+        }
+        Ok(None)
+    }
+
+    fn set_min_logic_offset(&mut self, queue_index: usize, offset: i64) {
+        if let Some(queue) = self.queues.get_mut(queue_index) {
+            queue.min_logic_offset = offset;
+        }
     }
 
     /// Reproduces `correctMinOffset` of 5.x: a binary search of the first queue file finds the
     /// first entry whose message is still in the commit log. The search assumes that the entries
     /// are in log order, and is skipped if even the last entry's message is gone.
-    fn correct_min_offset_by_bisection(&mut self, no: usize, min_phy_offset: i64) -> StartupResult {
-        let Some(queue) = self.queues.get(no) else {
+    fn correct_min_offset_by_bisection(
+        &mut self,
+        queue_index: usize,
+        min_phy_offset: i64,
+    ) -> StartupResult {
+        let Some(queue) = self.queues.get(queue_index) else {
             return Ok(());
         };
         let label = queue.key.label();
-        let (min, max) = (queue.min_logic_offset, queue.files.max_offset());
-        let (first, last) = (queue.files.files.first(), queue.files.files.last());
-        let (Some(first), Some(last)) = (first.cloned(), last.cloned()) else {
-            if self.is_rule_enabled(&rules::MIN_OFFSET_EMPTY) {
-                self.print_min_offset(&lines::QUEUE_EMPTY, no, min);
-            } else if min >= max {
-                self.print_min_offset(&lines::QUEUE_NOT_VALID, no, min);
-            }
-            return self.reset_queue_without_files(no);
-        };
+        let min = queue.min_logic_offset;
+        let max = queue.files.max_offset();
         // Up to 5.5.0, the broker also skips the correction for an empty queue, whose minimum
         // offset equals its maximum.
-        let passed = min > max || (min == max && !self.is_rule_enabled(&rules::MIN_OFFSET_EMPTY));
-        if passed {
-            self.print_min_offset(&lines::QUEUE_NOT_VALID, no, min);
+        let corrects_empty_queue = self.is_rule_enabled(&rules::MIN_OFFSET_EMPTY);
+        let is_invalid = min > max || (min == max && !corrects_empty_queue);
+        let Some(last_file) = queue.files.files.last().cloned() else {
+            if corrects_empty_queue {
+                self.print_min_offset(&lines::QUEUE_EMPTY, queue_index, min);
+            } else if is_invalid {
+                self.print_min_offset(&lines::QUEUE_NOT_VALID, queue_index, min);
+            }
+            return self.reset_queue_without_files(queue_index);
+        };
+        if is_invalid {
+            self.print_min_offset(&lines::QUEUE_NOT_VALID, queue_index, min);
             return Ok(());
         }
-        match self.read_queue_entry_ending_at(&last, last.wrote)? {
-            None if self.is_rule_enabled(&rules::MIN_OFFSET_EMPTY_FILE) => {
-                let place = self.file_location(last.file);
-                let facts = facts! { queue = Fact::queue(label), path = &place.file };
-                return Err(self.record_startup_failure(
-                    &rules::MIN_OFFSET_EMPTY_FILE,
-                    Some(place),
-                    facts,
-                ));
-            }
-            Some(unit)
-                if self.rule_applies(&rules::MIN_OFFSET_PASSED, unit.offset < min_phy_offset) =>
-            {
-                let end = last.from.wrapping_add(i64::from(last.wrote));
-                if let Some(queue) = self.queues.get_mut(no) {
-                    queue.min_logic_offset = end;
-                }
-                let facts =
-                    facts! { queue = Fact::queue(label), offset = java_div(end, i64::from(UNIT)) };
-                self.print_min_offset(&lines::MIN_OFFSET_PASSED, no, end);
-                self.record_step(&rules::MIN_OFFSET_PASSED, None, facts, Vec::new());
-                return Ok(());
-            }
-            _ => {}
+        let last_entry = self.read_queue_entry_ending_at(&last_file, last_file.wrote)?;
+        if self.rule_applies(&rules::MIN_OFFSET_EMPTY_FILE, last_entry.is_none()) {
+            let location = self.file_location(last_file.file);
+            let facts = facts! { queue = Fact::queue(label), path = &location.file };
+            return Err(self.record_startup_failure(
+                &rules::MIN_OFFSET_EMPTY_FILE,
+                Some(location),
+                facts,
+            ));
         }
-        let start = min.wrapping_sub(first.from);
-        let (start, intact) = (start.max(0), start >= 0);
-        let wrote = i64::from(first.wrote);
-        if start >= wrote {
+        let all_expired = last_entry.is_some_and(|entry| entry.offset < min_phy_offset);
+        if self.rule_applies(&rules::MIN_OFFSET_PASSED, all_expired) {
+            self.set_min_logic_offset(queue_index, max);
+            self.print_min_offset(&lines::MIN_OFFSET_PASSED, queue_index, max);
+            let facts = min_offset_facts(label, max);
+            self.record_step(&rules::MIN_OFFSET_PASSED, None, facts, Vec::new());
             return Ok(());
         }
-        let Some(unit) = self.read_queue_entry_at(&first, start)? else {
+        self.advance_min_offset_in_first_file(queue_index, min_phy_offset)
+    }
+
+    /// Moves a queue's minimum offset to the first entry of its first file whose message is still
+    /// in the commit log.
+    fn advance_min_offset_in_first_file(
+        &mut self,
+        queue_index: usize,
+        min_phy_offset: i64,
+    ) -> StartupResult {
+        let Some(queue) = self.queues.get(queue_index) else {
             return Ok(());
         };
-        let is_unchanged = intact && unit.offset >= min_phy_offset;
+        let Some(file) = queue.files.files.first().cloned() else {
+            return Ok(());
+        };
+        // The position is negative if the file that held the minimum offset has been deleted.
+        let old_position = queue.min_logic_offset.wrapping_sub(file.from);
+        let start = old_position.max(0);
+        if start >= i64::from(file.wrote) {
+            return Ok(());
+        }
+        let Some(first_entry) = self.read_queue_entry_at(&file, start)? else {
+            return Ok(());
+        };
+        let is_unchanged = old_position >= 0 && first_entry.offset >= min_phy_offset;
         if self.rule_applies(&rules::MIN_OFFSET_STANDS, is_unchanged) {
             self.dispatched
                 .count_rule_application(&rules::MIN_OFFSET_STANDS);
             self.store_log.print(
                 &lines::MIN_OFFSET_STANDS,
-                || facts! { offset = unit.offset, min = min_phy_offset },
+                || facts! { offset = first_entry.offset, min = min_phy_offset },
             );
             return Ok(());
         }
-        let found = self.find_first_unexpired_entry(&first, start, min_phy_offset)?;
-        let Some(at) = found.filter(|_| self.is_rule_enabled(&rules::MIN_OFFSET_HALVES)) else {
+        let Some(position) = self.find_first_unexpired_entry(&file, start, min_phy_offset)? else {
             return Ok(());
         };
-        let min = first.from.wrapping_add(at);
-        if let Some(queue) = self.queues.get_mut(no) {
-            queue.min_logic_offset = min;
+        if !self.is_rule_enabled(&rules::MIN_OFFSET_HALVES) {
+            return Ok(());
         }
-        self.print_min_offset(&lines::MIN_OFFSET, no, min);
-        self.record_step(
-            &rules::MIN_OFFSET_HALVES,
-            Some(Location::before(
-                &self.disk.path(first.file),
-                pos_of(at),
-                UNIT_U64,
-            )),
-            facts! { queue = Fact::queue(label), offset = java_div(min, i64::from(UNIT)) },
-            Vec::new(),
-        );
-        if let Some(unit) = self.read_queue_entry_at(&first, at)? {
-            self.drop_extension_before(no, unit.tags_code);
+        let min = file.from.wrapping_add(position);
+        let facts = min_offset_facts(queue.key.label(), min);
+        self.set_min_logic_offset(queue_index, min);
+        self.print_min_offset(&lines::MIN_OFFSET, queue_index, min);
+        let location = Location::before(&self.disk.path(file.file), pos_of(position), UNIT_U64);
+        self.record_step(&rules::MIN_OFFSET_HALVES, Some(location), facts, Vec::new());
+        if let Some(entry) = self.read_queue_entry_at(&file, position)? {
+            self.drop_extension_before(queue_index, entry.tags_code);
         }
         Ok(())
     }
@@ -267,30 +285,35 @@ impl StartupContext<'_> {
         start: i64,
         min_phy_offset: i64,
     ) -> StartupResult<Option<i64>> {
-        let unit = i64::from(UNIT);
-        let size = i64::from(file.wrote).saturating_sub(start);
-        let offset_at = |at: i64| -> StartupResult<Option<i64>> {
-            let unit = self.read_queue_entry_at(file, start.saturating_add(at))?;
-            Ok(unit.map(|unit| unit.offset))
+        let entry_size = i64::from(UNIT);
+        let log_offset_at = |distance: i64| -> StartupResult<Option<i64>> {
+            let entry = self.read_queue_entry_at(file, start.saturating_add(distance))?;
+            Ok(entry.map(|entry| entry.offset))
         };
-        let (mut low, mut high) = (0i64, size.saturating_sub(unit));
-        while high.saturating_sub(low) > unit {
-            let middle = java_div(java_div(low.saturating_add(high), 2), unit);
-            let middle = middle.saturating_mul(unit);
-            match offset_at(middle)? {
+        // Both bounds are in bytes from `start`. Like the broker, the search narrows them to two
+        // adjacent entries and then checks those one by one.
+        let mut low = 0i64;
+        let mut high = i64::from(file.wrote)
+            .saturating_sub(start)
+            .saturating_sub(entry_size);
+        while high.saturating_sub(low) > entry_size {
+            let midpoint = java_div(low.saturating_add(high), 2);
+            let middle = java_div(midpoint, entry_size).saturating_mul(entry_size);
+            match log_offset_at(middle)? {
                 Some(offset) if offset > min_phy_offset => high = middle,
                 Some(offset) if offset == min_phy_offset => {
-                    (low, high) = (middle, middle);
+                    low = middle;
+                    high = middle;
                     break;
                 }
                 _ => low = middle,
             }
         }
         while low <= high {
-            if offset_at(low)?.is_some_and(|offset| offset >= min_phy_offset) {
+            if log_offset_at(low)?.is_some_and(|offset| offset >= min_phy_offset) {
                 return Ok(Some(start.saturating_add(low)));
             }
-            low = low.saturating_add(unit);
+            low = low.saturating_add(entry_size);
         }
         Ok(None)
     }
@@ -320,104 +343,118 @@ impl StartupContext<'_> {
     /// Reserves the queue offsets of the messages from `confirmOffset` onwards, which are not in
     /// any queue yet (`compensateForHA`).
     fn reserve_unconfirmed_queue_offsets(&mut self) -> StartupResult {
-        let mut at = match self.confirm_offset {
-            -1 => 0,
-            offset => offset,
+        // A confirm offset of -1 has never been set.
+        let mut offset = if self.confirm_offset == -1 {
+            0
+        } else {
+            self.confirm_offset
         };
         self.store_log
-            .print(&lines::UNCONFIRMED_FROM, || facts! { offset = at });
-        let mut counted = 0u64;
-        while let Some((file, position, size)) = self.locate_complete_record(at)? {
-            let here = file.from.wrapping_add(position);
-            if here > at {
-                at = here;
+            .print(&lines::UNCONFIRMED_FROM, || facts! { offset = offset });
+        let mut message_count = 0u64;
+        while let Some(record) = self.locate_complete_record(offset)? {
+            let record_offset = record.file.from.wrapping_add(record.position);
+            if record_offset > offset {
+                offset = record_offset;
                 continue;
             }
-            let path = self.disk.path(file.file);
-            let place = Location::before(&path, pos_of(position), 8);
-            let mut bytes = vec![0; usize_of(pos_of(size))];
+            let path = self.disk.path(record.file.file);
+            let position = pos_of(record.position);
+            let mut bytes = vec![0; usize_of(pos_of(record.size))];
             self.disk
-                .reader(file.file)
-                .read_exact_at(pos_of(position), &mut bytes)?;
-            let frame = message::parse_size_and_magic(&mut Cursor::whole(&bytes), &mut ()).ok();
-            match frame.map(|frame| frame.magic) {
-                Some(message::BLANK_MAGIC) if size > 0 => {
-                    at = at.wrapping_add(size);
-                    continue;
+                .reader(record.file.file)
+                .read_exact_at(position, &mut bytes)?;
+            let frame = message::parse_size_and_magic(&mut Cursor::whole(&bytes), &mut ());
+            match frame.map_or(0, |frame| frame.magic) {
+                message::BLANK_MAGIC if record.size > 0 => {
+                    offset = offset.wrapping_add(record.size)
                 }
-                Some(magic) if MessageVersion::from_magic(magic) == Some(MessageVersion::V1) => {}
+                message::MESSAGE_MAGIC => {
+                    let Some(next_offset) =
+                        self.reserve_queue_offset(&path, position, offset, &bytes)
+                    else {
+                        break;
+                    };
+                    offset = next_offset;
+                    message_count = message_count.saturating_add(1);
+                }
                 // `compensateForHA` accepts only the magic code of a version 1 message, so even a
                 // valid version 2 message fails startup.
                 magic if self.is_rule_enabled(&rules::UNCONFIRMED_MAGIC) => {
-                    let found = crate::decode::num::u32_bits(magic.unwrap_or(0));
-                    let facts = facts! { path = &path, offset = here, found = found };
                     return Err(self.record_startup_failure(
                         &rules::UNCONFIRMED_MAGIC,
-                        Some(place),
-                        facts,
+                        Some(Location::before(&path, position, message::FRAME_LEN)),
+                        facts! { path = &path, offset = record_offset, found = u32_bits(magic) },
                     ));
                 }
                 _ => break,
             }
-            let check = RecordCheckOptions {
-                dup_info: self.settings.duplication_enable,
-                ..self.record_validation_options(true, true)
-            };
-            let request = match check_message(&mut Cursor::whole(&bytes), check) {
-                Ok(RecordCheckResult::Message(request)) => request,
-                Ok(RecordCheckResult::Bad(bad)) => {
-                    self.print_reject(&path, pos_of(position), &bad.reject);
-                    break;
-                }
-                _ => break,
-            };
-            let key = format!("{}-{}", request.topic(&bytes), request.queue_id);
-            at = at.wrapping_add(i64::from(request.msg_size));
-            self.store_log.print(
-                &lines::UNCONFIRMED_COUNTED,
-                || facts! { queue = Fact::queue(key.as_str()), offset = at },
-            );
-            self.topic_queue_table
-                .insert(key, request.queue_offset.wrapping_add(1));
-            counted = counted.saturating_add(1);
         }
-        if counted > 0 {
-            self.record_step(
-                &rules::UNCONFIRMED_COUNTED,
-                None,
-                facts! { messages = counted, offset = self.confirm_offset },
-                Vec::new(),
-            );
+        if message_count > 0 {
+            let facts = facts! { messages = message_count, offset = self.confirm_offset };
+            self.record_step(&rules::UNCONFIRMED_COUNTED, None, facts, Vec::new());
         }
         Ok(())
     }
 
+    /// Reserves the queue offset of the message in `bytes`, which is at log offset `offset`.
+    /// Returns the offset of the next record, or `None` if the message is invalid.
+    fn reserve_queue_offset(
+        &mut self,
+        path: &StorePath,
+        position: u64,
+        offset: i64,
+        bytes: &[u8],
+    ) -> Option<i64> {
+        let check_crc = true;
+        let options = self.recovery_validation_options(check_crc);
+        let request = match check_message(&mut Cursor::whole(bytes), options) {
+            Ok(RecordCheckResult::Message(request)) => request,
+            Ok(RecordCheckResult::Bad(invalid)) => {
+                self.print_reject(path, position, &invalid.reject);
+                return None;
+            }
+            _ => return None,
+        };
+        let key = format!("{}-{}", request.topic(bytes), request.queue_id);
+        let next_offset = offset.wrapping_add(i64::from(request.msg_size));
+        self.store_log.print(
+            &lines::UNCONFIRMED_COUNTED,
+            || facts! { queue = Fact::queue(key.as_str()), offset = next_offset },
+        );
+        self.topic_queue_table
+            .insert(key, request.queue_offset.wrapping_add(1));
+        Some(next_offset)
+    }
+
     /// Returns the file, position and size of the record at `offset`, if it ends within the written
     /// data (`selectOneMessageByOffset`).
-    fn locate_complete_record(
-        &mut self,
-        offset: i64,
-    ) -> Result<Option<(MappedFile, i64, i64)>, ReadError> {
+    fn locate_complete_record(&mut self, offset: i64) -> Result<Option<CompleteRecord>, ReadError> {
         let Some(file) = self.log.find(offset, offset == 0).cloned() else {
             self.store_log.print_not_matched(&self.log, offset);
             return Ok(None);
         };
         let position = i64::from(self.log.position_of(offset));
         let wrote = i64::from(file.wrote);
-        if position < 0 || position.saturating_add(4) > wrote {
-            self.print_invalid_position(&file, position, 4);
+        let size_field_len = long_of(message::INT_LEN);
+        if position < 0 || position.saturating_add(size_field_len) > wrote {
+            self.print_invalid_position(&file, position, size_field_len);
             return Ok(None);
         }
-        let mut size = [0; 4];
+        let mut size_field = [0; size_of::<i32>()];
         self.disk
             .reader(file.file)
-            .read_exact_at(pos_of(position), &mut size)?;
-        let size = i64::from(i32::from_be_bytes(size));
-        let is_complete = position.saturating_add(size) <= wrote;
-        if !is_complete {
+            .read_exact_at(pos_of(position), &mut size_field)?;
+        let size = i64::from(i32::from_be_bytes(size_field));
+        if position.saturating_add(size) > wrote {
             self.print_invalid_position(&file, position, size);
+            return Ok(None);
         }
-        Ok(is_complete.then_some((file, position, size)))
+        Ok(Some(CompleteRecord {
+            file,
+            position,
+            size,
+        }))
     }
 
     /// Prints the warning of `selectMappedBuffer` about an invalid position.

@@ -114,16 +114,17 @@ const MAX_ARRAY: i32 = i32::MAX - 2;
 #[inline(always)]
 pub fn check_message(
     cursor: &mut Cursor<'_>,
-    check: RecordCheckOptions<'_>,
+    options: RecordCheckOptions<'_>,
 ) -> Result<RecordCheckResult, NeedMore> {
-    let claimed = cursor.clone().i32().unwrap_or(0);
-    let result = validate_record(cursor, check);
+    let claimed_size = cursor.clone().i32().unwrap_or(0);
+    let result = validate_record(cursor, options);
     let stopped_at = cursor.pos();
     match result {
         Ok(checked) => Ok(checked),
         Err(CheckFailure::NeedMore(bytes)) => Err(NeedMore(bytes)),
+        // Without this rule, a record that overruns the file counts as end-of-file padding.
         Err(CheckFailure::Reject(RejectReason::Underflow { .. }))
-            if !check.has_rule(&rules::CHECK_UNDERFLOW) =>
+            if !options.has_rule(&rules::CHECK_UNDERFLOW) =>
         {
             Ok(RecordCheckResult::Blank)
         }
@@ -136,7 +137,7 @@ pub fn check_message(
                 reject,
                 stopped_at,
                 size,
-                claimed,
+                claimed: claimed_size,
             }))
         }
     }
@@ -185,82 +186,48 @@ impl From<RejectReason> for CheckFailure {
     }
 }
 
+/// Runs the checks of `checkMessageAndReturnSize` in the broker's order, which decides the reason
+/// that is given for a record with several faults.
 #[inline(always)]
 fn validate_record(
     cursor: &mut Cursor<'_>,
-    check: RecordCheckOptions<'_>,
+    options: RecordCheckOptions<'_>,
 ) -> Result<RecordCheckResult, CheckFailure> {
-    if check.has_rule(&rules::CHECK_REMAINING) {
-        check_size_fits_file(cursor, check)?;
+    if options.has_rule(&rules::CHECK_REMAINING) {
+        check_size_fits_file(cursor, options)?;
     }
     let frame = message::parse_size_and_magic(cursor, &mut ())?;
-    let known = match MessageVersion::from_magic(frame.magic) {
-        Some(MessageVersion::V2) => check
-            .has_rule(&rules::CHECK_TOPIC_OF_TWO_BYTES)
-            .then_some(MessageVersion::V2),
-        known => known,
+    let Some(version) = check_magic(frame, options)? else {
+        return Ok(RecordCheckResult::Blank);
     };
-    if known.is_none() {
-        if frame.magic == message::BLANK_MAGIC && check.has_rule(&rules::CHECK_BLANK) {
-            return Ok(RecordCheckResult::Blank);
-        }
-        if frame.magic == 0 && frame.total_size == 0 {
-            if check.has_rule(&rules::CHECK_ZEROS) {
-                return Err(RejectReason::NothingWritten.into());
-            }
-        } else if check.has_rule(&rules::CHECK_MAGIC) {
-            return Err(RejectReason::Magic {
-                found: num::u32_bits(frame.magic),
-            }
-            .into());
-        }
-    }
-    let version = known.unwrap_or(MessageVersion::V1);
-    check_size_is_allocatable(frame, check)?;
-    let capacity = check
+    check_size_is_allocatable(frame, options)?;
+    let capacity = options
         .has_rule(&rules::CHECK_PART)
-        .then_some(check.buffer.capacity(frame.total_size));
-    let v6_hosts = check.has_rule(&rules::CHECK_V6_HOSTS);
-    let head = message::parse_head_for_release(cursor, capacity, check.body, v6_hosts, &mut ())?;
-    // With `forceVerifyPropCRC` the body CRC is not checked, because the CRC in the properties
-    // covers the body too.
-    if check.body && check.crc && head.body_len > 0 && !check.property_crc {
-        let computed = rocketmq_crc32(head.body);
-        let stored = num::u32_bits(head.body_crc);
-        if computed != stored && check.has_rule(&rules::CHECK_BODY_CRC) {
-            return Err(RejectReason::BodyCrc { stored, computed }.into());
-        }
-    }
+        .then_some(options.buffer.capacity(frame.total_size));
+    let v6_hosts = options.has_rule(&rules::CHECK_V6_HOSTS);
+    let head = message::parse_head_for_release(cursor, capacity, options.body, v6_hosts, &mut ())?;
+    check_body_crc(&head, options)?;
     let tail = message::parse_topic_and_properties(cursor, version, capacity, &mut ())?;
-    if check.dup_info && check.has_rule(&rules::CHECK_DUP_INFO) {
+    if options.dup_info && options.has_rule(&rules::CHECK_DUP_INFO) {
         check_dup_info(tail.properties)?;
     }
     let deliver_at = if tail.topic == SCHEDULE_TOPIC.as_bytes() {
-        delayed_delivery_time(tail.properties, head.store_timestamp, check)?
+        delayed_delivery_time(tail.properties, head.store_timestamp, options)?
     } else {
         None
     };
-    if check.crc && check.property_crc {
-        check_property_crc(cursor.consumed(), frame.total_size, tail.properties, check)?;
+    if options.crc && options.property_crc {
+        check_property_crc(
+            cursor.consumed(),
+            frame.total_size,
+            tail.properties,
+            options,
+        )?;
     }
-    let sum = message::expected_length(
-        version,
-        message::host_flags(head.sys_flag, v6_hosts),
-        head.body_len,
-        tail.topic_len,
-        tail.properties_len,
-    );
-    if sum != frame.total_size && check.has_rule(&rules::CHECK_LENGTHS) {
-        return Err(RejectReason::Lengths {
-            total_size: frame.total_size,
-            sum,
-            body_len: head.body_len,
-            topic_len: tail.topic_len,
-            properties_len: tail.properties_len,
-        }
-        .into());
+    if options.has_rule(&rules::CHECK_LENGTHS) {
+        check_lengths(frame, version, &head, &tail, v6_hosts)?;
     }
-    if check.has_rule(&rules::CHECK_INNER_BATCH) {
+    if options.has_rule(&rules::CHECK_INNER_BATCH) {
         check_inner_batch(tail.properties)?;
     }
     Ok(RecordCheckResult::Message(DispatchRequest {
@@ -276,6 +243,77 @@ fn validate_record(
         version,
         read: cursor.pos(),
     }))
+}
+
+/// Returns the message version that a record's magic code names, or `None` for end-of-file padding.
+/// An unknown code counts as version 1 if the rule that rejects it is disabled.
+#[inline(always)]
+fn check_magic(
+    frame: Frame,
+    options: RecordCheckOptions<'_>,
+) -> Result<Option<MessageVersion>, RejectReason> {
+    if let Some(version) = MessageVersion::from_magic(frame.magic)
+        && (version != MessageVersion::V2 || options.has_rule(&rules::CHECK_TOPIC_OF_TWO_BYTES))
+    {
+        return Ok(Some(version));
+    }
+    if frame.magic == message::BLANK_MAGIC && options.has_rule(&rules::CHECK_BLANK) {
+        return Ok(None);
+    }
+    let is_unwritten = frame.magic == 0 && frame.total_size == 0;
+    if is_unwritten && options.has_rule(&rules::CHECK_ZEROS) {
+        return Err(RejectReason::NothingWritten);
+    }
+    if !is_unwritten && options.has_rule(&rules::CHECK_MAGIC) {
+        let found = num::u32_bits(frame.magic);
+        return Err(RejectReason::Magic { found });
+    }
+    Ok(Some(MessageVersion::V1))
+}
+
+/// Verifies the body CRC if the options ask for it. With `forceVerifyPropCRC` it is not checked,
+/// because the CRC in the properties covers the body too.
+#[inline(always)]
+fn check_body_crc(
+    head: &message::RecordHeaderAndBody<'_>,
+    options: RecordCheckOptions<'_>,
+) -> Result<(), RejectReason> {
+    if options.body && options.crc && head.body_len > 0 && !options.property_crc {
+        let computed = rocketmq_crc32(head.body);
+        let stored = num::u32_bits(head.body_crc);
+        if computed != stored && options.has_rule(&rules::CHECK_BODY_CRC) {
+            return Err(RejectReason::BodyCrc { stored, computed });
+        }
+    }
+    Ok(())
+}
+
+/// Checks that the lengths of a record's fields add up to its `totalSize`.
+#[inline(always)]
+fn check_lengths(
+    frame: Frame,
+    version: MessageVersion,
+    head: &message::RecordHeaderAndBody<'_>,
+    tail: &message::TopicAndProperties<'_>,
+    v6_hosts: bool,
+) -> Result<(), RejectReason> {
+    let sum = message::expected_length(
+        version,
+        message::host_flags(head.sys_flag, v6_hosts),
+        head.body_len,
+        tail.topic_len,
+        tail.properties_len,
+    );
+    if sum == frame.total_size {
+        return Ok(());
+    }
+    Err(RejectReason::Lengths {
+        total_size: frame.total_size,
+        sum,
+        body_len: head.body_len,
+        topic_len: tail.topic_len,
+        properties_len: tail.properties_len,
+    })
 }
 
 fn byte_range(at: usize, bytes: &[u8]) -> Range<usize> {
@@ -339,42 +377,42 @@ pub(super) const PROPERTY_CRC_LEN: usize = 20;
 /// record. The record is assumed to end at the parser's position and to start `totalSize` bytes
 /// earlier.
 pub(super) fn check_property_crc(
-    read: &[u8],
+    consumed: &[u8],
     total_size: i32,
     properties: &[u8],
-    check: RecordCheckOptions<'_>,
+    options: RecordCheckOptions<'_>,
 ) -> Result<(), RejectReason> {
-    let stored = DispatchProperties::parse(properties)
-        .crc32
-        .map(|digits| {
-            let units: Vec<u16> = message::decode_text(digits).encode_utf16().collect();
-            units.iter().rev().fold(0i32, |number, unit| {
-                let digit = i32::from(*unit).wrapping_sub(i32::from(b'0'));
-                number.wrapping_mul(10).wrapping_add(digit)
-            })
-        })
-        .filter(|number| *number >= 0);
-    let Some(stored) = stored else {
-        return if check.has_rule(&rules::CHECK_PROPERTY_CRC_MISSING) {
-            Err(RejectReason::PropertyCrcMissing)
-        } else {
-            Ok(())
-        };
+    let digits = DispatchProperties::parse(properties).crc32;
+    let Some(stored) = digits.and_then(parse_property_crc) else {
+        if options.has_rule(&rules::CHECK_PROPERTY_CRC_MISSING) {
+            return Err(RejectReason::PropertyCrcMissing);
+        }
+        return Ok(());
     };
-    if stored == 0 && check.has_rule(&rules::CHECK_PROPERTY_CRC_ZERO) {
+    if stored == 0 && options.has_rule(&rules::CHECK_PROPERTY_CRC_ZERO) {
         return Err(RejectReason::PropertyCrcZero);
     }
-    let end = read.len();
-    let from = end.saturating_sub(num::usize_of(num::pos_of(i64::from(total_size))));
-    let covered = read
-        .get(from..end.saturating_sub(PROPERTY_CRC_LEN))
+    let end = consumed.len();
+    let start = end.saturating_sub(num::usize_of(num::pos_of(i64::from(total_size))));
+    let covered = consumed
+        .get(start..end.saturating_sub(PROPERTY_CRC_LEN))
         .unwrap_or(&[]);
-    let stored = num::u32_bits(stored);
     let computed = rocketmq_crc32(covered);
-    if stored != computed && check.has_rule(&rules::CHECK_PROPERTY_CRC) {
+    if stored != computed && options.has_rule(&rules::CHECK_PROPERTY_CRC) {
         return Err(RejectReason::PropertyCrc { stored, computed });
     }
     Ok(())
+}
+
+/// Parses the digits of `__CRC32#` as the broker does: least significant first, without checking
+/// that they are digits, and with wrapping `int` arithmetic. Returns `None` for a negative result.
+fn parse_property_crc(digits: &[u8]) -> Option<u32> {
+    let chars: Vec<u16> = message::decode_text(digits).encode_utf16().collect();
+    let crc = chars.iter().rev().fold(0i32, |number, char| {
+        let digit = i32::from(*char).wrapping_sub(i32::from(b'0'));
+        number.wrapping_mul(10).wrapping_add(digit)
+    });
+    (crc >= 0).then_some(num::u32_bits(crc))
 }
 
 /// Checks that an inner batch's base offset and message count are numbers, if both properties are

@@ -82,29 +82,30 @@ impl<'r> DispatchProperties<'r> {
     /// separator is ignored.
     #[inline(always)]
     pub(crate) fn parse_for_release(bytes: &'r [u8], splits_values: bool) -> Self {
-        let mut found = Self::default();
+        let mut properties = Self::default();
         for (name, value) in message::properties(bytes) {
-            let Some(value) = (if splits_values {
+            let value = if splits_values {
                 value_without_separator(value)
             } else {
                 Some(value)
-            }) else {
+            };
+            let Some(value) = value else {
                 continue;
             };
             let slot = match name {
-                b"TAGS" => &mut found.tags,
-                b"DELAY" => &mut found.delay,
-                b"KEYS" => &mut found.keys,
-                b"UNIQ_KEY" => &mut found.uniq_key,
-                b"DUP_INFO" => &mut found.dup_info,
-                b"__CRC32#" => &mut found.crc32,
-                b"INNER_BASE" => &mut found.inner_base,
-                b"INNER_NUM" => &mut found.inner_num,
+                b"TAGS" => &mut properties.tags,
+                b"DELAY" => &mut properties.delay,
+                b"KEYS" => &mut properties.keys,
+                b"UNIQ_KEY" => &mut properties.uniq_key,
+                b"DUP_INFO" => &mut properties.dup_info,
+                b"__CRC32#" => &mut properties.crc32,
+                b"INNER_BASE" => &mut properties.inner_base,
+                b"INNER_NUM" => &mut properties.inner_num,
                 _ => continue,
             };
             *slot = Some(value);
         }
-        found
+        properties
     }
 
     /// Returns the hash of the tag, or 0 if there is none (`tagsString2tagsCode`).

@@ -171,13 +171,14 @@ impl StripeScanner for IntactRecordScanner {
     }
 }
 
-/// Appends the summary of a record to `notes`. Returns `None` if the record is not intact.
+/// Appends the summary of a record to `summaries`. Returns `None` if the record is not intact.
 #[inline(always)]
-fn summarize_record(record: &[u8], version: MessageVersion, notes: &mut Vec<u8>) -> Option<()> {
+fn summarize_record(record: &[u8], version: MessageVersion, summaries: &mut Vec<u8>) -> Option<()> {
     let mut cursor = Cursor::whole(record);
     let frame = message::parse_size_and_magic(&mut cursor, &mut ()).ok()?;
     let capacity = Some(frame.total_size);
-    let head = message::parse_header_and_body(&mut cursor, capacity, true, &mut ()).ok()?;
+    let read_body = true;
+    let head = message::parse_header_and_body(&mut cursor, capacity, read_body, &mut ()).ok()?;
     let tail = message::parse_topic_and_properties(&mut cursor, version, capacity, &mut ()).ok()?;
     let is_intact = cursor.pos() == record.len()
         && head.body_len >= 0
@@ -196,7 +197,7 @@ fn summarize_record(record: &[u8], version: MessageVersion, notes: &mut Vec<u8>)
     if has_property_crc(record, frame.total_size, tail.properties) {
         flags |= HAS_PROPERTY_CRC;
     }
-    notes.extend_from_slice(bytemuck::bytes_of(&SummaryHeader {
+    summaries.extend_from_slice(bytemuck::bytes_of(&SummaryHeader {
         physical_offset: head.physical_offset,
         store_timestamp: head.store_timestamp,
         queue_offset: head.queue_offset,
@@ -208,8 +209,8 @@ fn summarize_record(record: &[u8], version: MessageVersion, notes: &mut Vec<u8>)
         properties_len: tail.properties.len().try_into().ok()?,
         flags,
     }));
-    notes.extend_from_slice(tail.topic);
-    notes.extend_from_slice(tail.properties);
+    summaries.extend_from_slice(tail.topic);
+    summaries.extend_from_slice(tail.properties);
     Some(())
 }
 

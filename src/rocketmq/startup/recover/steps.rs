@@ -78,30 +78,32 @@ impl StartupContext<'_> {
         run: &mut ScannedMessagesSinceLastStep,
         record: &DispatchRecord<'_>,
     ) {
-        let &DispatchRecord { request, at, .. } = record;
-        let (offset, length) = (
-            file.from.wrapping_add(long_of(at)),
-            record_len(request.msg_size),
-        );
+        let request = record.request;
+        let position = record.at;
+        let offset = file.from.wrapping_add(long_of(position));
+        let length = record_len(request.msg_size);
         if belongs_to_a_queue(request) {
             self.scan.to_be_queued.add_message(request, record.texts);
         }
         if request.commit_log_offset != offset {
-            let place = || Location::before(&self.disk.path(file.file), at, length);
-            self.scan.misplaced.add(offset, place);
+            let location = || Location::before(&self.disk.path(file.file), position, length);
+            self.scan.misplaced.add(offset, location);
         }
-        if at == 0 {
-            let first = (offset, request.store_timestamp);
-            self.map.before.clock.push(first);
+        // The diagram maps offsets to times by the first message of each file.
+        if position == 0 {
+            self.map
+                .before
+                .clock
+                .push((offset, request.store_timestamp));
         }
         run.messages = run.messages.saturating_add(1);
         run.last_store_timestamp = request.store_timestamp;
-        let next = at.saturating_add(length);
-        let end = file.from.wrapping_add(long_of(next));
+        let next_position = position.saturating_add(length);
+        let end_offset = file.from.wrapping_add(long_of(next_position));
         let size = i64::from(request.msg_size);
-        self.record_message_playback_step(Phase::Scan, end.wrapping_sub(size), end);
-        if next.saturating_sub(run.from) >= RUN_BYTES {
-            self.record_scanned_messages_step(file, run, next);
+        self.record_message_playback_step(Phase::Scan, end_offset.wrapping_sub(size), end_offset);
+        if next_position.saturating_sub(run.from) >= RUN_BYTES {
+            self.record_scanned_messages_step(file, run, next_position);
         }
     }
 
@@ -118,14 +120,14 @@ impl StartupContext<'_> {
         }
         let path = self.disk.path(file.file);
         let bytes = to.saturating_sub(run.from);
-        let log = |at: u64| file.from.wrapping_add(long_of(at));
+        let log_offset = |position: u64| file.from.wrapping_add(long_of(position));
         self.map
             .before
             .clock
-            .push((log(to), run.last_store_timestamp));
+            .push((log_offset(to), run.last_store_timestamp));
         let verified = Change::Verified {
-            from: log(run.from),
-            to: log(to),
+            from: log_offset(run.from),
+            to: log_offset(to),
             messages: run.messages,
         };
         self.record_step_with_changes(
@@ -134,8 +136,8 @@ impl StartupContext<'_> {
             facts! {
                 messages = run.messages,
                 bytes = bytes,
-                from = log(run.from),
-                to = log(to),
+                from = log_offset(run.from),
+                to = log_offset(to),
                 path = &path,
             },
             vec![verified],
@@ -146,44 +148,45 @@ impl StartupContext<'_> {
         };
     }
 
-    /// Records where and why the scan stops.
+    /// Records that the scan stops at the invalid record at `position`: one step for the failed
+    /// check and one for the end of the scan, each with the broker's log lines.
     pub(super) fn record_scan_stop(
         &mut self,
         file: &MappedFile,
-        at: u64,
-        bad: &InvalidRecord,
+        position: u64,
+        invalid: &InvalidRecord,
         mode: RecoveryMode,
     ) {
         let path = self.disk.path(file.file);
-        let offset = file.from.wrapping_add(long_of(at));
-        let place = self.rejected_bytes_location(&path, at, bad);
-        self.warn_if_size_may_exceed_heap(&path, at, offset, bad.claimed);
-        let mut facts = self.rejection_text_arguments(&path, at, &bad.reject);
+        let offset = file.from.wrapping_add(long_of(position));
+        let location = self.rejected_bytes_location(&path, position, invalid);
+        self.warn_if_size_may_exceed_heap(&path, position, offset, invalid.claimed);
+        let mut facts = self.rejection_text_arguments(&path, position, &invalid.reject);
         facts.insert("offset".into(), offset.into());
         facts.insert("path".into(), (&path).into());
-        facts.insert("position".into(), at.into());
-        self.print_reject(&path, at, &bad.reject);
-        if let RejectReason::OffsetField { stored } = bad.reject {
+        facts.insert("position".into(), position.into());
+        self.print_reject(&path, position, &invalid.reject);
+        if let RejectReason::OffsetField { stored } = invalid.reject {
             self.store_log.print(
                 &lines::OFFSET_ILLEGAL,
                 || facts! { stored = stored, file = &path, offset = offset },
             );
-        } else if bad.size.is_some_and(|size| size > 0) {
+        } else if invalid.size.is_some_and(|size| size > 0) {
             self.store_log
                 .print(&lines::HALF_MESSAGE, || facts! { offset = offset });
         }
-        self.record_step(bad.reject.rule(), Some(place), facts, Vec::new());
+        self.record_step(invalid.reject.rule(), Some(location), facts, Vec::new());
         if self.is_rule_enabled(&rules::SCAN_END) {
-            let position = at.saturating_add(u64_of(bad.stopped_at));
+            let parser_position = position.saturating_add(u64_of(invalid.stopped_at));
             let line = match mode {
                 RecoveryMode::Normal => &lines::END_NORMALLY,
                 RecoveryMode::Abnormal => &lines::END_ABNORMALLY,
             };
             self.store_log
-                .print(line, || facts! { file = &path, position = position });
+                .print(line, || facts! { file = &path, position = parser_position });
             self.record_step(
                 &rules::SCAN_END,
-                Some(Location::before(&path, at, 0)),
+                Some(Location::before(&path, position, 0)),
                 facts! { path = &path, offset = offset },
                 Vec::new(),
             );
@@ -231,25 +234,31 @@ impl StartupContext<'_> {
         Location::before(path, at.saturating_add(start), len)
     }
 
-    fn rejection_text_arguments(&self, path: &StorePath, at: u64, reject: &RejectReason) -> Facts {
+    /// Returns the facts that explain why the record at `position` was rejected.
+    fn rejection_text_arguments(
+        &self,
+        path: &StorePath,
+        position: u64,
+        reject: &RejectReason,
+    ) -> Facts {
+        let with_queue = |mut facts: Facts| {
+            facts.extend(self.topic_and_queue_arguments(path, position));
+            facts
+        };
         match reject {
-            RejectReason::Underflow { need, left } => facts! { need = *need, left = *left },
-            RejectReason::BeyondFile { need, left } => facts! { need = *need, left = *left },
+            RejectReason::Underflow { need, left } | RejectReason::BeyondFile { need, left } => {
+                facts! { need = *need, left = *left }
+            }
             RejectReason::NothingWritten => Facts::new(),
             RejectReason::DupInfo { found } => {
-                let mut facts =
-                    facts! { found = found.clone().map_or(Fact::from("null"), Fact::text) };
-                facts.extend(self.topic_and_queue_arguments(path, at));
-                facts
+                with_queue(facts! { found = found.clone().map_or(Fact::from("null"), Fact::text) })
             }
-            RejectReason::PropertyCrc { stored, computed } => {
-                let mut facts =
-                    facts! { stored = Fact::content(*stored), computed = Fact::content(*computed) };
-                facts.extend(self.topic_and_queue_arguments(path, at));
-                facts
-            }
+            RejectReason::BodyCrc { stored, computed }
+            | RejectReason::PropertyCrc { stored, computed } => with_queue(
+                facts! { stored = Fact::content(*stored), computed = Fact::content(*computed) },
+            ),
             RejectReason::PropertyCrcMissing | RejectReason::PropertyCrcZero => {
-                self.topic_and_queue_arguments(path, at)
+                self.topic_and_queue_arguments(path, position)
             }
             RejectReason::InnerBatch { name, text } => facts! { part = *name, text = text.clone() },
             RejectReason::OffsetField { stored } => facts! { stored = *stored },
@@ -276,45 +285,32 @@ impl StartupContext<'_> {
                 topicLength = *topic_len,
                 properties = *properties_len,
             },
-            RejectReason::BodyCrc { stored, computed } => {
-                let mut facts =
-                    facts! { stored = Fact::content(*stored), computed = Fact::content(*computed) };
-                facts.extend(self.topic_and_queue_arguments(path, at));
-                facts
-            }
         }
     }
 
     /// Returns the topic, queue id and queue offset of an invalid record, or placeholders if they
     /// cannot be parsed.
-    pub(crate) fn topic_and_queue_arguments(&self, path: &StorePath, at: u64) -> Facts {
-        let unknown = || facts! { topic = "?", queueId = -1, queueOffset = -1i64 };
-        let Some(file) = self.store.get(path) else {
-            return unknown();
-        };
+    pub(crate) fn topic_and_queue_arguments(&self, path: &StorePath, position: u64) -> Facts {
+        self.parse_topic_and_queue(path, position)
+            .unwrap_or_else(|| facts! { topic = "?", queueId = -1, queueOffset = -1i64 })
+    }
+
+    fn parse_topic_and_queue(&self, path: &StorePath, position: u64) -> Option<Facts> {
+        const MAX_RECORD_BYTES: usize = 8 << 20;
+        let file = self.store.get(path)?;
         let mut window = ReadWindow::for_point_reads(&**file);
-        let left = file.size().saturating_sub(at);
-        let Ok(bytes) = window.bytes_at(at, 8 << 20) else {
-            return unknown();
-        };
-        let mut cursor = Cursor::new(bytes, left);
-        let read = message::parse_size_and_magic(&mut cursor, &mut ())
-            .ok()
-            .and_then(|frame| message::MessageVersion::from_magic(frame.magic))
-            .and_then(|version| {
-                let head = message::parse_header_and_body(&mut cursor, None, true, &mut ()).ok()?;
-                let tail = message::parse_topic_and_properties(&mut cursor, version, None, &mut ())
-                    .ok()?;
-                Some((head, tail))
-            });
-        match read {
-            Some((head, tail)) => facts! {
-                topic = Fact::topic(message::decode_text(tail.topic)),
-                queueId = head.queue_id,
-                queueOffset = head.queue_offset,
-            },
-            None => unknown(),
-        }
+        let rest_of_file = file.size().saturating_sub(position);
+        let bytes = window.bytes_at(position, MAX_RECORD_BYTES).ok()?;
+        let mut cursor = Cursor::new(bytes, rest_of_file);
+        let frame = message::parse_size_and_magic(&mut cursor, &mut ()).ok()?;
+        let version = message::MessageVersion::from_magic(frame.magic)?;
+        let head = message::parse_header_and_body(&mut cursor, None, true, &mut ()).ok()?;
+        let tail = message::parse_topic_and_properties(&mut cursor, version, None, &mut ()).ok()?;
+        Some(facts! {
+            topic = Fact::topic(message::decode_text(tail.topic)),
+            queueId = head.queue_id,
+            queueOffset = head.queue_offset,
+        })
     }
 
     /// Prints the "Offset not matched" warnings of the queue flush that follows the scan since 5.2.

@@ -72,6 +72,26 @@ impl CopiedQueue {
     }
 }
 
+/// Sums up by how many entries each queue differs from its copy. Returns `None` if none does.
+fn difference_finding(
+    id: &str,
+    severity: Severity,
+    mut counts: Vec<(&QueueKey, i64)>,
+) -> Option<Finding> {
+    counts.retain(|(_, count)| *count > 0);
+    let (first_queue, _) = counts.first()?;
+    let total = counts
+        .iter()
+        .map(|(_, count)| *count)
+        .fold(0, i64::saturating_add);
+    let facts = facts! {
+        units = total,
+        queues = counts.len(),
+        queue = Fact::queue(first_queue.label()),
+    };
+    Some(Finding::new(id, severity, None, facts))
+}
+
 impl StartupContext<'_> {
     /// Opens the RocksDB copy (`CombineConsumeQueueStore#load`). In 5.3 (`enableRocksdbCQWrite`) a
     /// failure is only logged.
@@ -79,32 +99,39 @@ impl StartupContext<'_> {
         if !self.rule_applies(&rules::COPY_OPENED, self.settings.simulates_double_write()) {
             return Ok(());
         }
-        let mut opened = rocksdb_queues::open_database(self.store);
+        let mut open_result = rocksdb_queues::open_database(self.store);
         if self.is_rule_enabled(&rules::COPY_DAMAGED) {
-            opened = opened.and_then(rocksdb_queues::verify_max_offset_readable);
+            open_result = open_result.and_then(rocksdb_queues::verify_max_offset_readable);
         }
-        let database = match opened {
+        let database = match open_result {
             Ok(database) => database,
             Err(DatabaseError::Unread(error)) => return Err(error.into()),
             Err(DatabaseError::Damaged { file, why }) => {
-                let place = Some(rocksdb_queues::database_file_location(self.store, &file));
+                let location = Some(rocksdb_queues::database_file_location(self.store, &file));
                 let facts = facts! { path = &file, reason = why.id() };
                 if self.is_rule_enabled(&rules::COPY_DAMAGED) {
-                    return Err(self.record_startup_failure(&rules::COPY_DAMAGED, place, facts));
+                    return Err(self.record_startup_failure(&rules::COPY_DAMAGED, location, facts));
                 }
-                let finding = Finding::new(ids::COPY_GIVEN_UP, Severity::Warning, place, facts);
+                let finding = Finding::new(ids::COPY_GIVEN_UP, Severity::Warning, location, facts);
                 self.observations.findings.push(finding);
                 return Ok(());
             }
         };
-        let (max_phy_offset, ends) = read_queue_bounds(&database)?;
-        let damaged = rocksdb_queues::damaged_sst_file_finding(self.store, &database, &ends)?;
-        self.observations.findings.extend(damaged);
-        let facts = facts! { queues = ends.len(), offset = max_phy_offset };
+        let (max_phy_offset, all_bounds) = read_queue_bounds(&database)?;
+        let damage_finding =
+            rocksdb_queues::damaged_sst_file_finding(self.store, &database, &all_bounds)?;
+        self.observations.findings.extend(damage_finding);
+        let facts = facts! { queues = all_bounds.len(), offset = max_phy_offset };
         self.record_step(&rules::COPY_OPENED, None, facts, Vec::new());
-        let queues = ends.into_iter().map(|(key, ends)| {
-            let units = std::iter::once(0..ends.next_offset()).collect();
-            (key, CopiedQueue { ends, units })
+        let queues = all_bounds.into_iter().map(|(key, ends)| {
+            let offset_ranges = std::iter::once(0..ends.next_offset()).collect();
+            (
+                key,
+                CopiedQueue {
+                    ends,
+                    units: offset_ranges,
+                },
+            )
         });
         self.copy = Some(RocksDbQueueCopy {
             database,
@@ -137,25 +164,33 @@ impl StartupContext<'_> {
         path: &StorePath,
         offset: i64,
     ) -> StartupResult<bool> {
-        let table = self.rules;
-        let is_lagging = |copy: &&mut RocksDbQueueCopy| offset > copy.max_phy_offset;
-        let Some(copy) = self.copy.as_mut().filter(is_lagging) else {
+        let Some(copy) = &mut self.copy else {
             return Ok(false);
         };
-        let place = Some(Location::before(path, message::PHYSICAL_OFFSET_AT, 8));
+        if offset <= copy.max_phy_offset {
+            return Ok(false);
+        }
+        let location = Some(Location::before(
+            path,
+            message::PHYSICAL_OFFSET_AT,
+            message::LONG_LEN,
+        ));
         let facts = facts! { path = path, offset = offset, limit = copy.max_phy_offset };
-        let (rule, goes_back) = if copy.max_phy_offset <= 0 && table.has(&rules::COPY_EMPTY) {
-            (&rules::COPY_EMPTY, false)
-        } else if copy.files_back > 0 || !table.has(&rules::COPY_LEFT_BEHIND) {
+        if copy.max_phy_offset <= 0 && self.rules.has(&rules::COPY_EMPTY) {
+            self.record_step(&rules::COPY_EMPTY, location, facts, Vec::new());
+            return Ok(false);
+        }
+        if copy.files_back > 0 || !self.rules.has(&rules::COPY_LEFT_BEHIND) {
             copy.files_back = copy.files_back.saturating_sub(1);
-            (&rules::COPY_BEHIND, table.has(&rules::COPY_BEHIND))
-        } else if self.rule_applies(&rules::COPY_TOO_FAR, self.settings.reads_copy()) {
-            return Err(self.record_startup_failure(&rules::COPY_TOO_FAR, place, facts));
-        } else {
-            (&rules::COPY_LEFT_BEHIND, false)
-        };
-        self.record_step(rule, place, facts, Vec::new());
-        Ok(goes_back)
+            self.record_step(&rules::COPY_BEHIND, location, facts, Vec::new());
+            return Ok(self.is_rule_enabled(&rules::COPY_BEHIND));
+        }
+        // The search may go back no further, which fails startup if consumers read from the copy.
+        if self.rule_applies(&rules::COPY_TOO_FAR, self.settings.reads_copy()) {
+            return Err(self.record_startup_failure(&rules::COPY_TOO_FAR, location, facts));
+        }
+        self.record_step(&rules::COPY_LEFT_BEHIND, location, facts, Vec::new());
+        Ok(false)
     }
 
     /// Adds an entry to the RocksDB copy at the message's queue offset and makes it the queue's
@@ -216,36 +251,44 @@ impl StartupContext<'_> {
     /// file-based queue (`verifyAndInitOffsetForAllStore`). A reset queue is empty and continues at
     /// the file-based queue's next offset.
     pub(crate) fn align_rocksdb_copy_with_files(&mut self) -> StartupResult {
-        let is_enabled = self.is_rule_enabled(&rules::COPY_ANEW);
-        let Some(copy) = self.copy.as_mut().filter(|_| is_enabled) else {
+        if !self.is_rule_enabled(&rules::COPY_ANEW) {
+            return Ok(());
+        }
+        let Some(copy) = &mut self.copy else {
             return Ok(());
         };
-        let mut apart = Vec::new();
+        let mut resets = Vec::new();
+        let mut first_conflict = None;
         for queue in self.queues.iter() {
             let copied = copy.queues.entry(queue.key.clone()).or_default();
-            let (found, expected) = (copied.next_offset(), queue.max_offset_in_queue());
-            if found.max(0) != expected.max(0) {
-                let cq = expected.wrapping_sub(1);
-                copied.ends.max = Some(PhyAndCqOffset { phy: 0, cq });
-                copied.units.clear();
-                let queue = Fact::queue(queue.key.label());
-                let facts = facts! { queue = queue, found = found, expected = expected };
-                apart.push((found, facts));
+            let copy_end = copied.next_offset();
+            let files_end = queue.max_offset_in_queue();
+            if copy_end.max(0) == files_end.max(0) {
+                continue;
             }
-        }
-        for (_, facts) in &apart {
-            self.record_step(&rules::COPY_ANEW, None, facts.clone(), Vec::new());
-        }
-        // A mismatch fails startup if consumers read from the RocksDB copy, unless the queue was
-        // simply absent from the copy.
-        match apart.into_iter().find(|(found, _)| *found > 0) {
-            Some((_, facts))
-                if self.rule_applies(&rules::COPY_APART, self.settings.reads_copy()) =>
-            {
-                Err(self.record_startup_failure(&rules::COPY_APART, None, facts))
+            copied.ends.max = Some(PhyAndCqOffset {
+                phy: 0,
+                cq: files_end.wrapping_sub(1),
+            });
+            copied.units.clear();
+            let label = Fact::queue(queue.key.label());
+            let facts = facts! { queue = label, found = copy_end, expected = files_end };
+            // A queue that is simply absent from the copy is no conflict.
+            if copy_end > 0 && first_conflict.is_none() {
+                first_conflict = Some(facts.clone());
             }
-            _ => Ok(()),
+            resets.push(facts);
         }
+        for facts in resets {
+            self.record_step(&rules::COPY_ANEW, None, facts, Vec::new());
+        }
+        // A conflict fails startup if consumers read from the RocksDB copy.
+        if let Some(facts) = first_conflict
+            && self.rule_applies(&rules::COPY_APART, self.settings.reads_copy())
+        {
+            return Err(self.record_startup_failure(&rules::COPY_APART, None, facts));
+        }
+        Ok(())
     }
 
     /// Reports entries that are only in the queue files or only in their RocksDB copy. The
@@ -254,31 +297,27 @@ impl StartupContext<'_> {
         let Some(copy) = &self.copy else {
             return;
         };
-        let none = CopiedQueue::default();
-        let (mut lacking, mut ahead) = (Vec::new(), Vec::new());
+        let empty_queue = CopiedQueue::default();
+        let mut missing_entries = Vec::new();
+        let mut extra_entries = Vec::new();
         for queue in self.queues.iter() {
-            let copied = copy.queues.get(&queue.key).unwrap_or(&none);
-            let (min, max) = (queue.min_offset_in_queue(), queue.max_offset_in_queue());
-            lacking.push((&queue.key, copied.count_missing(min..max)));
-            ahead.push((&queue.key, copied.next_offset().saturating_sub(max)));
+            let copied = copy.queues.get(&queue.key).unwrap_or(&empty_queue);
+            let min = queue.min_offset_in_queue();
+            let max = queue.max_offset_in_queue();
+            missing_entries.push((&queue.key, copied.count_missing(min..max)));
+            extra_entries.push((&queue.key, copied.next_offset().saturating_sub(max)));
         }
-        let severity = match self.settings.reads_copy() {
-            true => Severity::Warning,
-            false => Severity::Info,
+        let severity = if self.settings.reads_copy() {
+            Severity::Warning
+        } else {
+            Severity::Info
         };
-        for (id, mut queues) in [(ids::COPY_LACKS, lacking), (ids::COPY_AHEAD, ahead)] {
-            queues.retain(|(_, units)| *units > 0);
-            let Some((first, _)) = queues.first() else {
-                continue;
-            };
-            let units = queues.iter().map(|(_, units)| *units);
-            let facts = facts! {
-                units = units.fold(0, i64::saturating_add),
-                queues = queues.len(),
-                queue = Fact::queue(first.label()),
-            };
-            let finding = Finding::new(id, severity, None, facts);
-            self.observations.findings.push(finding);
-        }
+        let findings = &mut self.observations.findings;
+        findings.extend(difference_finding(
+            ids::COPY_LACKS,
+            severity,
+            missing_entries,
+        ));
+        findings.extend(difference_finding(ids::COPY_AHEAD, severity, extra_entries));
     }
 }

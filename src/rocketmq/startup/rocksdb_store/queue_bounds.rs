@@ -55,27 +55,28 @@ impl QueueBounds {
     pub fn min_cq_offset(
         &mut self,
         log_min: i64,
-        unit_at: QueueEntryLookup<'_>,
+        entry_at: QueueEntryLookup<'_>,
     ) -> StartupResult<i64> {
-        let known = self.min_in_memory.or(self.min);
-        if let Some(min) = known.filter(|min| min.phy >= log_min) {
-            self.min_in_memory = known;
+        let old_min = self.min_in_memory.or(self.min);
+        if let Some(min) = old_min.filter(|min| min.phy >= log_min) {
+            self.min_in_memory = old_min;
             return Ok(min.cq);
         }
         let Some(max) = self.max.filter(|max| max.phy >= log_min) else {
             let cq = self.next_offset();
             return Ok(self.set_min(PhyAndCqOffset { phy: log_min, cq }));
         };
-        let was = known.map_or(0, |min| min.cq);
+        let old_offset = old_min.map_or(0, |min| min.cq);
         if let Some(first) =
-            binary_search_in_queue(unit_at, (was, max.cq), log_min, SearchTarget::From)?
+            binary_search_in_queue(entry_at, (old_offset, max.cq), log_min, SearchTarget::From)?
         {
             return Ok(self.set_min(first));
         }
-        if max.cq != was {
+        // If the search finds nothing, the maximum is stored but the old minimum is returned.
+        if max.cq != old_offset {
             self.set_min(max);
         }
-        Ok(was)
+        Ok(old_offset)
     }
 
     /// Determines the queue's new last entry after the log is truncated (`correctMaxCqOffset`).
@@ -96,38 +97,41 @@ impl QueueBounds {
     }
 }
 
-/// Searches a RocksDB queue for the entry at log offset `phy` (`binarySearchInCQ`). Like the
+/// Searches a RocksDB queue for the entry at `log_offset` (`binarySearchInCQ`). Like the
 /// broker, it stops at an exact match. For [`SearchTarget::Before`], the result is then the highest
 /// earlier entry probed so far, which may not be the immediate predecessor.
 fn binary_search_in_queue(
-    unit_at: QueueEntryLookup<'_>,
-    (low, high): (i64, i64),
-    phy: i64,
-    wanted: SearchTarget,
+    entry_at: QueueEntryLookup<'_>,
+    (mut low, mut high): (i64, i64),
+    log_offset: i64,
+    target: SearchTarget,
 ) -> StartupResult<Option<PhyAndCqOffset>> {
-    let (mut low, mut high) = (low, high);
-    let mut found = None;
+    let mut best = None;
     while high >= low {
-        let cq = low.wrapping_add(high.wrapping_sub(low).wrapping_shr(1));
-        let Some(unit) = unit_at(cq)? else {
-            low = cq.wrapping_add(1);
+        let middle = low.wrapping_add(high.wrapping_sub(low).wrapping_shr(1));
+        let Some(entry) = entry_at(middle)? else {
+            low = middle.wrapping_add(1);
             continue;
         };
-        let is_before = unit.offset < phy;
-        if is_before == (wanted == SearchTarget::Before) {
-            found = Some(PhyAndCqOffset {
-                phy: unit.offset,
-                cq,
+        let is_before = entry.offset < log_offset;
+        let is_candidate = match target {
+            SearchTarget::Before => is_before,
+            SearchTarget::From => !is_before,
+        };
+        if is_candidate {
+            best = Some(PhyAndCqOffset {
+                phy: entry.offset,
+                cq: middle,
             });
         }
-        if unit.offset == phy {
+        if entry.offset == log_offset {
             break;
         }
         if is_before {
-            low = cq.wrapping_add(1);
+            low = middle.wrapping_add(1);
         } else {
-            high = cq.wrapping_sub(1);
+            high = middle.wrapping_sub(1);
         }
     }
-    Ok(found)
+    Ok(best)
 }

@@ -60,29 +60,35 @@ impl ReadAt for VirtualQueueFile {
         self.size
     }
 
+    /// Fills `buf` from the queue's entries. Missing and damaged entries read as zeros.
     fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {
         buf.fill(0);
         let end = offset.saturating_add(u64_of(buf.len()));
-        let first = self.from.saturating_add(long_of(offset / UNIT_U64));
-        let family = self.database.family(format::UNITS);
-        let entries = family.map(|family| family.from(&format::unit_key(&self.queue, first)));
-        let Some(Some(mut entries)) = entries.map(damaged_as_missing).transpose()? else {
+        let Some(family) = self.database.family(format::UNITS) else {
             return Ok(());
         };
-        while let Some((key, value)) = damaged_as_missing(entries.next_entry())?.flatten() {
-            let unit =
-                format::parse_queue_entry_key(&key).filter(|(queue, _)| *queue == self.queue);
-            let at = unit.map_or(end, |(_, number)| {
-                pos_of(number.saturating_sub(self.from)).saturating_mul(UNIT_U64)
-            });
-            if at >= end {
+        let first_number = self.from.saturating_add(long_of(offset / UNIT_U64));
+        let first_key = format::unit_key(&self.queue, first_number);
+        let Some(mut entries) = damaged_as_missing(family.from(&first_key))? else {
+            return Ok(());
+        };
+        while let Some((key, value)) = damaged_as_missing(entries.next_entry())?.flatten()
+            && let Some((queue, number)) = format::parse_queue_entry_key(&key)
+            && queue == self.queue
+        {
+            let position = pos_of(number.saturating_sub(self.from)).saturating_mul(UNIT_U64);
+            if position >= end {
                 break;
             }
             // The first and last entries may extend beyond the requested range.
-            let skipped = usize_of(offset.saturating_sub(at));
-            let place = buf.iter_mut().skip(usize_of(at.saturating_sub(offset)));
-            let unit = value.iter().take(usize_of(UNIT_U64)).skip(skipped);
-            place.zip(unit).for_each(|(place, byte)| *place = *byte);
+            let skipped = usize_of(offset.saturating_sub(position));
+            let source = value.iter().take(usize_of(UNIT_U64)).skip(skipped);
+            let target = buf
+                .iter_mut()
+                .skip(usize_of(position.saturating_sub(offset)));
+            for (target_byte, source_byte) in target.zip(source) {
+                *target_byte = *source_byte;
+            }
         }
         Ok(())
     }
@@ -102,88 +108,81 @@ impl StartupContext<'_> {
     /// Opens the queue database and loads the bounds of each queue
     /// (`RocksDBConsumeQueueStore#load`).
     pub(crate) fn load_rocksdb_queues(&mut self) -> StartupResult {
-        let database = match open_database(self.store).and_then(verify_max_offset_readable) {
-            Ok(database) => database,
-            Err(DatabaseError::Unread(error)) => return Err(error.into()),
-            Err(DatabaseError::Damaged { file, why })
-                if self.is_rule_enabled(&rules::ROCKSDB_DAMAGED) =>
-            {
-                let place = database_file_location(self.store, &file);
-                let facts = facts! { path = &file, reason = why.id() };
-                return Err(self.record_startup_failure(
-                    &rules::ROCKSDB_DAMAGED,
-                    Some(place),
-                    facts,
-                ));
-            }
-            Err(DatabaseError::Damaged { .. }) => Database::default(),
-        };
         let mut rocksdb = RocksDbQueues {
-            database: Rc::new(database),
+            database: Rc::new(self.open_queue_database()?),
             max_phy_offset: 0,
             queues: BTreeMap::new(),
             files: BTreeMap::new(),
         };
         if self.is_rule_enabled(&rules::ROCKSDB_QUEUES) {
-            let (end, queues) = read_queue_bounds(&rocksdb.database)?;
-            self.observations.findings.extend(damaged_sst_file_finding(
-                self.store,
-                &rocksdb.database,
-                &queues,
-            )?);
-            rocksdb.max_phy_offset = end;
-            for (queue, ends) in queues {
-                let no = self.find_or_create_queue(&queue.topic, queue.id);
-                rocksdb.queues.insert(no, ends);
+            let (max_phy_offset, all_bounds) = read_queue_bounds(&rocksdb.database)?;
+            let finding = damaged_sst_file_finding(self.store, &rocksdb.database, &all_bounds)?;
+            self.observations.findings.extend(finding);
+            rocksdb.max_phy_offset = max_phy_offset;
+            for (key, bounds) in all_bounds {
+                let queue_index = self.find_or_create_queue(&key.topic, key.id);
+                rocksdb.queues.insert(queue_index, bounds);
             }
         }
-        let end = rocksdb.max_phy_offset;
-        let maxima: Vec<_> = rocksdb
-            .queues
-            .iter()
-            .map(|(no, ends)| (*no, ends.max))
-            .collect();
+        let facts = facts! { queues = self.queues.len(), offset = rocksdb.max_phy_offset };
+        let bounds_by_index = rocksdb.queues.clone();
+        // Setting a queue's last entry reads it through `self.rocksdb`.
         self.rocksdb = Some(rocksdb);
-        for (no, max) in maxima {
-            let changes = self.set_last_rocksdb_entry(no, max, LaneMove::Read)?;
+        for (queue_index, bounds) in bounds_by_index {
+            let changes = self.set_last_rocksdb_entry(queue_index, bounds.max, LaneMove::Read)?;
             self.dispatched.changes.extend(changes);
         }
-        self.record_step_with_dispatch(
-            &rules::ROCKSDB_QUEUES,
-            None,
-            facts! { queues = self.queues.len(), offset = end },
-        );
+        self.record_step_with_dispatch(&rules::ROCKSDB_QUEUES, None, facts);
         Ok(())
+    }
+
+    /// Opens the queue database. Damage fails startup, or gives an empty database if that rule is
+    /// disabled.
+    fn open_queue_database(&mut self) -> StartupResult<Database> {
+        match open_database(self.store).and_then(verify_max_offset_readable) {
+            Ok(database) => Ok(database),
+            Err(DatabaseError::Unread(error)) => Err(error.into()),
+            Err(DatabaseError::Damaged { file, why })
+                if self.is_rule_enabled(&rules::ROCKSDB_DAMAGED) =>
+            {
+                let location = Some(database_file_location(self.store, &file));
+                let facts = facts! { path = &file, reason = why.id() };
+                Err(self.record_startup_failure(&rules::ROCKSDB_DAMAGED, location, facts))
+            }
+            Err(DatabaseError::Damaged { .. }) => Ok(Database::default()),
+        }
     }
 
     /// Sets the last entry of a RocksDB queue in the broker's memory, and returns the resulting
     /// changes to the diagram of the store.
     fn set_last_rocksdb_entry(
         &mut self,
-        no: usize,
+        queue_index: usize,
         max: Option<PhyAndCqOffset>,
-        how: LaneMove,
+        movement: LaneMove,
     ) -> StartupResult<Vec<Change>> {
-        let unit = match max {
-            Some(max) => self.read_rocksdb_queue_entry(no, max.cq)?,
+        let entry = match max {
+            Some(max) => self.read_rocksdb_queue_entry(queue_index, max.cq)?,
             None => None,
         };
-        let Some(queue) = self.queues.get_mut(no) else {
+        let Some(queue) = self.queues.get_mut(queue_index) else {
             return Ok(Vec::new());
         };
         let from = queue.end();
         queue.next_in_rocksdb = Some(max.map_or(0, |max| max.cq.wrapping_add(1)));
-        let begins = max.map_or(-1, |max| max.phy);
-        queue.max_physic_offset = unit.map_or(begins, Unit::end);
+        // If the entry cannot be read, only the start of its message is known.
+        let message_start = max.map_or(-1, |max| max.phy);
+        queue.max_physic_offset = entry.map_or(message_start, Unit::end);
         let to = queue.end();
-        let lane = queue.lane;
-        let change = Change::Lane {
-            lane,
+        if from == to {
+            return Ok(Vec::new());
+        }
+        Ok(vec![Change::Lane {
+            lane: queue.lane,
             from,
             to,
-            how,
-        };
-        Ok((from != to).then_some(change).into_iter().collect())
+            how: movement,
+        }])
     }
 
     fn virtual_file_start(&self, number: i64) -> i64 {
@@ -240,31 +239,33 @@ impl StartupContext<'_> {
         if !self.is_rule_enabled(&rules::ROCKSDB_PUT) {
             return Ok(());
         }
-        let no = self.find_or_create_record_queue(record);
-        let unit = Unit {
+        let queue_index = self.find_or_create_record_queue(record);
+        let entry = Unit {
             offset: request.commit_log_offset,
             size: request.msg_size,
             tags_code: record.tags_code(),
         };
-        let number = request.queue_offset;
-        let from = self.virtual_file_start(number);
-        if let Some(file) = self.virtual_queue_file(no, from) {
-            let at = number.wrapping_mul(i64::from(UNIT)).wrapping_sub(from);
-            self.disk.write(file, pos_of(at), &unit.to_bytes())?;
+        let queue_offset = request.queue_offset;
+        let file_start = self.virtual_file_start(queue_offset);
+        if let Some(file) = self.virtual_queue_file(queue_index, file_start) {
+            let position = queue_offset
+                .wrapping_mul(i64::from(UNIT))
+                .wrapping_sub(file_start);
+            self.disk.write(file, pos_of(position), &entry.to_bytes())?;
         }
         if let Some(rocksdb) = &mut self.rocksdb {
-            rocksdb.max_phy_offset = unit.end();
-            rocksdb.queues.entry(no).or_default().max = Some(PhyAndCqOffset {
-                phy: unit.offset,
-                cq: number,
+            rocksdb.max_phy_offset = entry.end();
+            rocksdb.queues.entry(queue_index).or_default().max = Some(PhyAndCqOffset {
+                phy: entry.offset,
+                cq: queue_offset,
             });
         }
-        if let Some(queue) = self.queues.get_mut(no) {
-            if queue.save_end_before_change(unit.offset) {
-                self.dispatched.queue_changed(no);
+        if let Some(queue) = self.queues.get_mut(queue_index) {
+            if queue.save_end_before_change(entry.offset) {
+                self.dispatched.queue_changed(queue_index);
             }
-            queue.next_in_rocksdb = Some(number.wrapping_add(1));
-            queue.max_physic_offset = unit.end();
+            queue.next_in_rocksdb = Some(queue_offset.wrapping_add(1));
+            queue.max_physic_offset = entry.end();
             queue.rebuilt = queue.rebuilt.saturating_add(1);
         }
         self.dispatched.count_queued();
@@ -384,22 +385,21 @@ impl StartupContext<'_> {
     /// Computes each RocksDB queue's minimum offset, as a client request would, and attaches views
     /// that let the analysis read its entries as consume queue files.
     pub(crate) fn present_rocksdb_queues_as_files(&mut self) -> StartupResult {
-        for no in self.queues.indices_in_broker_order() {
-            let (mut ends, log_min) = (self.queue_bounds(no), self.log.min_offset());
-            let min =
-                ends.min_cq_offset(log_min, &|number| self.read_rocksdb_queue_entry(no, number))?;
-            self.set_queue_bounds(no, ends);
-            let Some(queue) = self.queues.get_mut(no) else {
+        for queue_index in self.queues.indices_in_broker_order() {
+            let mut bounds = self.queue_bounds(queue_index);
+            let read_entry = |number| self.read_rocksdb_queue_entry(queue_index, number);
+            let mut min_offset = bounds.min_cq_offset(self.log.min_offset(), &read_entry)?;
+            if !self.is_rule_enabled(&rules::ROCKSDB_MIN) {
+                min_offset = 0;
+            }
+            self.set_queue_bounds(queue_index, bounds);
+            let Some(queue) = self.queues.get_mut(queue_index) else {
                 continue;
             };
-            let min = if self.rules.has(&rules::ROCKSDB_MIN) {
-                min
-            } else {
-                0
-            };
-            queue.min_logic_offset = min.wrapping_mul(i64::from(UNIT));
-            let next = queue.next_in_rocksdb.unwrap_or(0);
-            self.attach_virtual_files(no, min, next)?;
+
+            queue.min_logic_offset = min_offset.wrapping_mul(i64::from(UNIT));
+            let next_offset = queue.next_in_rocksdb.unwrap_or(0);
+            self.attach_virtual_files(queue_index, min_offset, next_offset)?;
         }
         self.record_step_with_dispatch(
             &rules::ROCKSDB_MIN,
@@ -410,57 +410,64 @@ impl StartupContext<'_> {
     }
 
     /// Attaches views that present a RocksDB queue's entries `min..next` as consume queue files.
-    /// Files without entries are left out, because a corrupt message may have put one entry far
-    /// past all others.
-    fn attach_virtual_files(&mut self, no: usize, min: i64, next: i64) -> StartupResult {
+    fn attach_virtual_files(&mut self, queue_index: usize, min: i64, next: i64) -> StartupResult {
         if next <= 0 {
             return Ok(());
         }
-        let Some(rocksdb) = &self.rocksdb else {
-            return Ok(());
-        };
-        let (first, last) = (
-            self.virtual_file_start(min),
-            self.virtual_file_start(next.wrapping_sub(1)),
-        );
-        let size = i64::from(self.settings.mapped_file_size_consume_queue);
-        let known = rocksdb.files.range((no, first)..=(no, last.max(first)));
-        let mut files: Vec<i64> = known.map(|((_, from), _)| *from).collect();
-        files.push(last);
-        let queue = self.queues.get(no).map(|queue| queue.key.clone());
-        let from = queue.map(|queue| (queue, min));
-        visit_first_entry_per_file(&rocksdb.database, from, size, &mut |queue, number| {
-            let is_in_range =
-                number < next && self.queues.get(no).is_some_and(|this| this.key == *queue);
-            if is_in_range {
-                files.push(self.virtual_file_start(number));
-            }
-            is_in_range
-        })?;
-        files.sort_unstable();
-        files.dedup();
-        for from in files {
-            let wrote = next
-                .wrapping_mul(i64::from(UNIT))
-                .wrapping_sub(from)
-                .min(size);
-            let Some(file) = self.virtual_queue_file(no, from) else {
-                continue;
-            };
-            let wrote = java_int(wrote);
-            if let Some(queue) = self.queues.get_mut(no) {
+        let file_size = i64::from(self.settings.mapped_file_size_consume_queue);
+        let queue_end = next.wrapping_mul(i64::from(UNIT));
+        for file_start in self.nonempty_virtual_files(queue_index, min, next)? {
+            let wrote = java_int(queue_end.wrapping_sub(file_start).min(file_size));
+            if let Some(file) = self.virtual_queue_file(queue_index, file_start)
+                && let Some(queue) = self.queues.get_mut(queue_index)
+            {
                 queue.files.files.push(MappedFile {
-                    file,
-                    on_map: OFF_MAP,
-                    name: file_name(from),
-                    from,
                     wrote,
                     flushed: wrote,
-                    first_in_queue: false,
+                    ..MappedFile::empty(file, OFF_MAP, file_name(file_start), file_start)
                 });
             }
         }
         Ok(())
+    }
+
+    /// Returns the sorted start offsets of the files that would hold a queue's entries `min..next`.
+    /// Files without entries are left out, because a corrupt message may have put one entry far
+    /// past all others.
+    fn nonempty_virtual_files(
+        &self,
+        queue_index: usize,
+        min: i64,
+        next: i64,
+    ) -> StartupResult<Vec<i64>> {
+        let (Some(rocksdb), Some(queue)) = (&self.rocksdb, self.queues.get(queue_index)) else {
+            return Ok(Vec::new());
+        };
+        let first = self.virtual_file_start(min);
+        let last = self.virtual_file_start(next.wrapping_sub(1));
+        // Dispatch writes to the views only, so the database lacks the entries of this startup.
+        let written = rocksdb
+            .files
+            .range((queue_index, first)..=(queue_index, last.max(first)));
+        let mut starts: Vec<i64> = written.map(|((_, start), _)| *start).collect();
+        starts.push(last);
+        let file_size = i64::from(self.settings.mapped_file_size_consume_queue);
+        let first_entry = Some((queue.key.clone(), min));
+        visit_first_entry_per_file(
+            &rocksdb.database,
+            first_entry,
+            file_size,
+            &mut |key, number| {
+                let is_in_range = number < next && *key == queue.key;
+                if is_in_range {
+                    starts.push(self.virtual_file_start(number));
+                }
+                is_in_range
+            },
+        )?;
+        starts.sort_unstable();
+        starts.dedup();
+        Ok(starts)
     }
 }
 
@@ -560,7 +567,8 @@ pub(crate) fn database_file_location(store: &Store, file: &StorePath) -> Locatio
 }
 
 /// Visits the first RocksDB entry in each range of queue offsets that would form one consume queue
-/// file of `size` bytes. Goes queue by queue until `visit` returns false.
+/// file of `size` bytes. Starts at the entry `from`, if given, and goes queue by queue until
+/// `visit` returns false.
 fn visit_first_entry_per_file(
     database: &Database,
     from: Option<(QueueKey, i64)>,
@@ -570,23 +578,21 @@ fn visit_first_entry_per_file(
     let Some(family) = database.family(format::UNITS) else {
         return Ok(());
     };
-    let key = |(queue, number): (QueueKey, i64)| format::unit_key(&queue, number);
-    let mut next = from.map(key).unwrap_or_default();
-    loop {
-        let Some(mut entries) = damaged_as_missing(family.from(&next))? else {
-            return Ok(());
-        };
-        let unit = damaged_as_missing(entries.next_entry())?.flatten();
-        let Some((queue, number)) = unit.and_then(|(key, _)| format::parse_queue_entry_key(&key))
-        else {
-            return Ok(());
-        };
+    let mut seek_key = match from {
+        Some((queue, number)) => format::unit_key(&queue, number),
+        None => Vec::new(),
+    };
+    while let Some(mut entries) = damaged_as_missing(family.from(&seek_key))?
+        && let Some((key, _)) = damaged_as_missing(entries.next_entry())?.flatten()
+        && let Some((queue, number)) = format::parse_queue_entry_key(&key)
+    {
         if !visit(&queue, number) {
-            return Ok(());
+            break;
         }
         let next_file = queue_file_start(number, size).saturating_add(size);
-        next = key((queue, java_div(next_file, i64::from(UNIT))));
+        seek_key = format::unit_key(&queue, java_div(next_file, i64::from(UNIT)));
     }
+    Ok(())
 }
 
 /// Returns the start offset in bytes of the queue file that would hold entry `number`, for files of

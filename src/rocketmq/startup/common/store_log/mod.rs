@@ -94,6 +94,11 @@ impl SimulatedBrokerLog {
         self.print(line, || facts! { from = from, to = state });
     }
 
+    /// Prints a successful state transition.
+    pub fn log_state_reached(&mut self, state: &'static str) {
+        self.log_state_transition(state, true);
+    }
+
     /// Prints the warning of `MappedFileQueue#findMappedFileByOffset` if the offset is outside the
     /// range of the files.
     pub fn print_not_matched(&mut self, files: &MappedFileQueue, offset: i64) {

@@ -4,16 +4,17 @@ use super::lines;
 use crate::decode::num::i32_bits;
 use crate::facts;
 use crate::recovery::Fact;
+use crate::rocketmq::format::message::BODY_CRC_AT;
 use crate::rocketmq::startup::StartupContext;
 use crate::rocketmq::startup::record::reject::RejectReason;
 use crate::store::StorePath;
 
 impl StartupContext<'_> {
-    /// Prints the log line, if any, for the invalid record at position `at` of a commit log file.
+    /// Prints the log line, if any, for the invalid record at `position` in a commit log file.
     pub(in crate::rocketmq) fn print_reject(
         &mut self,
         path: &StorePath,
-        at: u64,
+        position: u64,
         reject: &RejectReason,
     ) {
         let log = &mut self.store_log;
@@ -29,30 +30,24 @@ impl StartupContext<'_> {
             }
             RejectReason::BodyCrc { stored, computed } => log.print(
                 &lines::BODY_CRC,
-                || facts! { computed = Fact::content(i32_bits(*computed)), stored = Fact::content(i32_bits(*stored)) },
+                || facts! { computed = crc_fact(*computed), stored = crc_fact(*stored) },
             ),
             RejectReason::DupInfo { found } => log.print(
                 &lines::DUP_INFO,
                 || facts! { found = found.clone().map_or(Fact::from("null"), Fact::text) },
             ),
-            // The broker's log line shows the record's body CRC as the "expected" property CRC, so
-            // read the body CRC to reproduce the line.
+            // The broker's log line shows the record's body CRC as the "expected" property CRC.
             RejectReason::PropertyCrc { computed, .. } => {
-                let mut body = [0; 4];
-                if let Some(file) = self.store.get(path) {
-                    // The error can be ignored: the scan has just read these bytes, and a read
-                    // error would have stopped it.
-                    let _ = file.read_exact_at(at.saturating_add(8), &mut body);
-                }
-                let body = i32::from_be_bytes(body);
-                log.print(
+                let body_crc = self.stored_body_crc(path, position);
+                self.store_log.print(
                     &lines::PROPERTY_CRC,
-                    || facts! { body = Fact::content(body), computed = Fact::content(i32_bits(*computed)) },
+                    || facts! { body = crc_fact(body_crc), computed = crc_fact(*computed) },
                 );
             }
             RejectReason::PropertyCrcMissing | RejectReason::PropertyCrcZero => {
-                let names = self.topic_and_queue_arguments(path, at);
-                self.store_log.print(&lines::PROPERTY_CRC_MISSING, || names);
+                let queue_facts = self.topic_and_queue_arguments(path, position);
+                self.store_log
+                    .print(&lines::PROPERTY_CRC_MISSING, || queue_facts);
             }
             RejectReason::Lengths {
                 total_size,
@@ -76,6 +71,22 @@ impl StartupContext<'_> {
             }
         }
     }
+
+    /// Reads the body CRC field of the record at `position`.
+    fn stored_body_crc(&self, path: &StorePath, position: u64) -> u32 {
+        let mut bytes = [0; size_of::<u32>()];
+        if let Some(file) = self.store.get(path) {
+            // The error can be ignored: the scan has just read these bytes, and a read error would
+            // have stopped it.
+            let _ = file.read_exact_at(position.saturating_add(BODY_CRC_AT), &mut bytes);
+        }
+        u32::from_be_bytes(bytes)
+    }
+}
+
+/// Returns a checksum as the signed `int` that the broker prints.
+fn crc_fact(crc: u32) -> Fact {
+    Fact::content(i32_bits(crc))
 }
 
 /// Returns the text of the Java exception that the broker logs for an invalid record, with the top
