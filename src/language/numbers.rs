@@ -50,43 +50,45 @@ pub fn with_plain_spaces(text: &str) -> Cow<'_, str> {
 /// Formats a size in bytes. It is exact below 10 KiB, and has three significant digits above that:
 /// `1 188 B`, `4 KiB`, `28.0 MiB`, `128 MiB`.
 pub fn bytes(number: i64) -> String {
-    const UNITS: [&str; 6] = ["KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
-    let is_whole_kib = number != 0 && number.unsigned_abs().is_multiple_of(1024);
-    if number.unsigned_abs() < 10_240 && !is_whole_kib {
+    const KIB: u64 = 1024;
+    let size = number.unsigned_abs();
+    let is_multiple_of_kib = size != 0 && size.is_multiple_of(KIB);
+    if size < 10 * KIB && !is_multiple_of_kib {
         return format!("{}\u{a0}B", grouped(number));
     }
-    let mut unit = 1u64 << 10;
-    let mut name = "KiB";
-    for next in UNITS {
-        name = next;
-        if number.unsigned_abs() < unit.saturating_mul(1024) || next == "EiB" {
+    let mut divisor = KIB;
+    let mut suffix = "KiB";
+    for larger_suffix in ["MiB", "GiB", "TiB", "PiB", "EiB"] {
+        let larger_divisor = divisor.saturating_mul(KIB);
+        if size < larger_divisor {
             break;
         }
-        unit = unit.saturating_mul(1024);
+        divisor = larger_divisor;
+        suffix = larger_suffix;
     }
     let sign = if number < 0 { "−" } else { "" };
-    let size = number.unsigned_abs();
-    let integer_part = size.checked_div(unit).unwrap_or(0);
-    let rest = size.checked_rem(unit).unwrap_or(0);
-    if rest == 0 {
-        return format!("{sign}{integer_part}\u{a0}{name}");
+    format!("{sign}{}\u{a0}{suffix}", format_quotient(size, divisor))
+}
+
+/// Formats `size / divisor` with three significant digits, rounded down. An exact quotient has no
+/// decimals.
+fn format_quotient(size: u64, divisor: u64) -> String {
+    let integer_part = size.checked_div(divisor).unwrap_or(0);
+    let remainder = size.checked_rem(divisor).unwrap_or(0);
+    if remainder == 0 || integer_part >= 100 {
+        return integer_part.to_string();
     }
-    // `unit` is at most 2^60, so `rest * scale` below fits in a u128, and `part` stays within three
-    // digits.
-    let decimals = if integer_part < 10 {
-        2
-    } else {
-        u32::from(integer_part < 100)
+    // The divisor is at most 2^60, so the scaled remainder fits in a u128.
+    let fraction = |scale: u128| {
+        u128::from(remainder)
+            .saturating_mul(scale)
+            .checked_div(u128::from(divisor))
+            .unwrap_or(0)
     };
-    let scale = 10u128.saturating_pow(decimals);
-    let part = u128::from(rest)
-        .saturating_mul(scale)
-        .checked_div(u128::from(unit))
-        .unwrap_or(0);
-    match decimals {
-        0 => format!("{sign}{integer_part}\u{a0}{name}"),
-        1 => format!("{sign}{integer_part}.{part:01}\u{a0}{name}"),
-        _ => format!("{sign}{integer_part}.{part:02}\u{a0}{name}"),
+    if integer_part < 10 {
+        format!("{integer_part}.{:02}", fraction(100))
+    } else {
+        format!("{integer_part}.{}", fraction(10))
     }
 }
 

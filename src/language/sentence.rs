@@ -28,6 +28,13 @@ pub enum TextStyle {
     Mono,
 }
 
+impl TextStyle {
+    /// Returns the style after a marker that opens or closes `marked`.
+    fn toggled(self, marked: Self) -> Self {
+        if self == marked { Self::Plain } else { marked }
+    }
+}
+
 /// A run of text in one style.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TextSpan {
@@ -113,22 +120,10 @@ pub fn fill(template: &str, facts: &Facts, language: Language) -> Sentence {
     for token in tokenize(template) {
         match token {
             TemplateToken::Text(text) => sentence.push(style, text, None),
-            TemplateToken::Strong => {
-                style = if style == TextStyle::Strong {
-                    TextStyle::Plain
-                } else {
-                    TextStyle::Strong
-                }
-            }
+            TemplateToken::Strong => style = style.toggled(TextStyle::Strong),
             // Styles do not nest, so code within strong text stays strong.
             TemplateToken::Mono if style == TextStyle::Strong => {}
-            TemplateToken::Mono => {
-                style = if style == TextStyle::Mono {
-                    TextStyle::Plain
-                } else {
-                    TextStyle::Mono
-                }
-            }
+            TemplateToken::Mono => style = style.toggled(TextStyle::Mono),
             TemplateToken::Slot { name, format } => match facts.get(name) {
                 Some(fact) => {
                     let (text, title) = format_slot_value(fact, format, language);
@@ -179,33 +174,37 @@ fn tokenize(template: &str) -> Vec<TemplateToken<'_>> {
     let mut tokens = Vec::new();
     let mut rest = template;
     while !rest.is_empty() {
-        let at = rest.find(['*', '`', '{']).unwrap_or(rest.len());
-        let (text, special) = rest.split_at(at);
+        let text_end = rest.find(['*', '`', '{']).unwrap_or(rest.len());
+        let (text, markup) = rest.split_at(text_end);
         if !text.is_empty() {
             tokens.push(TemplateToken::Text(text));
         }
-        rest = if let Some(after) = special.strip_prefix("**") {
-            tokens.push(TemplateToken::Strong);
-            after
-        } else if let Some(after) = special.strip_prefix('`') {
-            tokens.push(TemplateToken::Mono);
-            after
-        } else if let Some((slot, after)) = special
-            .strip_prefix('{')
-            .and_then(|inner| inner.split_once('}'))
-        {
-            let (name, format) = slot.split_once(':').unwrap_or((slot, ""));
-            tokens.push(TemplateToken::Slot { name, format });
-            after
-        } else {
-            let mut rest = special.chars();
-            if rest.next().is_some() {
-                tokens.push(TemplateToken::Text(special.get(..1).unwrap_or("")));
-            }
-            rest.as_str()
+        let Some((token, after)) = split_markup_token(markup) else {
+            break;
         };
+        tokens.push(token);
+        rest = after;
     }
     tokens
+}
+
+/// Splits the first token off a text that begins with a markup character. Returns `None` if the
+/// text is empty.
+fn split_markup_token(markup: &str) -> Option<(TemplateToken<'_>, &str)> {
+    if let Some(after) = markup.strip_prefix("**") {
+        return Some((TemplateToken::Strong, after));
+    }
+    if let Some(after) = markup.strip_prefix('`') {
+        return Some((TemplateToken::Mono, after));
+    }
+    if let Some(inner) = markup.strip_prefix('{')
+        && let Some((slot, after)) = inner.split_once('}')
+    {
+        let (name, format) = slot.split_once(':').unwrap_or((slot, ""));
+        return Some((TemplateToken::Slot { name, format }, after));
+    }
+    let (literal, after) = markup.split_at_checked(1)?;
+    Some((TemplateToken::Text(literal), after))
 }
 
 /// Formats a fact as the table at the top of this file describes. Returns the text and its
@@ -220,8 +219,8 @@ fn format_slot_value(fact: &Fact, format: &str, language: Language) -> (String, 
         }
         FactValue::Text(text) => return (text.to_owned(), None),
     };
-    let (word, forms) = format.split_once(' ').unwrap_or((format, ""));
-    match word {
+    let (format_name, plural_forms) = format.split_once(' ').unwrap_or((format, ""));
+    match format_name {
         "bytes" => {
             let short = numbers::bytes(number);
             let exact = format!("{}\u{a0}B", numbers::grouped(number));
@@ -231,15 +230,11 @@ fn format_slot_value(fact: &Fact, format: &str, language: Language) -> (String, 
         "hex" => (numbers::hex(number), None),
         "time" => (language.time(number), None),
         "clock" => (numbers::time_of_day(number), Some(numbers::time(number))),
-        "count" => (
-            format!(
-                "{}\u{a0}{}",
-                numbers::grouped(number),
-                plural_form(number, forms)
-            ),
-            None,
-        ),
-        "plural" => (plural_form(number, forms).to_owned(), None),
+        "count" => {
+            let noun = plural_form(number, plural_forms);
+            (format!("{}\u{a0}{noun}", numbers::grouped(number)), None)
+        }
+        "plural" => (plural_form(number, plural_forms).to_owned(), None),
         "grouped" => (numbers::grouped(number), None),
         _ => (number.to_string(), None),
     }
@@ -257,19 +252,19 @@ fn plural_form(number: i64, forms: &str) -> &str {
 /// Returns the short name of a file, and its path for a tooltip: `…134217728` for a commit log
 /// file, `TopicA/0 …005980` for a queue file.
 fn short_file_name(path: &str) -> (String, Option<String>) {
+    const MIN_NUMBER_DIGITS: usize = 17;
+    const SHOWN_DIGITS: usize = 9;
     let (folder, name) = path.rsplit_once('/').unwrap_or(("", path));
-    let (number, _) = name.split_once('.').unwrap_or((name, ""));
-    let digits = number.len() >= 17 && number.bytes().all(|byte| byte.is_ascii_digit());
-    let Some(tail) = digits
-        .then(|| name.get(number.len().saturating_sub(9)..))
-        .flatten()
-    else {
-        let short = path.split_once('/').map_or(path, |_| name);
-        return (short.to_owned(), (short != path).then(|| path.to_owned()));
-    };
+    let (stem, _) = name.split_once('.').unwrap_or((name, ""));
+    let is_numbered =
+        stem.len() >= MIN_NUMBER_DIGITS && stem.bytes().all(|byte| byte.is_ascii_digit());
+    if !is_numbered {
+        return (name.to_owned(), (name != path).then(|| path.to_owned()));
+    }
+    let (_, tail) = name.split_at(stem.len().saturating_sub(SHOWN_DIGITS));
     // A consume queue file is at `consumequeue/TOPIC/QUEUE/NAME`. A file with an extension is
     // Kafka's, and its folder is the partition.
-    let queue = if name == number {
+    let queue = if name == stem {
         folder.split_once('/').map_or("", |(_, queue)| queue)
     } else {
         folder

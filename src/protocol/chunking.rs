@@ -59,17 +59,11 @@ impl OutcomeChunk {
         send_in_chunks(map.lanes, OutcomeChunk::Lanes, send);
         send_in_chunks(map.clock, OutcomeChunk::Clock, send);
         send_in_chunks(files.iter().cloned(), OutcomeChunk::Files, send);
-        let silent = |step: &Step| Step {
-            rule: step.rule.clone(),
-            place: step.place.clone(),
-            facts: step.facts.clone(),
-            tally: step.tally.clone(),
-            changes: step.changes.clone(),
-            log: Vec::new(),
-            ..*step
-        };
+
         for steps in Trace::split_into_chunks(&trace.steps, CHUNK_ITEMS) {
-            send(OutcomeChunk::Steps(steps.iter().map(silent).collect()));
+            send(OutcomeChunk::Steps(
+                steps.iter().map(without_log_lines).collect(),
+            ));
         }
     }
 
@@ -101,6 +95,19 @@ impl OutcomeChunk {
             (Self::Lanes(part), Some(outcome)) => outcome.map.lanes.extend(part),
             (Self::Clock(part), Some(outcome)) => outcome.map.clock.extend(part),
         }
+    }
+}
+
+/// Copies a step without the broker's log lines.
+fn without_log_lines(step: &Step) -> Step {
+    Step {
+        rule: step.rule.clone(),
+        place: step.place.clone(),
+        facts: step.facts.clone(),
+        tally: step.tally.clone(),
+        changes: step.changes.clone(),
+        log: Vec::new(),
+        ..*step
     }
 }
 

@@ -193,13 +193,18 @@ impl Question {
     /// recovered files.
     pub fn required_snapshot(&self) -> StoreSnapshotPoint {
         match self {
-            Self::Look { place, .. } => place.image,
             Self::Records { .. }
             | Self::AtRisk { .. }
             | Self::Check
             | Self::OtherNode { .. }
             | Self::Replicas
-            | Self::WhatIf(_) => StoreSnapshotPoint::Before,
+            | Self::WhatIf(_)
+            | Self::Courses
+            | Self::Matrix
+            | Self::Beside(_)
+            | Self::Find { .. }
+            | Self::Rows { .. }
+            | Self::RowOf { .. } => StoreSnapshotPoint::Before,
             // Only the worker that ran the recovery can redact a report. The JSON copy for other
             // workers does not say which values are user data.
             Self::Report(_) => StoreSnapshotPoint::AfterReput,
@@ -209,7 +214,6 @@ impl Question {
             // The worker that ran the recovery answers, because another worker would have to
             // receive all recovery steps first.
             Self::StepsOf { .. } => StoreSnapshotPoint::AfterReput,
-            Self::Courses | Self::Matrix | Self::Beside(_) => StoreSnapshotPoint::Before,
             // The worker that ran the recovery answers, because it has cached the result, the
             // repair plans and the file contents.
             Self::Plans
@@ -227,12 +231,10 @@ impl Question {
             | Self::Losses { .. }
             | Self::LostTopics
             | Self::LossLines { .. } => StoreSnapshotPoint::AfterReput,
-            Self::Find { .. } | Self::Rows { .. } | Self::RowOf { .. } => {
-                StoreSnapshotPoint::Before
-            }
-            Self::Open { place } | Self::ListOf { place, .. } | Self::Seek { place, .. } => {
-                place.image
-            }
+            Self::Look { place, .. }
+            | Self::Open { place }
+            | Self::ListOf { place, .. }
+            | Self::Seek { place, .. } => place.image,
             Self::Entries { list } | Self::FirstWrong { list } => list.image,
             Self::List { image, .. }
             | Self::LookUp { image, .. }

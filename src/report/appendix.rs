@@ -82,76 +82,57 @@ fn write_findings(report: &ReportContext<'_>, document: &mut Document) {
 /// that the recovery already reported.
 fn write_check_results(report: &ReportContext<'_>, document: &mut Document) {
     document.heading("report.check");
-    let Some(checked) = &report.evidence.checked else {
+    let Some(check) = &report.evidence.checked else {
         return document.add_translated_paragraph("report.check.not-run", &facts! {});
     };
-    let is_listed = |finding: &Finding| {
-        let mut listed = report.outcome.findings.iter();
-        listed.any(|other| other.id == finding.id && other.facts == finding.facts)
+    let is_already_reported = |finding: &Finding| {
+        report
+            .outcome
+            .findings
+            .iter()
+            .any(|other| other.id == finding.id && other.facts == finding.facts)
     };
-    let all = checked.findings.iter();
-    let serious: Vec<&Finding> = all
-        .filter(|finding| finding.severity < Severity::Info && !is_listed(finding))
+    let problems: Vec<&Finding> = check
+        .findings
+        .iter()
+        .filter(|finding| finding.severity < Severity::Info && !is_already_reported(finding))
         .collect();
-    let errors = serious
+    let error_count = problems
         .iter()
         .filter(|finding| finding.severity == Severity::Error)
         .count();
     let facts = facts! {
-        messages = checked.seen.messages, errors = errors, warnings = serious.len().saturating_sub(errors),
+        messages = check.seen.messages, errors = error_count, warnings = problems.len().saturating_sub(error_count),
     };
     document.add_translated_paragraph(
         &broker_specific_text_key(report.outcome, "report.check.found", report.language),
         &facts,
     );
-    let rows = finding_rows(serious, report.language);
-    document.table(FINDING_COLUMNS, rows, errors.saturating_add(MAX_ROWS));
+    let rows = finding_rows(problems, report.language);
+    document.table(FINDING_COLUMNS, rows, error_count.saturating_add(MAX_ROWS));
 }
 
+/// Lists the step that decides the verdict and the steps that lose, rebuild or limit something.
+/// Only the first few steps of each rule get a row.
 fn write_decisive_steps(report: &ReportContext<'_>, document: &mut Document) {
     let outcome = report.outcome;
-    let language = report.language;
     let deciding = selection::deciding_step(outcome);
     let is_decisive = |step: &&Step| {
         step.phase != Phase::Shutdown
             && (step.number == deciding || steps::tone(outcome, step) != Tone::Plain)
     };
-    let decisive = outcome.trace.steps.iter().filter(is_decisive);
-    // Rebuilding queue or index entries is routine, so one example step is enough.
-    let limit_for = |step: &Step| {
-        if step.kind == StepKind::Rebuild {
-            1
-        } else {
-            STEPS_PER_RULE
-        }
-    };
-    let mut totals: BTreeMap<&str, usize> = BTreeMap::new();
-    let mut shown = Vec::new();
-    for step in decisive {
-        let total = totals.entry(&step.rule).or_default();
-        *total = total.saturating_add(1);
-        if *total <= limit_for(step) || step.number == deciding {
-            shown.push((step, *total));
+    let mut count_by_rule: BTreeMap<&str, usize> = BTreeMap::new();
+    let mut listed = Vec::new();
+    for step in outcome.trace.steps.iter().filter(is_decisive) {
+        let count = count_by_rule.entry(&step.rule).or_default();
+        *count = count.saturating_add(1);
+        if *count <= max_examples(step) || step.number == deciding {
+            listed.push((step, *count));
         }
     }
-    let rows = shown.into_iter().map(|(step, nth)| {
-        let more = totals
-            .get(&*step.rule)
-            .map_or(0, |total| total.saturating_sub(nth));
-        let more = (nth == limit_for(step) && more > 0)
-            .then(|| language.sentence("report.more-steps", &facts! { n = more }));
-        let does = steps::sentence(step, language).ended(report.translate("verdict.full-stop"));
-        let fault = steps::describe_known_bug(outcome, &step.rule, language).filter(|_| nth == 1);
-        let source = outcome
-            .rules
-            .get(&step.rule)
-            .map(|rule| monospace(&rule.source));
-        [
-            count_cell(step.number.into()),
-            join_sentences([does].into_iter().chain(fault).chain(more)),
-            source.unwrap_or_default(),
-            monospace(&step.rule),
-        ]
+    let rows = listed.into_iter().map(|(step, ordinal)| {
+        let total = count_by_rule.get(&*step.rule).copied().unwrap_or(0);
+        decisive_step_row(report, step, ordinal, total)
     });
     let columns = [
         "#report.step",
@@ -160,6 +141,48 @@ fn write_decisive_steps(report: &ReportContext<'_>, document: &mut Document) {
         "report.rule",
     ];
     document.titled_table("report.steps", columns, rows, usize::MAX);
+}
+
+/// Returns how many steps of this step's rule are listed. Rebuilding queue or index entries is
+/// routine, so one example is enough.
+fn max_examples(step: &Step) -> usize {
+    if step.kind == StepKind::Rebuild {
+        1
+    } else {
+        STEPS_PER_RULE
+    }
+}
+
+/// Returns the row of the step that is number `ordinal`, from 1, of the `total` steps of its rule.
+/// The first example names a known bug, and the last one counts the steps that are left out.
+fn decisive_step_row(
+    report: &ReportContext<'_>,
+    step: &Step,
+    ordinal: usize,
+    total: usize,
+) -> [Sentence; 4] {
+    let language = report.language;
+    let mut sentences =
+        vec![steps::sentence(step, language).ended(report.translate("verdict.full-stop"))];
+    if ordinal == 1 {
+        sentences.extend(steps::describe_known_bug(
+            report.outcome,
+            &step.rule,
+            language,
+        ));
+    }
+    let omitted = total.saturating_sub(ordinal);
+    if ordinal == max_examples(step) && omitted > 0 {
+        sentences.push(language.sentence("report.more-steps", &facts! { n = omitted }));
+    }
+    let rule = report.outcome.rules.get(&step.rule);
+    let source = rule.map(|rule| monospace(&rule.source));
+    [
+        count_cell(step.number.into()),
+        join_sentences(sentences),
+        source.unwrap_or_default(),
+        monospace(&step.rule),
+    ]
 }
 
 /// Adds the table of log bytes by what recovery does with them, without the empty parts.
@@ -174,8 +197,8 @@ fn write_byte_totals(report: &ReportContext<'_>, document: &mut Document) {
         ("report.ledger.unread", ledger.unread),
         ("report.ledger.total", ledger.total),
     ];
-    let present = parts.into_iter().filter(|(_, amount)| amount.bytes > 0);
-    let rows = present.map(|(key, amount)| {
+    let non_empty = parts.into_iter().filter(|(_, amount)| amount.bytes > 0);
+    let rows = non_empty.map(|(key, amount)| {
         [
             Sentence::plain(report.translate(key)),
             count_cell(amount.bytes),
@@ -192,56 +215,44 @@ fn write_byte_totals(report: &ReportContext<'_>, document: &mut Document) {
 /// Lists the broker's named offsets and timestamps, such as processOffset, before and after
 /// recovery. Kafka has several per partition, so for Kafka only those that change are listed.
 fn write_offsets_before_and_after(report: &ReportContext<'_>, document: &mut Document) {
-    let outcome = report.outcome;
-    let shown = |mark: &Mark, value: Option<i64>| match value {
+    let value_cell = |mark: &Mark, value: Option<i64>| match value {
         Some(time) if mark.is_time() => Sentence::plain(&report.language.time(time)),
-        Some(value) => Sentence::plain(&numbers::offset(value)),
+        Some(offset) => Sentence::plain(&numbers::offset(offset)),
         None => optional_count_cell(None),
     };
-    let moves = |before: Option<i64>, after| before.is_some() && before != after;
-    let marks = outcome.marks.iter();
-    let marks = marks
-        .filter(|(_, moved)| outcome.partitions.is_empty() || moves(moved.before, moved.after));
-    let rows = marks.map(|(mark, moved)| {
-        [
-            monospace(&mark.0),
-            shown(mark, moved.before),
-            shown(mark, moved.after),
-        ]
-    });
-    document.titled_table(
-        "report.marks",
-        ["report.name", "#report.before", "#report.after"],
-        rows,
-        MAX_ROWS,
-    );
+    let lists_unchanged = report.outcome.partitions.is_empty();
+    let mut rows = Vec::new();
+    for (mark, values) in &report.outcome.marks {
+        let is_changed = values.before.is_some() && values.before != values.after;
+        if is_changed || lists_unchanged {
+            rows.push([
+                monospace(&mark.0),
+                value_cell(mark, values.before),
+                value_cell(mark, values.after),
+            ]);
+        }
+    }
+    let columns = ["report.name", "#report.before", "#report.after"];
+    document.titled_table("report.marks", columns, rows, MAX_ROWS);
 }
 
 /// Lists the files that prevent startup or that recovery changes. Log files come before the files
 /// that are derived from them.
 fn write_changed_files(report: &ReportContext<'_>, document: &mut Document) {
-    let files = report.outcome.files.iter();
-    let mut files: Vec<&FileFate> = files
+    let mut files: Vec<&FileFate> = report
+        .outcome
+        .files
+        .iter()
         .filter(|file| !matches!(file.fate, Fate::Kept | Fate::Ignored))
         .collect();
     files.sort_by_key(|file| {
         let is_log = ["commitLog", "segment"].contains(&file.role.as_str());
+        // `false` sorts first.
         (file.fate != Fate::Refused, !is_log, file.fate != Fate::Cut)
     });
-    let rows = files.into_iter().map(|file| {
-        let after = match file.fate {
-            Fate::Cut => file.written.or(file.after),
-            _ => file.after,
-        };
-        let fate = format!("fate.{}", fate_id(file.fate));
-        let fate = report.language.sentence(&fate, &facts! {});
-        [
-            monospace(file.path.as_str()),
-            optional_count_cell(file.before),
-            optional_count_cell(after),
-            fate,
-        ]
-    });
+    let rows = files
+        .into_iter()
+        .map(|file| changed_file_row(file, report.language));
     let columns = [
         "report.file",
         "#report.bytes-before",
@@ -249,6 +260,20 @@ fn write_changed_files(report: &ReportContext<'_>, document: &mut Document) {
         "report.fate",
     ];
     document.titled_table("report.files", columns, rows, MAX_ROWS);
+}
+
+fn changed_file_row(file: &FileFate, language: Language) -> [Sentence; 4] {
+    let length_after = match file.fate {
+        Fate::Cut => file.written.or(file.after),
+        _ => file.after,
+    };
+    let fate_key = format!("fate.{}", fate_id(file.fate));
+    [
+        monospace(file.path.as_str()),
+        optional_count_cell(file.before),
+        optional_count_cell(length_after),
+        language.sentence(&fate_key, &facts! {}),
+    ]
 }
 
 fn write_settings(report: &ReportContext<'_>, document: &mut Document) {

@@ -3,6 +3,7 @@
 
 use super::ReportContext;
 use super::document::{Document, MAX_ROWS, count_cell, join_sentences, monospace};
+use crate::contents::consumer_offsets::GroupProgress;
 use crate::contents::loss_table::LostTopic;
 use crate::facts;
 use crate::language::{Language, Sentence};
@@ -75,43 +76,48 @@ fn lost_topic_row(topic: &LostTopic, language: Language) -> [Sentence; 5] {
 /// Lists the incidents that affect consumers, then each group that receives messages again or skips
 /// some.
 fn write_affected_consumers(report: &ReportContext<'_>, document: &mut Document) {
-    let (Some(all), language) = (&report.evidence.positions, report.language) else {
+    let Some(offsets) = &report.evidence.positions else {
         return;
     };
-    let (incidents, _) = consumer_offsets::incidents(all, language);
-    let incidents = incidents.iter().filter_map(|one| one.findings.first());
-    let incidents: Vec<Sentence> = incidents.map(|finding| language.finding(finding)).collect();
-    let groups = all.groups.iter();
-    let affected = groups.filter(|one| one.next.again.is_some() || one.next.skipped.is_some());
-    let rows: Vec<_> = affected
-        .map(|one| {
-            let next = language.sentence(&format!("next.{}", one.next.why.id), &one.next.why.facts);
-            let queue = format!("{}/{}", one.topic, one.queue_id);
-            let effect = [next]
-                .into_iter()
-                .chain(consumer_offsets::group_details(one, language));
-            [
-                monospace(&one.group),
-                monospace(&queue),
-                join_sentences(effect),
-            ]
-        })
+    let language = report.language;
+    let (incidents, _) = consumer_offsets::incidents(offsets, language);
+    let incident_sentences: Vec<Sentence> = incidents
+        .iter()
+        .filter_map(|incident| incident.findings.first())
+        .map(|finding| language.finding(finding))
+        .collect();
+    let rows: Vec<_> = offsets
+        .groups
+        .iter()
+        .filter(|group| group.next.again.is_some() || group.next.skipped.is_some())
+        .map(|group| affected_group_row(group, language))
         .collect();
     document.heading("report.concerned");
-    if incidents.is_empty() && rows.is_empty() {
-        let key = match (report.outcome.end.gets_ready(), all.groups.is_empty()) {
-            (true, true) => "positions.none",
-            (true, false) => "report.concerned-none",
-            _ => "report.concerned-waiting",
+    if incident_sentences.is_empty() && rows.is_empty() {
+        let key = if !report.outcome.end.gets_ready() {
+            "report.concerned-waiting"
+        } else if offsets.groups.is_empty() {
+            "positions.none"
+        } else {
+            "report.concerned-none"
         };
         document.add_translated_paragraph(key, &facts! {});
     }
-    document.list(incidents);
-    document.table(
-        ["report.group", "report.queue", "report.effect"],
-        rows,
-        MAX_ROWS,
-    );
+    document.list(incident_sentences);
+    let columns = ["report.group", "report.queue", "report.effect"];
+    document.table(columns, rows, MAX_ROWS);
+}
+
+fn affected_group_row(group: &GroupProgress, language: Language) -> [Sentence; 3] {
+    let reason = &group.next.why;
+    let mut effect = vec![language.sentence(&format!("next.{}", reason.id), &reason.facts)];
+    effect.extend(consumer_offsets::group_details(group, language));
+    let queue = format!("{}/{}", group.topic, group.queue_id);
+    [
+        monospace(&group.group),
+        monospace(&queue),
+        join_sentences(effect),
+    ]
 }
 
 fn write_plans(report: &ReportContext<'_>, document: &mut Document) {

@@ -29,12 +29,14 @@ pub(super) fn write_first_page(report: &ReportContext<'_>, document: &mut Docume
     let is_edited = notice.is_some();
     document.blocks.extend(notice.map(Block::Notice));
     document.push(Block::Metadata(metadata_lines(report)));
-    let names = if report.options.with_names {
+    let redaction_key = if report.options.with_names {
         "report.with-names"
     } else {
         "report.without-names"
     };
-    document.push(Block::Redaction(language.sentence(names, &facts! {})));
+    document.push(Block::Redaction(
+        language.sentence(redaction_key, &facts! {}),
+    ));
     document.push(Block::Headline(summary.tone, summary.headline.clone()));
     document.paragraph(summary.branches.clone());
     for (key, text) in report.options.words.sections() {
@@ -55,11 +57,7 @@ pub(super) fn write_first_page(report: &ReportContext<'_>, document: &mut Docume
     write_recommended_action(report, &summary, document);
     document.details("report.details", |document| {
         write_options(&summary, document);
-        let numbers = summary.numbers.iter();
-        let rows = numbers.map(|(label, number)| [label.clone(), count_cell(*number)]);
-        document.table(["report.as-it-is", "#report.count"], rows, usize::MAX);
-        let basis = language.sentence("report.basis", &facts! {});
-        document.paragraph([basis, summary.basis.clone()]);
+        write_counts_and_basis(&summary, document);
         if has_result {
             document.push(Block::Picture);
         }
@@ -116,6 +114,7 @@ fn write_what_happened(report: &ReportContext<'_>, is_edited: bool, document: &m
     );
 }
 
+/// Adds the section on impact: how many messages are lost, in which topics, and the warnings.
 fn write_impact(report: &ReportContext<'_>, summary: &Summary, document: &mut Document) {
     let outcome = report.outcome;
     let language = report.language;
@@ -140,26 +139,37 @@ fn write_impact(report: &ReportContext<'_>, summary: &Summary, document: &mut Do
     document.heading("report.impact");
     document.paragraph(sentences);
 
+    write_warnings(report, summary, document);
+}
+
+/// Lists the first warnings, the serious consumer incidents, and how many warnings are left out.
+fn write_warnings(report: &ReportContext<'_>, summary: &Summary, document: &mut Document) {
     // Warnings about retention come first, because data that is deleted soon after startup matters
     // more than what recovery itself does.
     let mut warnings: Vec<_> = summary.warnings.iter().collect();
     warnings.sort_by_key(|warning| !warning.finding.is_later());
-    let more = warnings.len().saturating_sub(MAX_WARNINGS);
-    let more = (more > 0)
-        .then(|| broker_specific_sentence(report, "report.more-warnings", &facts! { n = more }));
-    let consumers = report.evidence.positions.iter();
-    let serious: Vec<String> = consumers
-        .flat_map(|all| consumer_offsets::serious_incident_labels(all, language))
-        .collect();
-    let consumers = (!serious.is_empty()).then(|| {
-        Sentence::plain(report.translate("positions.consumers"))
-            .then(Sentence::plain(&serious.join(" · ")))
-    });
-    let shown = warnings
+    let mut items: Vec<Sentence> = warnings
         .iter()
         .take(MAX_WARNINGS)
-        .map(|warning| warning.short.clone());
-    document.list(shown.chain(consumers).chain(more));
+        .map(|warning| warning.short.clone())
+        .collect();
+    if let Some(offsets) = &report.evidence.positions {
+        let incidents = consumer_offsets::serious_incident_labels(offsets, report.language);
+        if !incidents.is_empty() {
+            let label = Sentence::plain(report.translate("positions.consumers"));
+            items.push(label.then(Sentence::plain(&incidents.join(" · "))));
+        }
+    }
+    let omitted = warnings.len().saturating_sub(MAX_WARNINGS);
+    if omitted > 0 {
+        let facts = facts! { n = omitted };
+        items.push(broker_specific_sentence(
+            report,
+            "report.more-warnings",
+            &facts,
+        ));
+    }
+    document.list(items);
 }
 
 /// Says when the lost messages were stored, and which topics lose the most.
@@ -226,4 +236,14 @@ fn write_options(summary: &Summary, document: &mut Document) {
         rows,
         usize::MAX,
     );
+}
+
+fn write_counts_and_basis(summary: &Summary, document: &mut Document) {
+    let rows = summary
+        .numbers
+        .iter()
+        .map(|(label, count)| [label.clone(), count_cell(*count)]);
+    document.table(["report.as-it-is", "#report.count"], rows, usize::MAX);
+    let label = document.language.sentence("report.basis", &facts! {});
+    document.paragraph([label, summary.basis.clone()]);
 }

@@ -27,19 +27,7 @@ pub(super) fn render(report: &ReportContext<'_>) -> String {
 fn render_block(report: &ReportContext<'_>, block: &Block) -> String {
     match block {
         Block::Notice(text) => format!("<p class=\"edited\">{}</p>", render_sentence(text)),
-        Block::Metadata(lines) => {
-            let line = |(label, value): &(&str, String)| {
-                format!(
-                    "<div><dt>{}</dt><dd>{}</dd></div>",
-                    escape_html(label),
-                    escape_html(value)
-                )
-            };
-            format!(
-                "<dl class=\"about\">{}</dl>",
-                lines.iter().map(line).collect::<String>()
-            )
-        }
+        Block::Metadata(lines) => render_metadata(lines),
         Block::Headline(tone, text) => {
             format!(
                 "<p class=\"verdict {}\">{}</p>",
@@ -50,18 +38,36 @@ fn render_block(report: &ReportContext<'_>, block: &Block) -> String {
         Block::Heading(text) => format!("<h2>{}</h2>", escape_html(text)),
         Block::Paragraph(text) => format!("<p>{}</p>", render_sentence(text)),
         Block::Prose(text) => render_prose(text),
-        Block::List(items) => {
-            let items = items
-                .iter()
-                .map(|item| format!("<li>{}</li>", render_sentence(item)));
-            format!("<ul>{}</ul>", items.collect::<String>())
-        }
+        Block::List(items) => render_list(items),
         Block::Table(columns, rows) => render_table(columns, rows),
         Block::Picture => render_picture(report),
         Block::Appendix(text) => format!("<h2 class=\"appendix\">{}</h2>", escape_html(text)),
         Block::Redaction(text) => format!("<p class=\"names\">{}</p>", render_sentence(text)),
-        Block::Details(_, blocks) => blocks.iter().map(|one| render_block(report, one)).collect(),
+        Block::Details(_, blocks) => blocks
+            .iter()
+            .map(|inner| render_block(report, inner))
+            .collect(),
     }
+}
+
+fn render_metadata(lines: &[(&str, String)]) -> String {
+    let render_line = |(label, value): &(&str, String)| {
+        format!(
+            "<div><dt>{}</dt><dd>{}</dd></div>",
+            escape_html(label),
+            escape_html(value)
+        )
+    };
+    let body: String = lines.iter().map(render_line).collect();
+    format!("<dl class=\"about\">{body}</dl>")
+}
+
+fn render_list(items: &[Sentence]) -> String {
+    let body: String = items
+        .iter()
+        .map(|item| format!("<li>{}</li>", render_sentence(item)))
+        .collect();
+    format!("<ul>{body}</ul>")
 }
 
 /// Renders the author's text, in which an empty line separates paragraphs.
@@ -87,30 +93,35 @@ fn render_picture(report: &ReportContext<'_>) -> String {
 
 /// Renders a table. Cells of numeric columns get the class `number`.
 fn render_table(columns: &[Column], rows: &[Vec<Sentence>]) -> String {
-    let class = |column: &Column| {
+    let class_attribute = |column: &Column| {
         if column.is_number {
             " class=\"number\""
         } else {
             ""
         }
     };
-    let head = |column: &Column| {
+    let render_heading = |column: &Column| {
         format!(
             "<th scope=\"col\"{}>{}</th>",
-            class(column),
+            class_attribute(column),
             escape_html(column.title)
         )
     };
-    let row = |cells: &Vec<Sentence>| {
-        let cells = columns.iter().zip(cells);
-        let cells = cells
-            .map(|(column, cell)| format!("<td{}>{}</td>", class(column), render_sentence(cell)));
-        format!("<tr>{}</tr>\n", cells.collect::<String>())
+    let render_cell = |(column, cell): (&Column, &Sentence)| {
+        format!(
+            "<td{}>{}</td>",
+            class_attribute(column),
+            render_sentence(cell)
+        )
+    };
+    let render_row = |cells: &Vec<Sentence>| {
+        let body: String = columns.iter().zip(cells).map(render_cell).collect();
+        format!("<tr>{body}</tr>\n")
     };
     format!(
         "<table><thead><tr>{}</tr></thead>\n<tbody>{}</tbody></table>",
-        columns.iter().map(head).collect::<String>(),
-        rows.iter().map(row).collect::<String>()
+        columns.iter().map(render_heading).collect::<String>(),
+        rows.iter().map(render_row).collect::<String>()
     )
 }
 

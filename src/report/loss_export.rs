@@ -65,33 +65,39 @@ fn spreadsheet_cell(text: &str) -> Cow<'_, str> {
     }
 }
 
-/// Formats a loss as a CSV row. `cell` escapes texts, and numbers that are too long for a
-/// spreadsheet to keep exactly.
-fn csv_row(loss: &Loss, cell: fn(&str) -> Cow<'_, str>) -> String {
-    let number = |number: Option<String>| match number.unwrap_or_default() {
-        long if long.len() > EXACT_DIGITS && !long.starts_with('-') => {
-            Cow::Owned(cell(&long).into_owned())
-        }
-        short => Cow::Owned(short),
-    };
-    let text = |text: &Option<String>| Cow::Owned(cell(text.as_deref().unwrap_or("")).into_owned());
-    let cells: [Cow<'_, str>; 14] = [
-        cell(&loss.topic),
-        number(Some(loss.slot.queue_number().to_string())),
-        number(Some(loss.slot.offset().to_string())),
+/// Formats a loss as a CSV row. `escape` is applied to texts, and to numbers that are too long for
+/// a spreadsheet to keep exactly.
+fn csv_row(loss: &Loss, escape: fn(&str) -> Cow<'_, str>) -> String {
+    let cells = [
+        escape(&loss.topic),
+        number_cell(Some(loss.slot.queue_number()), escape),
+        number_cell(Some(loss.slot.offset()), escape),
         loss.fate.as_str().into(),
         loss.evidence.as_str().into(),
-        if loss.readable { "true" } else { "false" }.into(),
-        number(loss.physical_offset.map(|offset| offset.to_string())),
-        number(loss.size.map(|size| size.to_string())),
-        number(loss.store_timestamp.map(|time| time.to_string())),
-        text(&loss.keys),
-        text(&loss.tag),
-        text(&loss.uniq_key),
+        loss.readable.to_string().into(),
+        number_cell(loss.physical_offset, escape),
+        number_cell(loss.size, escape),
+        number_cell(loss.store_timestamp, escape),
+        escape(loss.keys.as_deref().unwrap_or("")),
+        escape(loss.tag.as_deref().unwrap_or("")),
+        escape(loss.uniq_key.as_deref().unwrap_or("")),
         loss.kind.map_or("", LossKind::as_str).into(),
-        number(loss.consumed.map(|consumed| consumed.to_string())),
+        number_cell(loss.consumed, escape),
     ];
     cells.join(",")
+}
+
+/// Formats an optional number, and escapes a positive one that a spreadsheet would round.
+fn number_cell(
+    number: Option<impl ToString>,
+    escape: fn(&str) -> Cow<'_, str>,
+) -> Cow<'static, str> {
+    let digits = number.map_or_else(String::new, |number| number.to_string());
+    if digits.len() > EXACT_DIGITS && !digits.starts_with('-') {
+        escape(&digits).into_owned().into()
+    } else {
+        digits.into()
+    }
 }
 
 /// Quotes a text so that a spreadsheet reads it as one cell, and never as a formula.

@@ -45,12 +45,16 @@ fn render_details(report: &ReportContext<'_>, title: &str, blocks: &[Block]) -> 
 fn render_block(report: &ReportContext<'_>, block: &Block) -> Option<String> {
     Some(match block {
         Block::Notice(notice) => format!("> {}", render_sentence(notice)),
-        Block::Metadata(about) => {
+        Block::Metadata(lines) => {
             let colon = report.translate("verdict.colon");
-            let item = |(label, value): &(&str, String)| {
+            let render_item = |(label, value): &(&str, String)| {
                 format!("{}{colon}{}", render_text(label), render_text(value))
             };
-            about.iter().map(item).collect::<Vec<_>>().join(" · ")
+            lines
+                .iter()
+                .map(render_item)
+                .collect::<Vec<_>>()
+                .join(" · ")
         }
         Block::Headline(_, headline) => format!("**{}**", render_text(&headline.to_string())),
         Block::Heading(heading) => format!("## {heading}"),
@@ -59,7 +63,7 @@ fn render_block(report: &ReportContext<'_>, block: &Block) -> Option<String> {
         Block::List(items) => join_lines(
             items
                 .iter()
-                .map(|item| format!("- {}", render_sentence(item))),
+                .map(|render_item| format!("- {}", render_sentence(render_item))),
         ),
         Block::Table(columns, rows) => render_table(columns, rows),
         Block::Picture => {

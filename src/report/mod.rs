@@ -37,11 +37,12 @@ use crate::language::escape::escape_control_keeping_lines;
 use crate::recovery::Outcome;
 use crate::recovery::replay::map::StoreStateAtStep;
 use crate::store::StorePath;
-use crate::view_model::advice;
 use crate::view_model::summary::edited_notice;
+use crate::view_model::{advice, text};
 use consequences::AuthorNotes;
 use document::{Block, Document};
 use serde::{Deserialize, Serialize};
+use serde_json::json;
 use std::collections::BTreeSet;
 
 /// The file format of a report.
@@ -86,17 +87,12 @@ pub struct ReportOptions {
 
 /// Renders a report. Sections for analyses that were not run are left out.
 pub fn report(mut evidence: Evidence, options: &ReportOptions) -> String {
+    // A report does not include the broker's in-memory state.
     evidence.outcome.state = None;
+    // The findings from opening the store come before those of its recovery.
     let open_findings = std::mem::take(&mut evidence.findings);
     evidence.outcome.findings.splice(0..0, open_findings);
-    if let Some(inputs) = &mut evidence.inputs {
-        let files = evidence.outcome.files.iter();
-        let read: BTreeSet<&StorePath> = files
-            .filter(|file| inputs::is_used_by_recovery(file))
-            .map(|file| &file.path)
-            .collect();
-        inputs.retain(|input| read.contains(&input.path));
-    }
+    remove_unused_inputs(&mut evidence);
     if !options.with_names {
         evidence.redact(&mut Aliases::default());
     }
@@ -118,56 +114,54 @@ pub fn report(mut evidence: Evidence, options: &ReportOptions) -> String {
     }
 }
 
-fn render_json(evidence: Evidence, options: &ReportOptions) -> String {
-    let mut outcome = evidence.outcome;
-    crate::view_model::text::fill_sentences(&mut outcome);
-    let notice = edited_notice(&outcome, Language::English);
-    let mut root = serde_json::json!({
-        "schema": outcome.schema,
-        "madeMs": options.made_ms,
-        "withNames": options.with_names,
-        "words": options.words,
-        "outcome": outcome,
-    });
-    // A part that was not computed is left out, because an empty list would claim that there are no
-    // losses.
-    let check = evidence.checked.map(|mut checked| {
-        crate::view_model::text::fill_finding_sentences(&mut checked.findings);
-        serde_json::json!(checked.findings)
-    });
-    let mut first_hour = evidence.first_hour;
-    crate::view_model::text::fill_finding_sentences(&mut first_hour);
-    let known = [
-        ("check", check),
-        ("retention", Some(serde_json::json!(first_hour))),
-        (
-            "losses",
-            evidence.losses.map(|losses| serde_json::json!(losses)),
-        ),
-        (
-            "plans",
-            evidence.plans.map(|plans| serde_json::json!(plans)),
-        ),
+/// Removes the files that recovery does not read from the list of input files.
+fn remove_unused_inputs(evidence: &mut Evidence) {
+    let Some(input_files) = &mut evidence.inputs else {
+        return;
+    };
+    let used_paths: BTreeSet<&StorePath> = evidence
+        .outcome
+        .files
+        .iter()
+        .filter(|file| inputs::is_used_by_recovery(file))
+        .map(|file| &file.path)
+        .collect();
+    input_files.retain(|input| used_paths.contains(&input.path));
+}
+
+/// Renders the evidence as one JSON object, with its sentences in English.
+fn render_json(mut evidence: Evidence, options: &ReportOptions) -> String {
+    text::fill_sentences(&mut evidence.outcome);
+    text::fill_finding_sentences(&mut evidence.first_hour);
+    if let Some(check) = &mut evidence.checked {
+        text::fill_finding_sentences(&mut check.findings);
+    }
+    let notice = edited_notice(&evidence.outcome, Language::English);
+    let members = [
+        ("edited", notice.map(|notice| json!(notice.to_string()))),
+        ("schema", Some(json!(evidence.outcome.schema))),
+        ("madeMs", Some(json!(options.made_ms))),
+        ("withNames", Some(json!(options.with_names))),
+        ("words", Some(json!(options.words))),
+        ("outcome", Some(json!(evidence.outcome))),
+        ("check", evidence.checked.map(|check| json!(check.findings))),
+        ("retention", Some(json!(evidence.first_hour))),
+        ("losses", evidence.losses.map(|losses| json!(losses))),
+        ("plans", evidence.plans.map(|plans| json!(plans))),
         (
             "positions",
-            evidence
-                .positions
-                .map(|positions| serde_json::json!(positions)),
+            evidence.positions.map(|offsets| json!(offsets)),
         ),
-        (
-            "inputs",
-            evidence.inputs.map(|inputs| serde_json::json!(inputs)),
-        ),
+        ("inputs", evidence.inputs.map(|inputs| json!(inputs))),
     ];
-    if let Some(members) = root.as_object_mut() {
-        if let Some(notice) = notice {
-            members.shift_insert(0, "edited".to_owned(), notice.to_string().into());
-        }
-        let known = known.into_iter();
-        members.extend(known.filter_map(|(name, value)| Some((name.to_owned(), value?))));
-    }
-    let written = serde_json::to_string_pretty(&root).unwrap_or_default();
-    escape_control_keeping_lines(&written).into_owned()
+    // A part that was not computed is left out, because an empty list would claim that there are no
+    // losses.
+    let root: serde_json::Map<_, _> = members
+        .into_iter()
+        .filter_map(|(name, value)| Some((name.to_owned(), value?)))
+        .collect();
+    let json = serde_json::to_string_pretty(&root).unwrap_or_default();
+    escape_control_keeping_lines(&json).into_owned()
 }
 
 /// The inputs of all renderers of a report.

@@ -24,6 +24,10 @@ pub const TRUNCATION_OFFSET: i64 = 3000;
 /// The index of the queue `Order/1` in `StoreMap::lanes`. That queue has an entry that points past
 /// the end of the valid log.
 pub const ORDER_1: usize = 2;
+const ORDER_0: usize = 1;
+const PAY_10: usize = 3;
+const PAY_2: usize = 4;
+const INDEX: usize = 5;
 /// The step that stops the scan.
 pub const STEP_STOP: u32 = 10;
 
@@ -95,127 +99,6 @@ fn lane(kind: LaneKind, name: &str) -> Lane {
 /// Returns a synthetic RocketMQ recovery result, in which a corrupt message at offset 3000
 /// truncates the log.
 pub fn crashed_outcome() -> Outcome {
-    let log_file = |start: i64, size| MapFile {
-        path: StorePath::new(&format!("commitlog/{start:020}")),
-        lane: 0,
-        start,
-        size,
-    };
-    let mut bad = step(
-        STEP_STOP,
-        Phase::Scan,
-        "check.body-crc",
-        facts! { stored = 1i64, computed = 2i64 },
-        vec![],
-    );
-    bad.place = Some(Location::before(
-        &StorePath::new("commitlog/00000000000000003000"),
-        0,
-        200,
-    ));
-    let moved = |lane, from, to, how| Change::Lane {
-        lane,
-        from,
-        to,
-        how,
-    };
-    let read =
-        |lane, entries, at| moved(lane, LaneEnd::EMPTY, lane_end(entries, at), LaneMove::Read);
-    let trace = vec![
-        step(1, Phase::Load, "load.abort-present", facts! {}, vec![]),
-        step(2, Phase::Load, "load.log-files", facts! {}, vec![]),
-        step(
-            3,
-            Phase::Load,
-            "index.newer-than-checkpoint",
-            facts! {},
-            vec![
-                read(5, 30, 2900),
-                moved(5, lane_end(30, 2900), LaneEnd::EMPTY, LaneMove::Destroyed),
-                Change::Deleted { file: 3 },
-            ],
-        ),
-        step(
-            4,
-            Phase::Queues,
-            "queue.end-set",
-            facts! {},
-            vec![read(1, 10, 2000)],
-        ),
-        step(
-            5,
-            Phase::Queues,
-            "queue.end-set",
-            facts! {},
-            vec![read(ORDER_1, 16, 3200)],
-        ),
-        step(
-            6,
-            Phase::Queues,
-            "queue.end-set",
-            facts! {},
-            vec![read(3, 5, 3000)],
-        ),
-        step(
-            7,
-            Phase::Queues,
-            "queue.end-set",
-            facts! {},
-            vec![read(4, 5, 3000)],
-        ),
-        step(8, Phase::StartFile, "start.matched", facts! {}, vec![]),
-        step(
-            9,
-            Phase::Scan,
-            "scan.accepted",
-            facts! {},
-            vec![
-                Change::Verified {
-                    from: 1000,
-                    to: 3000,
-                    messages: 20,
-                },
-                moved(1, lane_end(10, 2000), lane_end(15, 3000), LaneMove::Rebuilt),
-            ],
-        ),
-        bad,
-        step(11, Phase::Scan, "scan.stops", facts! {}, vec![]),
-        step(
-            12,
-            Phase::Truncate,
-            "mark.process-offset",
-            facts! {},
-            vec![Change::Mark {
-                mark: Mark::new("processOffset"),
-                from: None,
-                to: Some(TRUNCATION_OFFSET),
-            }],
-        ),
-        step(
-            13,
-            Phase::Truncate,
-            "log.end-set",
-            facts! {},
-            vec![Change::Wrote {
-                file: 2,
-                from: 1000,
-                to: 0,
-            }],
-        ),
-        step(
-            14,
-            Phase::Truncate,
-            "logic.unit-ahead",
-            facts! {},
-            vec![moved(
-                ORDER_1,
-                lane_end(16, 3200),
-                lane_end(15, 3000),
-                LaneMove::Cut,
-            )],
-        ),
-        step(15, Phase::Reput, "reput.caught-up", facts! {}, vec![]),
-    ];
     Outcome {
         marks: [(
             Mark::new("processOffset"),
@@ -239,30 +122,143 @@ pub fn crashed_outcome() -> Outcome {
             index_entries_rebuilt: 0,
             index_entries_lost: 30,
         },
-        map: StoreMap {
-            lanes: vec![
-                lane(LaneKind::Log, "commitlog"),
-                lane(LaneKind::Queue, "Order/0"),
-                lane(LaneKind::Queue, "Order/1"),
-                lane(LaneKind::Queue, "Pay/10"),
-                lane(LaneKind::Queue, "Pay/2"),
-                lane(LaneKind::Index, "20231114221320000"),
-            ],
-            files: vec![
-                log_file(0, 1000),
-                log_file(1000, 2000),
-                log_file(3000, 1000),
-                MapFile {
-                    path: StorePath::new("index/20231114221320000"),
-                    lane: 5,
-                    start: 0,
-                    size: 40,
-                },
-            ],
-            clock: vec![(0, 10_000), (1000, 20_000), (3000, 40_000)],
-            dirty: vec![(TRUNCATION_OFFSET, 3200)],
-        },
-        trace: Trace { steps: trace }.into(),
+        map: store_map(),
+        trace: Trace {
+            steps: [load_steps(), scan_steps(), steps_after_scan()].concat(),
+        }
+        .into(),
         ..Outcome::of(BrokerUsed::new(&BROKER_INFO, "4.9.3"))
     }
+}
+
+fn store_map() -> StoreMap {
+    let log_file = |start: i64, size| MapFile {
+        path: StorePath::new(&format!("commitlog/{start:020}")),
+        lane: 0,
+        start,
+        size,
+    };
+    let index_file = MapFile {
+        path: StorePath::new("index/20231114221320000"),
+        lane: INDEX,
+        start: 0,
+        size: 40,
+    };
+    StoreMap {
+        lanes: vec![
+            lane(LaneKind::Log, "commitlog"),
+            lane(LaneKind::Queue, "Order/0"),
+            lane(LaneKind::Queue, "Order/1"),
+            lane(LaneKind::Queue, "Pay/10"),
+            lane(LaneKind::Queue, "Pay/2"),
+            lane(LaneKind::Index, "20231114221320000"),
+        ],
+        files: vec![
+            log_file(0, 1000),
+            log_file(1000, 2000),
+            log_file(3000, 1000),
+            index_file,
+        ],
+        clock: vec![(0, 10_000), (1000, 20_000), (3000, 40_000)],
+        dirty: vec![(TRUNCATION_OFFSET, 3200)],
+    }
+}
+
+fn lane_change(lane: usize, from: LaneEnd, to: LaneEnd, how: LaneMove) -> Change {
+    Change::Lane {
+        lane,
+        from,
+        to,
+        how,
+    }
+}
+
+/// Returns the steps that delete the index file and read the queues.
+fn load_steps() -> Vec<Step> {
+    let read = |lane, end| lane_change(lane, LaneEnd::EMPTY, end, LaneMove::Read);
+    let read_queue = |number, lane, end| {
+        step(
+            number,
+            Phase::Queues,
+            "queue.end-set",
+            facts! {},
+            vec![read(lane, end)],
+        )
+    };
+    let index_end = lane_end(30, 2900);
+    let delete_index = vec![
+        read(INDEX, index_end),
+        lane_change(INDEX, index_end, LaneEnd::EMPTY, LaneMove::Destroyed),
+        Change::Deleted { file: 3 },
+    ];
+    vec![
+        step(1, Phase::Load, "load.abort-present", facts! {}, vec![]),
+        step(2, Phase::Load, "load.log-files", facts! {}, vec![]),
+        step(
+            3,
+            Phase::Load,
+            "index.newer-than-checkpoint",
+            facts! {},
+            delete_index,
+        ),
+        read_queue(4, ORDER_0, lane_end(10, 2000)),
+        read_queue(5, ORDER_1, lane_end(16, 3200)),
+        read_queue(6, PAY_10, lane_end(5, 3000)),
+        read_queue(7, PAY_2, lane_end(5, 3000)),
+    ]
+}
+
+/// Returns the steps that scan the log up to the corrupt message.
+fn scan_steps() -> Vec<Step> {
+    let accepted = vec![
+        Change::Verified {
+            from: 1000,
+            to: 3000,
+            messages: 20,
+        },
+        lane_change(
+            ORDER_0,
+            lane_end(10, 2000),
+            lane_end(15, 3000),
+            LaneMove::Rebuilt,
+        ),
+    ];
+    let checksums = facts! { stored = 1i64, computed = 2i64 };
+    let mut rejection = step(STEP_STOP, Phase::Scan, "check.body-crc", checksums, vec![]);
+    let file = StorePath::new("commitlog/00000000000000003000");
+    rejection.place = Some(Location::before(&file, 0, 200));
+    vec![
+        step(8, Phase::StartFile, "start.matched", facts! {}, vec![]),
+        step(9, Phase::Scan, "scan.accepted", facts! {}, accepted),
+        rejection,
+        step(11, Phase::Scan, "scan.stops", facts! {}, vec![]),
+    ]
+}
+
+/// Returns the steps that truncate the log and the queue that is ahead of it.
+fn steps_after_scan() -> Vec<Step> {
+    let truncation =
+        |number, rule, change| step(number, Phase::Truncate, rule, facts! {}, vec![change]);
+    let set_process_offset = Change::Mark {
+        mark: Mark::new("processOffset"),
+        from: None,
+        to: Some(TRUNCATION_OFFSET),
+    };
+    let truncate_log = Change::Wrote {
+        file: 2,
+        from: 1000,
+        to: 0,
+    };
+    let truncate_queue = lane_change(
+        ORDER_1,
+        lane_end(16, 3200),
+        lane_end(15, 3000),
+        LaneMove::Cut,
+    );
+    vec![
+        truncation(12, "mark.process-offset", set_process_offset),
+        truncation(13, "log.end-set", truncate_log),
+        truncation(14, "logic.unit-ahead", truncate_queue),
+        step(15, Phase::Reput, "reput.caught-up", facts! {}, vec![]),
+    ]
 }

@@ -16,7 +16,7 @@ use crate::language::{Language, Sentence};
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::check_report::CheckReport;
 use crate::recovery::versions::release::VersionSource;
-use crate::recovery::{Fact, Finding, Outcome, Severity};
+use crate::recovery::{Fact, Finding, Outcome, Severity, Step};
 
 /// Stores the English text in the outcome's result and findings, so that a reader of the JSON
 /// output does not have to look up text keys.
@@ -53,42 +53,42 @@ pub fn fill_finding_sentences(findings: &mut [Finding]) {
 
 /// Renders the result of a check: each finding, the most serious first, then the losses, the advice
 /// and what was examined.
-pub fn check_lines(checked: &CheckReport, language: Language) -> Vec<String> {
+pub fn check_lines(report: &CheckReport, language: Language) -> Vec<String> {
     let mut lines = Vec::new();
-    for finding in &checked.findings {
-        let severity = severity_label(finding.severity, language);
-        let place = finding.place.as_ref().map_or(String::new(), |place| {
-            format!("{} @{}+{}", place.file, place.offset, place.length)
-        });
-        let sentence = language.finding(finding).to_string();
-        let dependency = finding
-            .depends_on
-            .as_ref()
-            .map(|on| facts! { step = on.step })
-            .map(|facts| language.plain("check.depends-on", &facts));
-        lines.push(format!("{severity:<8} {:<20} {place}", finding.id));
-        let dependency = dependency.map_or(String::new(), |dependency| format!(" {dependency}"));
-        lines.push(format!("         {sentence}{dependency}"));
+    for finding in &report.findings {
+        lines.extend(finding_lines(finding, language));
     }
-    if let Some(error) = &checked.unread {
+    if let Some(error) = &report.unread {
         lines.push(error.to_string());
     }
-    if let Some(count) = &checked.losses {
-        lines.push(plain_text(&losses::describe_totals(
-            Some(count),
-            &checked.broker,
-            language,
-        )));
+    if let Some(count) = &report.losses {
+        let totals = losses::describe_totals(Some(count), &report.broker, language);
+        lines.push(plain_text(&totals));
     }
-    if let Some(advice) = &checked.advice {
-        lines.push(format!(
-            "{} {}",
-            language.text("next.label"),
-            advice.sentence
-        ));
+    if let Some(advice) = &report.advice {
+        let label = language.text("next.label");
+        lines.push(format!("{label} {}", advice.sentence));
     }
-    lines.push(plain_text(&check_totals(checked, language)));
+    lines.push(plain_text(&check_totals(report, language)));
     lines
+}
+
+/// Renders a finding as a line with its severity, ID and location, and an indented explanation.
+fn finding_lines(finding: &Finding, language: Language) -> [String; 2] {
+    let severity = severity_label(finding.severity, language);
+    let location = finding.place.as_ref().map_or(String::new(), |location| {
+        format!("{} @{}+{}", location.file, location.offset, location.length)
+    });
+    let mut explanation = format!("         {}", language.finding(finding));
+    if let Some(dependency) = &finding.depends_on {
+        explanation.push(' ');
+        explanation
+            .push_str(&language.plain("check.depends-on", &facts! { step = dependency.step }));
+    }
+    [
+        format!("{severity:<8} {:<20} {location}", finding.id),
+        explanation,
+    ]
 }
 
 /// Says how much the check has read and found. Consume queues are mentioned only if the store has
@@ -155,56 +155,46 @@ pub fn outcome_lines(outcome: &Outcome, language: Language) -> Vec<String> {
 /// Renders the details that the summary leaves out: other versions, the byte totals, the
 /// partitions, every finding and every step.
 pub fn detail_lines(outcome: &Outcome, language: Language) -> Vec<String> {
-    let verdict = verdict(outcome, &final_store_state(outcome), language);
-    let mut lines = Vec::new();
-    let mut line = |words: String| lines.push(words);
-    for sentence in side_by_side::describe_other_releases(outcome, language) {
-        line(plain_text(&sentence));
-    }
-    let read = outcome.ledger.read_bytes();
-    let rebuilt = outcome.counts.rebuilt();
-    let how_long = startup_time::describe_startup_work_and_time(
-        read,
-        rebuilt,
+    let mut introduction = side_by_side::describe_other_releases(outcome, language);
+    introduction.push(startup_time::describe_startup_work_and_time(
+        outcome.ledger.read_bytes(),
+        outcome.counts.rebuilt(),
         startup_time::DEFAULT_DISK_SPEED,
         language,
-    );
-    line(plain_text(&how_long));
-    if let Some(cause) = startup_time::describe_scan_start(outcome, language) {
-        line(plain_text(&cause));
-    }
-    line(String::new());
-    for tile in &verdict.tiles {
-        line(format!("{:>16}  {}", tile.shown, tile.label));
+    ));
+    introduction.extend(startup_time::describe_scan_start(outcome, language));
+    let mut lines: Vec<String> = introduction.iter().map(plain_text).collect();
+    lines.push(String::new());
+    for tile in verdict(outcome, &final_store_state(outcome), language).tiles {
+        lines.push(format!("{:>16}  {}", tile.shown, tile.label));
     }
     if !outcome.partitions.is_empty() {
-        line(String::new());
-        partitions::lines(&outcome.partitions, language)
-            .into_iter()
-            .for_each(&mut line);
+        lines.push(String::new());
+        lines.extend(partitions::lines(&outcome.partitions, language));
     }
     if !outcome.findings.is_empty() {
-        line(String::new());
+        lines.push(String::new());
     }
     for finding in &outcome.findings {
-        line(format!("! {}", language.finding(finding)));
+        lines.push(format!("! {}", language.finding(finding)));
     }
-    line(String::new());
+    lines.push(String::new());
     for step in &outcome.trace.steps {
-        let mark = match steps::tone(outcome, step) {
-            Tone::Lost => '-',
-            Tone::Rebuilt => '+',
-            Tone::Warn => '!',
-            _ => ' ',
-        };
-        line(format!(
-            "{:>5} {mark} {:<28} {}",
-            step.number,
-            step.rule,
-            plain_text(&steps::sentence(step, language))
-        ));
+        lines.push(step_line(outcome, step, language));
     }
     lines
+}
+
+/// Renders a step with its number, a symbol for its effect, its rule and its description.
+fn step_line(outcome: &Outcome, step: &Step, language: Language) -> String {
+    let symbol = match steps::tone(outcome, step) {
+        Tone::Lost => '-',
+        Tone::Rebuilt => '+',
+        Tone::Warn => '!',
+        _ => ' ',
+    };
+    let sentence = steps::sentence(step, language);
+    format!("{:>5} {symbol} {:<28} {sentence}", step.number, step.rule)
 }
 
 fn final_store_state(outcome: &Outcome) -> crate::recovery::replay::map::StoreStateAtStep {

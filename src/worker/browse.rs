@@ -4,9 +4,10 @@
 use crate::broker::{BrowseContext, RecoveryOptions};
 use crate::brokers;
 use crate::brokers::message_search::MessageSearch;
+use crate::contents::filter::Filter;
 use crate::contents::rows::RecoveredLogState;
 use crate::protocol::{Answer, Question, SearchProgress};
-use crate::recovery::Outcome;
+use crate::recovery::{Location, Outcome};
 use crate::store::find::{self, SearchResult};
 use crate::store::{ReadError, Store};
 
@@ -38,83 +39,94 @@ impl BrowseState {
     /// Answers a browsing query on `store`, which holds the files before or after recovery. Any
     /// other kind of question is an error.
     pub fn answer(&mut self, store: &Store, question: Question) -> Result<Answer, String> {
-        let (recovered_log, request) = (&self.recovered_log, &self.options);
-        let broker = brokers::model_for(store, request);
-        let contents = BrowseContext::of(store, request, recovered_log);
+        let options = &self.options;
+        let broker = brokers::model_for(store, options);
+        let context = BrowseContext::of(store, options, &self.recovered_log);
         Ok(match question {
             Question::Find { filter, budget } => {
-                let hits = match self.search.take() {
-                    Some(hits) if *hits.filter() == *filter => hits,
-                    _ => MessageSearch::of(*filter, request),
-                };
-                let hits = self.search.insert(hits);
-                let found = hits
-                    .resume(store, recovered_log, budget)
-                    .map(|()| SearchProgress {
-                        rows: hits.rows(),
-                        read: hits.read(),
-                    });
-                Answer::Find(found)
+                Answer::Find(self.resume_search(store, *filter, budget))
             }
             Question::Rows {
                 filter,
                 from,
                 count,
-            } => {
-                let hits = self
-                    .search
-                    .as_ref()
-                    .filter(|hits| *hits.filter() == *filter);
-                let rows = hits.map(|hits| hits.get(store, recovered_log, from, count));
-                // Only the latest search is kept. A query with another filter has been superseded,
-                // so it gets no rows.
-                Answer::Rows(rows.unwrap_or_else(|| Ok(Vec::new())))
-            }
-            Question::RowOf { filter, place } => {
-                let hits = self
-                    .search
-                    .as_ref()
-                    .filter(|hits| *hits.filter() == *filter);
-                let row = hits.map(|hits| hits.row_of(store, recovered_log, &place));
-                Answer::RowOf(row.unwrap_or(Ok(None)))
-            }
+            } => Answer::Rows(match self.search_for(&filter) {
+                Some(search) => search.get(store, &self.recovered_log, from, count),
+                None => Ok(Vec::new()),
+            }),
+            Question::RowOf { filter, place } => Answer::RowOf(match self.search_for(&filter) {
+                Some(search) => search.row_of(store, &self.recovered_log, &place),
+                None => Ok(None),
+            }),
             Question::Open { place } => {
-                Answer::Open(broker.message_details(store, request, &place).map(Box::new))
+                Answer::Open(broker.message_details(store, options, &place).map(Box::new))
             }
             Question::List { kind, name, image } => {
-                Answer::List(broker.queue_or_index_layout(contents, kind, &name, image))
+                Answer::List(broker.queue_or_index_layout(context, kind, &name, image))
             }
             Question::ListOf { kind, place } => {
                 Answer::ListOf(broker.queue_or_index_of_file(store, kind, &place.file))
             }
-            Question::Entries { list } => {
-                Answer::Entries(broker.check_all_entries(contents, &list))
-            }
+            Question::Entries { list } => Answer::Entries(broker.check_all_entries(context, &list)),
             Question::FirstWrong { list } => {
-                Answer::FirstWrong(broker.first_invalid_entry(contents, &list))
+                Answer::FirstWrong(broker.first_invalid_entry(context, &list))
             }
             Question::LookUp { key, image } => {
-                Answer::LookUp(broker.query_by_key(contents, &key, image).map(Box::new))
+                Answer::LookUp(broker.query_by_key(context, &key, image).map(Box::new))
             }
             Question::Fetch { fetch, image } => {
-                Answer::Fetch(broker.simulate_fetch(contents, &fetch, image).map(Box::new))
+                Answer::Fetch(broker.simulate_fetch(context, &fetch, image).map(Box::new))
             }
             Question::Pull { pull, image } => {
-                Answer::Pull(broker.simulate_pull(contents, &pull, image).map(Box::new))
+                Answer::Pull(broker.simulate_pull(context, &pull, image).map(Box::new))
             }
             Question::Seek {
                 place,
                 needle,
                 budget,
-            } => {
-                let sought = match store.get(&place.file) {
-                    Some(file) => find::find(&**file, &needle, place.offset, budget)
-                        .map_err(|error: ReadError| error.in_file(place.file.as_str())),
-                    None => Ok(SearchResult::Nowhere),
-                };
-                Answer::Seek(sought)
-            }
+            } => Answer::Seek(seek_bytes(store, &place, &needle, budget)),
             _ => return Err("not a browsing query".to_owned()),
         })
     }
+
+    /// Continues the search for `filter` by about `budget` bytes, or starts it.
+    fn resume_search(
+        &mut self,
+        store: &Store,
+        filter: Filter,
+        budget: u64,
+    ) -> Result<SearchProgress, ReadError> {
+        let search = match self.search.take() {
+            Some(search) if *search.filter() == filter => search,
+            _ => MessageSearch::of(filter, &self.options),
+        };
+        let search = self.search.insert(search);
+        search.resume(store, &self.recovered_log, budget)?;
+        Ok(SearchProgress {
+            rows: search.rows(),
+            read: search.read(),
+        })
+    }
+
+    /// Returns the search for `filter`. Only the latest search is kept, so a query with another
+    /// filter has been superseded and gets no rows.
+    fn search_for(&self, filter: &Filter) -> Option<&MessageSearch> {
+        self.search
+            .as_ref()
+            .filter(|search| search.filter() == filter)
+    }
+}
+
+/// Searches a file for `needle`, starting at a location.
+fn seek_bytes(
+    store: &Store,
+    start: &Location,
+    needle: &[u8],
+    budget: u64,
+) -> Result<SearchResult, ReadError> {
+    let Some(file) = store.get(&start.file) else {
+        return Ok(SearchResult::Nowhere);
+    };
+    find::find(&**file, needle, start.offset, budget)
+        .map_err(|error| error.in_file(start.file.as_str()))
 }

@@ -18,7 +18,7 @@ mod verify;
 
 use crate::broker::RecoveryOptions;
 use crate::brokers::OpenedStore;
-use crate::contents::loss_table::LossTable;
+
 use crate::decode::num::u64_of;
 use crate::protocol::{
     Answer, BUILD, CapsuleSummary, OutcomeChunk, Question, Request, Response, StoreSummary,
@@ -26,7 +26,7 @@ use crate::protocol::{
 };
 use crate::recovery::edit;
 use crate::recovery::result::losses::LossCount;
-use crate::recovery::result::outcome::{LARGE_LOG_BYTES, StageName};
+use crate::recovery::result::outcome::LARGE_LOG_BYTES;
 use crate::recovery::{Finding, Outcome, Progress, Severity, ids};
 use crate::store::Store;
 use crate::view_model::results::overview::Overview;
@@ -35,7 +35,7 @@ use crate::view_model::text;
 use crate::what_if::assessment::AssessmentScope;
 use crate::what_if::{lab, nodes};
 use crate::{Analysis, brokers, facts, salvage};
-use browse::BrowseState;
+
 use session::StoreSession;
 use std::io::Write;
 use std::rc::Rc;
@@ -75,6 +75,14 @@ pub struct RequestHandler<H: Host> {
     zero_tails: Option<Box<TrailingZeroOffsets>>,
 }
 
+/// Why a store is opened.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum OpenPurpose {
+    /// A recovery will read the files next, and the page shows its progress.
+    Recovery,
+    Query,
+}
+
 const NOTHING_OPEN: &str = "no store is open";
 /// The minimum interval between progress messages. Each one makes the page redraw, which takes CPU
 /// time from the scan.
@@ -112,38 +120,30 @@ impl<H: Host> RequestHandler<H> {
             }
             // The host itself stores the added files, so there is nothing to do here.
             Request::Add { .. } => {}
-            Request::Recover { asked } => {
-                let has_idle_time = self.host.has_idle_time();
-                let open = self.open_with_options(&asked, true)?;
-                let is_large = open.input.bytes() >= verify::MIN_STORE_BYTES;
-                open.cache
-                    .set_assume_trailing_zeros(has_idle_time && is_large);
-                let recovered = self.recover_and_send_results(asked);
-                if let Some(open) = &self.open {
-                    open.cache
-                        .set_assume_trailing_zeros(open.verification.is_some());
-                }
-                recovered?;
-            }
-            Request::Glance { asked } => {
-                if let Some(preview) = brokers::preview_from_listing(self.host.dropped()?, &asked) {
+            Request::Recover { asked: options } => self.open_and_recover(options)?,
+            Request::Glance { asked: options } => {
+                if let Some(preview) = brokers::preview_from_listing(self.host.dropped()?, &options)
+                {
                     self.send(&Response::Foreseen(Box::new(preview)));
                 }
             }
             Request::Hear => {
                 let response = serde_json::from_str(text).map_err(|error| error.to_string())?;
-                if let Response::Part(part) = response {
-                    part.merge_into(&mut self.received_outcome);
+                if let Response::Part(chunk) = response {
+                    chunk.merge_into(&mut self.received_outcome);
                 }
             }
-            Request::Learn { asked, losses } => {
+            Request::Learn {
+                asked: options,
+                losses,
+            } => {
                 let received = self
                     .received_outcome
                     .take()
                     .ok_or("no outcome was received")?;
                 let outcome = Outcome { losses, ..received };
-                self.open_with_options(&asked, false)?
-                    .set_outcome_from_other_worker(outcome, &asked);
+                self.open_with_options(&options, OpenPurpose::Query)?
+                    .set_outcome_from_other_worker(outcome, &options);
             }
             Request::Ask { id, question } => self.answer_question(id, question)?,
             Request::ZeroTails(tails) => {
@@ -154,6 +154,25 @@ impl<H: Host> RequestHandler<H> {
         Ok(())
     }
 
+    /// Opens and recovers a store. The first result for a large store may assume that its
+    /// preallocated space holds only zeros.
+    fn open_and_recover(&mut self, options: RecoveryOptions) -> Result<(), String> {
+        let has_idle_time = self.host.has_idle_time();
+        let session = self.open_with_options(&options, OpenPurpose::Recovery)?;
+        let is_large = session.input.bytes() >= verify::MIN_STORE_BYTES;
+        session
+            .cache
+            .set_assume_trailing_zeros(has_idle_time && is_large);
+        let result = self.recover_and_send_results(options);
+        // Even after an error, zeros may only be assumed while a verification is pending.
+        if let Some(session) = &self.open {
+            session
+                .cache
+                .set_assume_trailing_zeros(session.verification.is_some());
+        }
+        result
+    }
+
     fn import_trailing_zero_offsets(&self) {
         if let (Some(open), Some(tails)) = (&self.open, &self.zero_tails)
             && brokers::options_select_same_files(open.analysis.options(), &tails.asked)
@@ -162,7 +181,8 @@ impl<H: Host> RequestHandler<H> {
         }
     }
 
-    fn answer_question(&mut self, id: u32, question: Question) -> Result<(), String> {
+    /// Does the work that must precede the answer to a question.
+    fn prepare_for(&mut self, question: &Question) -> Result<(), String> {
         // The current result may assume zeros in preallocated file space. Verify them before an
         // export, which cannot be corrected later.
         if matches!(
@@ -190,39 +210,48 @@ impl<H: Host> RequestHandler<H> {
             }
             _ => {}
         }
+        Ok(())
+    }
+
+    /// Answers a question, and posts its progress and its answer under `id`.
+    fn answer_question(&mut self, id: u32, question: Question) -> Result<(), String> {
+        self.prepare_for(&question)?;
         let mut report_progress =
             throttled_progress(self.host.clone(), move |Progress { bytes, of }| {
                 Response::Answering { id, bytes, of }
             });
         let (answer, file) = match question {
-            Question::OtherNode { ours, asked } => {
+            Question::OtherNode {
+                ours,
+                asked: options,
+            } => {
                 let theirs =
-                    nodes::read_node_offsets(self.host.dropped()?, &asked, &mut report_progress);
+                    nodes::read_node_offsets(self.host.dropped()?, &options, &mut report_progress);
                 let pair = theirs.and_then(|theirs| nodes::compare_nodes(&ours, &theirs));
                 (Answer::OtherNode(pair.map(Box::new)), None)
             }
             Question::Replicas => {
                 // Each replica has its own settings file, so only the broker release is taken from
                 // the open store's options.
+                let release = self
+                    .open
+                    .as_ref()
+                    .and_then(|session| session.analysis.options().release.clone());
                 let options = RecoveryOptions {
-                    release: self
-                        .open
-                        .as_ref()
-                        .and_then(|open| open.analysis.options().release.clone()),
+                    release,
                     ..RecoveryOptions::default()
                 };
-                let comparison = salvage::compare_nodes_in_input(
-                    self.host.dropped()?,
-                    &options,
-                    &mut report_progress,
-                );
+                let input = self.host.dropped()?;
+                let comparison =
+                    salvage::compare_nodes_in_input(input, &options, &mut report_progress);
                 (Answer::Replicas(comparison.map(Box::new)), None)
             }
             store_question => {
                 let now = self.host.now();
                 let mut file = None;
-                let open = self.current_store()?;
-                let answer = open.answer(store_question, now, &mut file, &mut report_progress)?;
+                let session = self.current_store()?;
+                let answer =
+                    session.answer(store_question, now, &mut file, &mut report_progress)?;
                 (answer.shortened(), file)
             }
         };
@@ -236,154 +265,118 @@ impl<H: Host> RequestHandler<H> {
             Some(open) => open.analysis.options().clone(),
             None => RecoveryOptions::default(),
         };
-        self.open_with_options(&options, false)
+        self.open_with_options(&options, OpenPurpose::Query)
     }
 
-    /// Returns the store that the options select, and opens it if necessary. `read_all` is true if
-    /// a recovery will read the files next.
+    /// Returns the store that the options select, and opens it if necessary.
     fn open_with_options(
         &mut self,
         options: &RecoveryOptions,
-        read_all: bool,
+        purpose: OpenPurpose,
     ) -> Result<&mut StoreSession, String> {
         let is_open = self
             .open
             .as_ref()
             .is_some_and(|open| brokers::options_open_same_store(open.analysis.options(), options));
         if !is_open {
-            if read_all {
-                self.host.expect_reading();
-            }
-            let mut report_progress = throttled_progress(self.host.clone(), progress_response);
-            let mut silent = |_: Progress| {};
-            let progress: &mut dyn FnMut(Progress) = if read_all {
-                &mut report_progress
-            } else {
-                &mut silent
-            };
-            let (opened, cache) = brokers::SUPPORTED
-                .open_with_read_cache(self.host.dropped()?, options, progress)
-                .map_err(|bad| bad.to_string())?;
-            let edited =
-                edit::apply(&opened.store, &options.edits).map_err(|error| error.to_string())?;
-            let left = lab::apply_actions(&edited, options, &options.actions)
-                .map_err(|error| error.to_string())?;
-            let store = left.store;
-            let mut findings = opened.findings.clone();
-            // Add a finding for an edited store, so that an exported report mentions the edits too.
-            let files = plans::changed_files(&options.edits).len();
-            let changed = [
-                (ids::CHANGED_COPY, files),
-                (ids::LAB_COPY, options.actions.len()),
-            ];
-            let changed = changed.into_iter().filter(|(_, n)| *n > 0);
-            findings.extend(
-                changed.map(|(id, n)| Finding::new(id, Severity::Info, None, facts! { n = n })),
-            );
-            self.send(&Response::Opened(Box::new(StoreSummary {
-                name: store.name().to_owned(),
-                files: u64_of(store.len()),
-                bytes: store.bytes(),
-                findings: findings.clone(),
-                stores: opened.stores.clone(),
-                conf: opened.conf.clone(),
-                lesson: opened.lesson.clone(),
-                explained_log: opened.explained_log.clone(),
-                capsule: opened.capsule.as_ref().map(|about| CapsuleSummary {
-                    is_whole: about.includes_all_store_bytes(),
-                    with_names: about.with_names,
-                    facts: about.facts(),
-                }),
-            })));
-            if let Some(before) = self
-                .open
-                .as_ref()
-                .filter(|_| read_all && self.host.has_idle_time())
+            let session = self.open_session(options, purpose)?;
+            // Remember where the trailing zeros start, so that they need not be read again.
+            if purpose == OpenPurpose::Recovery
+                && self.host.has_idle_time()
+                && let Some(previous) = &self.open
             {
                 self.zero_tails = Some(Box::new(TrailingZeroOffsets {
-                    asked: before.analysis.options().clone(),
-                    starts: before.cache.trailing_zero_offsets(false),
+                    asked: previous.analysis.options().clone(),
+                    starts: previous.cache.trailing_zero_offsets(false),
                     verified: true,
                 }));
             }
-            let input = opened.store.clone();
-            let baseline = if options.actions.is_empty() {
-                input.clone()
-            } else {
-                left.held
-            };
-            let edited = OpenedStore {
-                store,
-                findings,
-                ..opened
-            };
-            let mut analysis = Analysis::new(edited, options, AssessmentScope::default());
-            if !options.has_no_store_edits() {
-                analysis = analysis.with_unedited_store(baseline);
-            }
-            self.open = Some(StoreSession {
-                input,
-                analysis,
-                cache,
-                verification: None,
-                outcome: None,
-                after_load: None,
-                after_reput: None,
-                is_counted: false,
-                lost: Ok(LossTable::default()),
-                browse_state: BrowseState::default(),
-            });
+            self.open = Some(session);
             self.import_trailing_zero_offsets();
         }
         self.open.as_mut().ok_or_else(|| NOTHING_OPEN.to_owned())
     }
 
+    /// Opens a store, applies the user's edits and simulated faults, and sends the page a summary.
+    fn open_session(
+        &self,
+        options: &RecoveryOptions,
+        purpose: OpenPurpose,
+    ) -> Result<StoreSession, String> {
+        let mut progress: Box<dyn FnMut(Progress)> = match purpose {
+            OpenPurpose::Recovery => {
+                self.host.expect_reading();
+                Box::new(throttled_progress(self.host.clone(), progress_response))
+            }
+            OpenPurpose::Query => Box::new(|_| {}),
+        };
+        let (mut opened, cache) = brokers::SUPPORTED
+            .open_with_read_cache(self.host.dropped()?, options, &mut *progress)
+            .map_err(|error| error.to_string())?;
+        let edited =
+            edit::apply(&opened.store, &options.edits).map_err(|error| error.to_string())?;
+        let after_lab = lab::apply_actions(&edited, options, &options.actions)
+            .map_err(|error| error.to_string())?;
+        let input = std::mem::replace(&mut opened.store, after_lab.store);
+        opened.findings.extend(edit_findings(options));
+        self.send(&Response::Opened(Box::new(store_summary(&opened))));
+        let mut analysis = Analysis::new(opened, options, AssessmentScope::default());
+        if !options.has_no_store_edits() {
+            let baseline = if options.actions.is_empty() {
+                input.clone()
+            } else {
+                after_lab.held
+            };
+            analysis = analysis.with_unedited_store(baseline);
+        }
+        Ok(StoreSession::new(input, analysis, cache))
+    }
+
+    /// Recovers the open store, and sends the page a preview, the result, the losses and the
+    /// retention hazards, each as soon as it is known.
     fn recover_and_send_results(&mut self, options: RecoveryOptions) -> Result<(), String> {
-        let open = self.open.as_mut().ok_or(NOTHING_OPEN)?;
-        open.analysis.restart(&options);
-        let options = open.analysis.options().clone();
-        if let Some(preview) = brokers::preview_startup(open.analysis.store(), &options) {
+        let session = self.open.as_mut().ok_or(NOTHING_OPEN)?;
+        session.analysis.restart(&options);
+        let options = session.analysis.options().clone();
+        if let Some(preview) = brokers::preview_startup(session.analysis.store(), &options) {
             let response = Response::Foreseen(Box::new(preview));
             self.host.post(&response, None);
         }
         let mut report_progress = throttled_progress(self.host.clone(), progress_response);
-        let recovered = open.analysis.startup(&mut report_progress);
-        let recovered = recovered.map_err(|bad| bad.to_string())?.clone();
-        let outcome = &mut recovered.outcome.clone();
-        text::fill_sentences(outcome);
+        let recovery = session
+            .analysis
+            .startup(&mut report_progress)
+            .map_err(|error| error.to_string())?
+            .clone();
+        let mut outcome = recovery.outcome.clone();
+        text::fill_sentences(&mut outcome);
         // Send the recovery result first, so that the page can show it while the lost messages are
         // counted.
-        OutcomeChunk::split(outcome, &mut |part| {
-            self.host.post(&Response::Part(part), None)
-        });
-        let overview = Box::new(Overview::new(outcome));
-        let memory = self.host.memory();
-        self.report_verification();
-        self.send_trailing_zero_offsets();
-        self.send(&Response::Recovered { overview, memory });
-        let open = self.open.as_mut().ok_or(NOTHING_OPEN)?;
-        for stage in &recovered.stages {
-            let image = Some(stage.after.to_store());
-            match stage.name {
-                StageName::Load => open.after_load = image,
-                StageName::Reput => open.after_reput = image,
-                StageName::Shutdown => {}
-            }
-        }
-        open.browse_state = BrowseState::new(outcome, &options);
+        self.send_outcome(&outcome);
+
         let is_small = outcome.ledger.total.bytes <= LARGE_LOG_BYTES;
-        open.outcome = Some(outcome.clone());
-        open.is_counted = false;
+        let session = self.open.as_mut().ok_or(NOTHING_OPEN)?;
+        session.set_own_recovery(&recovery, outcome, &options);
         if is_small {
             self.count_losses();
         } else {
             let (losses, sentence) =
-                open.count_losses_skipping_unaffected_files(&mut report_progress);
+                session.count_losses_skipping_unaffected_files(&mut report_progress);
             self.report_verification();
             self.send_losses(losses, sentence);
         }
         self.send_retention_hazards();
         Ok(())
+    }
+
+    /// Sends a recovery result in chunks, and then tells the page that it is complete.
+    fn send_outcome(&mut self, outcome: &Outcome) {
+        OutcomeChunk::split(outcome, &mut |chunk| self.send(&Response::Part(chunk)));
+        let overview = Box::new(Overview::new(outcome));
+        let memory = self.host.memory();
+        self.report_verification();
+        self.send_trailing_zero_offsets();
+        self.send(&Response::Recovered { overview, memory });
     }
 
     fn send_losses(&self, losses: Option<LossCount>, sentence: String) {
@@ -416,6 +409,39 @@ impl<H: Host> RequestHandler<H> {
             self.report_verification();
             self.send_losses(losses, sentence);
         }
+    }
+}
+
+/// Returns the findings that mark a store as edited, so that an exported report mentions the edits.
+fn edit_findings(options: &RecoveryOptions) -> impl Iterator<Item = Finding> {
+    let counts = [
+        (
+            ids::CHANGED_COPY,
+            plans::changed_files(&options.edits).len(),
+        ),
+        (ids::LAB_COPY, options.actions.len()),
+    ];
+    counts
+        .into_iter()
+        .filter(|(_, count)| *count > 0)
+        .map(|(id, count)| Finding::new(id, Severity::Info, None, facts! { n = count }))
+}
+
+fn store_summary(opened: &OpenedStore) -> StoreSummary {
+    StoreSummary {
+        name: opened.store.name().to_owned(),
+        files: u64_of(opened.store.len()),
+        bytes: opened.store.bytes(),
+        findings: opened.findings.clone(),
+        stores: opened.stores.clone(),
+        conf: opened.conf.clone(),
+        lesson: opened.lesson.clone(),
+        explained_log: opened.explained_log.clone(),
+        capsule: opened.capsule.as_ref().map(|capsule| CapsuleSummary {
+            is_whole: capsule.includes_all_store_bytes(),
+            with_names: capsule.with_names,
+            facts: capsule.facts(),
+        }),
     }
 }
 

@@ -13,20 +13,23 @@ use crate::language::{Language, Sentence};
 use crate::protocol::{Answer, Question};
 use crate::recovery::edit::{self, Edit};
 use crate::recovery::lab_action::PowerLossRisk;
+use crate::recovery::replay::sub_steps::SubStepRange;
 use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::recovery::result::losses::{Loss, LossCount};
-use crate::recovery::result::plan::Plan;
+use crate::recovery::result::outcome::StageName;
+use crate::recovery::result::plan::{ExpectedPlanResult, Plan};
 use crate::recovery::server_log::compare_server_log;
 use crate::recovery::{Finding, Location, Outcome, Progress};
 use crate::report::loss_export::ExportFormat;
-use crate::report::{self, script};
+use crate::report::script::{self, Script};
+use crate::report::{self, ReportOptions};
 use crate::store::as_tar::write_tar;
 use crate::store::cache::Cache;
 use crate::store::{ReadError, Store};
 use crate::view_model::browse::file_rows;
 use crate::view_model::{summary, text};
 use crate::what_if::assessment::{AssessmentScope, visit_losses};
-use crate::what_if::{self, OutcomeSummary};
+use crate::what_if::{self, OutcomeSummary, WhatIf};
 use crate::{Analysis, brokers, salvage};
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
@@ -59,6 +62,42 @@ const MAX_SUB_STEPS: u32 = 1000;
 const MAX_LOST_TOPICS: usize = 50;
 
 impl StoreSession {
+    /// Creates the session of a store that has not been recovered yet.
+    pub fn new(input: Store, analysis: Analysis, cache: Cache) -> Self {
+        Self {
+            input,
+            analysis,
+            cache,
+            verification: None,
+            outcome: None,
+            after_load: None,
+            after_reput: None,
+            is_counted: false,
+            lost: Ok(LossTable::default()),
+            browse_state: BrowseState::default(),
+        }
+    }
+
+    /// Stores the result of this worker's recovery, with the files after each stage.
+    pub fn set_own_recovery(
+        &mut self,
+        recovery: &RecoveryResult,
+        outcome: Outcome,
+        options: &RecoveryOptions,
+    ) {
+        for stage in &recovery.stages {
+            let snapshot = Some(stage.after.to_store());
+            match stage.name {
+                StageName::Load => self.after_load = snapshot,
+                StageName::Reput => self.after_reput = snapshot,
+                StageName::Shutdown => {}
+            }
+        }
+        self.browse_state = BrowseState::new(&outcome, options);
+        self.outcome = Some(outcome);
+        self.is_counted = false;
+    }
+
     /// Stores the result of a recovery that another worker ran, so that this worker can answer
     /// questions about it.
     pub fn set_outcome_from_other_worker(&mut self, outcome: Outcome, options: &RecoveryOptions) {
@@ -135,12 +174,17 @@ impl StoreSession {
         (losses, sentence)
     }
 
+    /// Searches for repair plans. With `now_ms`, retention is simulated for that time.
     fn plans(
         &mut self,
-        scope: AssessmentScope,
+        now_ms: Option<i64>,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Vec<Plan>, String> {
-        self.analysis.set_scope(scope);
+        self.analysis.set_scope(AssessmentScope {
+            faster_plans: true,
+            now_ms,
+            ..AssessmentScope::default()
+        });
         let plans = self.analysis.plans(progress);
         plans
             .map(<[Plan]>::to_vec)
@@ -154,7 +198,7 @@ impl StoreSession {
         now: i64,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<String, String> {
-        let losses = self.outcome.as_ref().ok_or(NOTHING_OPEN)?.losses;
+        let losses = self.outcome()?.losses;
         self.analysis.set_scope(AssessmentScope::at(now));
         let outcome = self
             .analysis
@@ -201,95 +245,20 @@ impl StoreSession {
                 from,
                 length,
             } => Answer::Look(self.inspect_bytes(place, from, length)),
-            Question::Records { around, bytes } => {
-                let outcome = self.outcome.as_ref().ok_or(NOTHING_OPEN)?;
-                Answer::Records(self.broker().log_records_around(
-                    self.analysis.store(),
-                    outcome,
-                    around,
-                    bytes,
-                ))
-            }
-            Question::AtRisk { place } => {
-                let unflushed = self.broker().unflushed_ranges(
-                    self.analysis.store(),
-                    self.analysis.options(),
-                    &place,
-                );
-                Answer::AtRisk(unflushed.map(|unflushed| PowerLossRisk::of(&unflushed)))
-            }
-            Question::Check => {
-                let damage = self
-                    .analysis
-                    .damage(progress)
-                    .map_err(|bad| bad.to_string())?;
-                Answer::Check(Box::new(damage.clone()))
-            }
-            Question::Positions => {
-                self.analysis.set_scope(AssessmentScope::at(now));
-                let offsets = self.analysis.consumer_offsets(progress).cloned();
-                Answer::Positions(offsets.map(Box::new).map_err(|error| error.to_string()))
-            }
-            Question::OwnLog { pasted } => {
-                let outcome = self.outcome.as_ref().ok_or(NOTHING_OPEN)?;
-                let log = pasted.as_ref().or(self.analysis.opened().own_log.as_ref());
-                let compared = log.map(|log| {
-                    compare_server_log(outcome, self.broker().past_data_loss_log_lines(), log)
-                });
-                Answer::OwnLog(compared.map(Box::new))
-            }
-            Question::WhatIf(mut what_if) => {
-                what_if.asked = what_if
-                    .asked
-                    .with_config(self.analysis.opened().conf.as_ref());
-                let outcome = self.outcome.as_ref().ok_or(NOTHING_OPEN)?;
-                let recovered = what_if.recover(self.analysis.store(), progress);
-                let outcome_summary = recovered.map(|recovered| {
-                    Box::new(OutcomeSummary::compared_with(outcome, &recovered.outcome))
-                });
-                Answer::WhatIf(outcome_summary.map_err(|bad| bad.to_string()))
-            }
+            Question::Records { around, bytes } => self.records_around(around, bytes)?,
+            Question::AtRisk { place } => Answer::AtRisk(self.power_loss_risk(&place)),
+            Question::Check => self.check_store(progress)?,
+            Question::Positions => self.resume_offsets(now, progress),
+            Question::OwnLog { pasted } => self.check_server_log(pasted.as_ref())?,
+            Question::WhatIf(what_if) => self.summarize_what_if(*what_if, progress)?,
+            Question::Beside(what_if) => self.compare_what_if(*what_if, progress)?,
             Question::Json => Answer::Json(self.outcome_json(now, progress)?),
-            Question::Report(wanted) => {
-                self.analysis.set_scope(AssessmentScope::at(now));
-                let evidence = self
-                    .analysis
-                    .evidence(progress)
-                    .map_err(|error| error.to_string())?;
-                Answer::Report(report::report(evidence, &wanted))
+            Question::Report(options) => {
+                Answer::Report(self.render_report(&options, now, progress)?)
             }
-            Question::Moments { stretch } => {
-                let moments = self.broker().record_playback_steps(
-                    self.analysis.store(),
-                    self.analysis.options(),
-                    stretch,
-                    MAX_SUB_STEPS,
-                    &mut |_| {},
-                );
-                Answer::Moments(moments.map_err(|bad| bad.to_string()))
-            }
-            Question::Courses => {
-                let groups = self
-                    .broker()
-                    .compatible_releases(self.analysis.store())
-                    .onward
-                    .into_iter();
-                let named = |group: Vec<&str>| group.into_iter().map(str::to_owned).collect();
-                Answer::Courses(groups.map(named).collect())
-            }
+            Question::Moments { stretch } => self.playback_steps(stretch),
+            Question::Courses => Answer::Courses(self.release_groups()),
             Question::Matrix => Answer::Matrix(self.broker().all_releases_with_test_status()),
-            Question::Beside(mut what_if) => {
-                what_if.asked = what_if
-                    .asked
-                    .with_config(self.analysis.opened().conf.as_ref());
-                let outcome = self.outcome.as_ref().ok_or(NOTHING_OPEN)?;
-                let store = match what_if.asked.has_no_store_edits() {
-                    true => &self.input,
-                    false => self.analysis.store(),
-                };
-                let comparison = what_if.compare(store, outcome, progress);
-                Answer::Beside(comparison.map(Box::new).map_err(|bad| bad.to_string()))
-            }
             Question::Losses {
                 filter,
                 from,
@@ -297,110 +266,224 @@ impl StoreSession {
             } => {
                 let rows = from..from.saturating_add(count);
                 Answer::Losses(
-                    self.query_losses(progress, |lost, again| lost.rows(&filter, rows, again)),
+                    self.query_losses(progress, |table, reread| table.rows(&filter, rows, reread)),
                 )
             }
-            Question::LostTopics => Answer::LostTopics(self.query_losses(progress, |lost, _| {
-                Ok(lost.topics.top_by_losses(MAX_LOST_TOPICS))
+            Question::LostTopics => Answer::LostTopics(self.query_losses(progress, |table, _| {
+                Ok(table.topics.top_by_losses(MAX_LOST_TOPICS))
             })),
-            Question::LossLines { filter, lines } => {
-                let mut text = F::default();
-                let written = self.export_losses(&filter, lines, &mut text, progress);
-                *file = written.is_ok().then_some(text);
-                Answer::LossLines(written.map(|()| String::new()))
-            }
             Question::StepsOf { file } => {
-                let outcome = self.outcome.as_ref().ok_or(NOTHING_OPEN)?;
-                Answer::StepsOf(file_rows::steps_affecting(outcome, &file))
+                Answer::StepsOf(file_rows::steps_affecting(self.outcome()?, &file))
             }
-            Question::Plans | Question::PlansNow => {
-                let now_ms = matches!(question, Question::PlansNow).then_some(now);
-                Answer::Plans(self.plans(
-                    AssessmentScope {
-                        faster_plans: true,
-                        now_ms,
-                        ..AssessmentScope::default()
-                    },
-                    progress,
-                ))
-            }
-            Question::Remedies => {
-                let started = self
-                    .analysis
-                    .startup(progress)
-                    .map_err(|bad| bad.to_string())?;
-                let remedies = what_if::plans::available_repairs(
-                    self.analysis.store(),
-                    started,
-                    self.analysis.options(),
-                );
-                Answer::Remedies(remedies.map_err(|error| error.to_string()))
-            }
+            Question::Plans => Answer::Plans(self.plans(None, progress)),
+            Question::PlansNow => Answer::Plans(self.plans(Some(now), progress)),
+            Question::Remedies => self.list_repairs(progress)?,
+            other => self.answer_export_or_browse(other, now, file, progress)?,
+        })
+    }
+
+    /// Answers a request for an export, and passes any other question on to the browsing state. The
+    /// page fills in the empty download URLs.
+    fn answer_export_or_browse<F: Write + Default>(
+        &mut self,
+        question: Question,
+        now: i64,
+        file: &mut Option<F>,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Answer, String> {
+        Ok(match question {
+            Question::LossLines { filter, lines } => Answer::LossLines(attach(file, |out| {
+                self.export_losses(&filter, lines, out, progress)?;
+                Ok(String::new())
+            })),
             Question::Script {
                 plan,
                 as_it_is,
                 language,
-            } => {
-                // The browser does not reveal the store's path on disk, so the repair script is
-                // generated without a path.
-                let layout = salvage::copy_layout(
-                    self.analysis.store(),
-                    self.analysis.options(),
-                    &plan,
-                    None,
-                );
-                let script = layout.and_then(|layout| {
-                    script::script_for_layout(&plan, &as_it_is, None, &layout, language, progress)
-                });
-                let zipped = script
-                    .map_err(|error| error.to_string())
-                    .and_then(|script| {
-                        let script = script.with_notice(self.edited_notice(language));
-                        let mut zip = F::default();
-                        script::write_script_zip(&script, &plan, &mut zip)
-                            .map_err(|error| error.to_string())?;
-                        *file = Some(zip);
-                        Ok((script, String::new()))
-                    });
-                Answer::Script(zipped)
-            }
-            Question::Archive { steps } => {
-                let mut tar = F::default();
-                let archive = self.export_edited_store_as_tar(&steps, now, &mut tar, progress);
-                *file = archive.is_ok().then_some(tar);
-                Answer::Archive(archive)
-            }
-            Question::Capsule { with_names, page } => {
-                let mut zip = F::default();
-                let page = page.as_deref();
-                let capsule = self.export_capsule(with_names, page, now, &mut zip, progress);
-                *file = capsule.is_ok().then_some(zip);
-                Answer::Capsule(capsule)
-            }
-            Question::Messages(selection) => {
-                let mut lines = F::default();
-                let summary = self.export_messages(&selection, &mut lines, progress);
-                *file = summary.is_ok().then_some(lines);
-                Answer::Messages(summary.map(|summary| (String::new(), summary)))
-            }
+            } => Answer::Script(attach(file, |zip| {
+                let script = self.export_script(&plan, &as_it_is, language, zip, progress)?;
+                Ok((script, String::new()))
+            })),
+            Question::Archive { steps } => Answer::Archive(attach(file, |tar| {
+                self.export_edited_store_as_tar(&steps, now, tar, progress)
+            })),
+            Question::Capsule { with_names, page } => Answer::Capsule(attach(file, |zip| {
+                self.export_capsule(with_names, page.as_deref(), now, zip, progress)
+            })),
+            Question::Messages(selection) => Answer::Messages(attach(file, |out| {
+                let summary = self.export_messages(&selection, out, progress)?;
+                Ok((String::new(), summary))
+            })),
             Question::Link => {
+                let with_names = false;
                 let mut zip = Vec::new();
-                let packed = self.export_capsule(false, None, now, &mut zip, progress);
+                let packed = self.export_capsule(with_names, None, now, &mut zip, progress);
                 Answer::Link(packed.map(|_| BASE64_URL_SAFE_NO_PAD.encode(zip)))
             }
-            browse_question => {
-                // If the startup failed before it reached the requested stage, browse an empty
-                // store.
-                let none = Store::default();
-                let store = match browse_question.required_snapshot() {
-                    StoreSnapshotPoint::Before => self.analysis.store(),
-                    StoreSnapshotPoint::AfterLoad => self.after_load.as_ref().unwrap_or(&none),
-                    StoreSnapshotPoint::AfterReput => self.after_reput.as_ref().unwrap_or(&none),
-                    StoreSnapshotPoint::Missing => &none,
-                };
-                self.browse_state.answer(store, browse_question)?
-            }
+            other => self.browse(other)?,
         })
+    }
+
+    fn browse(&mut self, question: Question) -> Result<Answer, String> {
+        // If the startup failed before it reached the requested stage, browse an empty store.
+        let empty = Store::default();
+        let store = match question.required_snapshot() {
+            StoreSnapshotPoint::Before => self.analysis.store(),
+            StoreSnapshotPoint::AfterLoad => self.after_load.as_ref().unwrap_or(&empty),
+            StoreSnapshotPoint::AfterReput => self.after_reput.as_ref().unwrap_or(&empty),
+            StoreSnapshotPoint::Missing => &empty,
+        };
+        self.browse_state.answer(store, question)
+    }
+
+    fn outcome(&self) -> Result<&Outcome, String> {
+        self.outcome.as_ref().ok_or_else(|| NOTHING_OPEN.to_owned())
+    }
+
+    fn records_around(&self, offset: i64, bytes: u64) -> Result<Answer, String> {
+        let outcome = self.outcome()?;
+        let store = self.analysis.store();
+        Ok(Answer::Records(
+            self.broker()
+                .log_records_around(store, outcome, offset, bytes),
+        ))
+    }
+
+    fn power_loss_risk(&self, location: &Location) -> Result<PowerLossRisk, ReadError> {
+        let unflushed = self.broker().unflushed_ranges(
+            self.analysis.store(),
+            self.analysis.options(),
+            location,
+        )?;
+        Ok(PowerLossRisk::of(&unflushed))
+    }
+
+    fn check_store(&mut self, progress: &mut dyn FnMut(Progress)) -> Result<Answer, String> {
+        let damage = self
+            .analysis
+            .damage(progress)
+            .map_err(|error| error.to_string())?;
+        Ok(Answer::Check(Box::new(damage.clone())))
+    }
+
+    fn resume_offsets(&mut self, now: i64, progress: &mut dyn FnMut(Progress)) -> Answer {
+        self.analysis.set_scope(AssessmentScope::at(now));
+        let offsets = self.analysis.consumer_offsets(progress).cloned();
+        Answer::Positions(offsets.map(Box::new).map_err(|error| error.to_string()))
+    }
+
+    fn check_server_log(&self, pasted: Option<&String>) -> Result<Answer, String> {
+        let outcome = self.outcome()?;
+        let log = pasted.or(self.analysis.opened().own_log.as_ref());
+        let comparison = log
+            .map(|log| compare_server_log(outcome, self.broker().past_data_loss_log_lines(), log));
+        Ok(Answer::OwnLog(comparison.map(Box::new)))
+    }
+
+    fn summarize_what_if(
+        &self,
+        mut what_if: WhatIf,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Answer, String> {
+        what_if.asked = what_if
+            .asked
+            .with_config(self.analysis.opened().conf.as_ref());
+        let outcome = self.outcome()?;
+        let summary = what_if
+            .recover(self.analysis.store(), progress)
+            .map(|recovery| Box::new(OutcomeSummary::compared_with(outcome, &recovery.outcome)));
+        Ok(Answer::WhatIf(summary.map_err(|error| error.to_string())))
+    }
+
+    fn compare_what_if(
+        &self,
+        mut what_if: WhatIf,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Answer, String> {
+        what_if.asked = what_if
+            .asked
+            .with_config(self.analysis.opened().conf.as_ref());
+        let outcome = self.outcome()?;
+        let store = if what_if.asked.has_no_store_edits() {
+            &self.input
+        } else {
+            self.analysis.store()
+        };
+        let comparison = what_if.compare(store, outcome, progress).map(Box::new);
+        Ok(Answer::Beside(
+            comparison.map_err(|error| error.to_string()),
+        ))
+    }
+
+    fn render_report(
+        &mut self,
+        options: &ReportOptions,
+        now: i64,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<String, String> {
+        self.analysis.set_scope(AssessmentScope::at(now));
+        let evidence = self
+            .analysis
+            .evidence(progress)
+            .map_err(|error| error.to_string())?;
+        Ok(report::report(evidence, options))
+    }
+
+    fn playback_steps(&self, range: SubStepRange) -> Answer {
+        let steps = self.broker().record_playback_steps(
+            self.analysis.store(),
+            self.analysis.options(),
+            range,
+            MAX_SUB_STEPS,
+            &mut |_| {},
+        );
+        Answer::Moments(steps.map_err(|error| error.to_string()))
+    }
+
+    fn release_groups(&self) -> Vec<Vec<String>> {
+        let releases = self.broker().compatible_releases(self.analysis.store());
+        let to_owned = |group: Vec<&str>| group.into_iter().map(str::to_owned).collect();
+        releases.onward.into_iter().map(to_owned).collect()
+    }
+
+    fn list_repairs(&mut self, progress: &mut dyn FnMut(Progress)) -> Result<Answer, String> {
+        let recovery = self
+            .analysis
+            .startup(progress)
+            .map_err(|error| error.to_string())?;
+        let repairs = what_if::plans::available_repairs(
+            self.analysis.store(),
+            recovery,
+            self.analysis.options(),
+        );
+        Ok(Answer::Remedies(repairs.map_err(|error| error.to_string())))
+    }
+
+    /// Generates the script of a plan, and writes it to a .zip file.
+    fn export_script(
+        &self,
+        plan: &Plan,
+        unrepaired: &ExpectedPlanResult,
+        language: Language,
+        zip: &mut impl Write,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Script, String> {
+        // The browser does not reveal the store's path on disk, so the repair script is generated
+        // without a path.
+        let location = None;
+        let script = salvage::copy_layout(
+            self.analysis.store(),
+            self.analysis.options(),
+            plan,
+            location,
+        )
+        .and_then(|layout| {
+            script::script_for_layout(plan, unrepaired, location, &layout, language, progress)
+        })
+        .map_err(|error| error.to_string())?
+        .with_notice(self.edited_notice(language));
+        script::write_script_zip(&script, plan, zip).map_err(|error| error.to_string())?;
+        Ok(script)
     }
 
     /// Runs the query `ask` on the table of lost messages. For rows that are not in memory, `ask`
@@ -510,41 +593,56 @@ impl StoreSession {
         Ok((String::new(), names))
     }
 
-    /// Returns the fields of the record at `place`, and `length` bytes from `from` or else from the
-    /// start of the record.
+    /// Returns the fields of the record at `location`, and `length` bytes from `from` or else from
+    /// the start of the record.
     fn inspect_bytes(
         &self,
-        place: Location,
+        location: Location,
         from: Option<u64>,
         length: u64,
     ) -> Result<InspectedBytes, ReadError> {
-        let missing = |place: &Location| ReadError {
-            file: place.file.as_str().to_owned(),
-            offset: place.offset,
-            len: place.length,
+        let no_such_file = |location: &Location| ReadError {
+            file: location.file.as_str().to_owned(),
+            offset: location.offset,
+            len: location.length,
             why: "there is no such file".to_owned(),
         };
-        let store = self.snapshot(place.image).ok_or_else(|| missing(&place))?;
-        let file = store.get(&place.file).ok_or_else(|| missing(&place))?;
+        let store = self
+            .snapshot(location.image)
+            .ok_or_else(|| no_such_file(&location))?;
+        let file = store
+            .get(&location.file)
+            .ok_or_else(|| no_such_file(&location))?;
         let fields = self
             .broker()
-            .decode_fields_at(store, self.analysis.options(), &place)?;
-        let record = if fields.rows.is_empty() {
-            place.offset
+            .decode_fields_at(store, self.analysis.options(), &location)?;
+        let record_start = if fields.rows.is_empty() {
+            location.offset
         } else {
             fields.start
         };
-        let from = from.unwrap_or(record).min(file.size());
+        let from = from.unwrap_or(record_start).min(file.size());
         let length = length.min(file.size().saturating_sub(from));
         let mut bytes = vec![0; usize_of(length)];
         file.read_exact_at(from, &mut bytes)
-            .map_err(|error| error.in_file(place.file.as_str()))?;
+            .map_err(|error| error.in_file(location.file.as_str()))?;
         Ok(InspectedBytes {
             file_size: file.size(),
             fields,
             from,
             bytes,
-            place,
+            place: location,
         })
     }
+}
+
+/// Lets `write` fill a new download, and stores that in `file` if it succeeds.
+fn attach<F: Default, T>(
+    file: &mut Option<F>,
+    write: impl FnOnce(&mut F) -> Result<T, String>,
+) -> Result<T, String> {
+    let mut download = F::default();
+    let value = write(&mut download)?;
+    *file = Some(download);
+    Ok(value)
 }

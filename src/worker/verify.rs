@@ -30,23 +30,24 @@ impl<H: Host> RequestHandler<H> {
     /// Reads the next part of the file space that was assumed to be zeros, and reports progress.
     /// After the last part the result is final.
     pub fn verify_next_trailing_zeros_chunk(&mut self) -> Result<(), String> {
-        let Some(open) = &mut self.open else {
+        let Some(session) = &mut self.open else {
             return Ok(());
         };
-        let Some(mut verification) = open.verification.take() else {
+        let Some(mut verification) = session.verification.take() else {
             return Ok(());
         };
-        let bytes = open.cache.assumed_zero_byte_count().min(SLICE_BYTES);
-        verification.found_data |= !open.cache.verify_zero_tails(bytes);
-        verification.bytes = verification.bytes.saturating_add(bytes);
-        if open.cache.assumed_zero_byte_count() > 0 {
-            open.verification = Some(verification);
+        let chunk_bytes = session.cache.assumed_zero_byte_count().min(SLICE_BYTES);
+        verification.found_data |= !session.cache.verify_zero_tails(chunk_bytes);
+        verification.bytes = verification.bytes.saturating_add(chunk_bytes);
+        if session.cache.assumed_zero_byte_count() > 0 {
+            session.verification = Some(verification);
             self.report_verification();
             return Ok(());
         }
-        open.cache.set_assume_trailing_zeros(false);
+        session.cache.set_assume_trailing_zeros(false);
         if verification.found_data {
-            let options = open.analysis.options().clone();
+            // The assumption was wrong, so the provisional result may be wrong too.
+            let options = session.analysis.options().clone();
             self.send(&Response::Revised);
             self.recover_and_send_results(options)?;
         }

@@ -102,62 +102,68 @@ pub fn script_for_layout(
 /// The files of a directory, each with its length without trailing zeros.
 type FileListing = Vec<(InputFile, u64)>;
 
-/// `listings` has one element for each copied directory.
+/// Renders the script of a plan. `listings` has one element for each copied directory.
 fn render(
     plan: &Plan,
-    as_it_is: &ExpectedPlanResult,
+    unrepaired: &ExpectedPlanResult,
     location: Option<&str>,
     layout: &CopyLayout<'_>,
     listings: &[FileListing],
     language: Language,
 ) -> Script {
     let mut text = String::from("#!/bin/sh\n");
-    let to_do = plans::instructions(plan, language);
-    let head = [
-        plans::describe_result(plan, as_it_is, language),
+    let header = [
+        plans::instructions(plan, language),
+        plans::describe_result(plan, unrepaired, language),
         plans::describe_caveats_and_side_effects(plan, language),
     ];
-    for sentence in to_do.iter().chain(head.iter().flatten()) {
+    for sentence in header.iter().flatten() {
         let _ = writeln!(text, "# {}", terminal_text(sentence));
     }
     append_prelude(&mut text, location, layout);
-    let call = |text: &mut String, function: &str, is_copied: bool| {
-        let directories = layout.directories.iter();
-        for directory in directories.filter(|directory| directory.is_copied == is_copied) {
-            let _ = writeln!(
-                text,
-                "{function} {}",
-                shell_quote(directory.folder.as_str())
-            );
-        }
-    };
-    call(&mut text, "check", true);
+    let (copied, unchanged): (Vec<_>, Vec<_>) = layout
+        .directories
+        .iter()
+        .partition(|directory| directory.is_copied);
+    append_calls(&mut text, "check", &copied);
     for ((_, directory), listing) in layout.copied().zip(listings) {
         append_copy_commands(&mut text, directory, listing);
-        for step in &directory.steps {
-            append_edit_commands(&mut text, step);
+        for edit in &directory.steps {
+            append_edit_commands(&mut text, edit);
         }
     }
-    call(&mut text, "unchanged", false);
+    append_calls(&mut text, "unchanged", &unchanged);
     text.push_str("\ntrap - EXIT\n");
-    call(&mut text, "ready", true);
+    append_calls(&mut text, "ready", &copied);
     append_startup_instructions(&mut text, plan, layout, language);
-    let is_named = |path: &StorePath| !reserved_names::is_broker_defined_path(path.as_str());
+    let has_names = location.is_some() || contains_user_data(plan, layout, listings);
+    Script { text, has_names }
+}
+
+/// Adds a call of one of the prelude's shell functions for each directory.
+fn append_calls(text: &mut String, function: &str, directories: &[&PlannedDirectory<'_>]) {
+    for directory in directories {
+        let folder = shell_quote(directory.folder.as_str());
+        let _ = writeln!(text, "{function} {folder}");
+    }
+}
+
+/// Returns true if the script's paths or edits can reveal user data, such as topic names.
+fn contains_user_data(plan: &Plan, layout: &CopyLayout<'_>, listings: &[FileListing]) -> bool {
+    let is_user_path = |path: &StorePath| !reserved_names::is_broker_defined_path(path.as_str());
+    let lists_several_paths = |setting: &PathSetting| matches!(setting, PathSetting::Value { entries, .. } if entries.len() > 1);
+    let mut files = listings.iter().flatten().map(|(input, _)| &input.path);
+    let mut folders = layout
+        .copied()
+        .flat_map(|(_, directory)| directory.files.dirs());
     // Treat any plan that writes bytes as containing user data. The filler record that a repair
     // writes over damage includes a topic name.
-    let writes = |step: &Edit| matches!(step, Edit::Write { .. });
-    let keeps_paths = |setting: &PathSetting| matches!(setting, PathSetting::Value { entries, .. } if entries.len() > 1);
-    let mut folders = layout.copied().flat_map(|(_, one)| one.files.dirs());
-    let has_names = location.is_some()
-        || layout.directories.len() > 1
-        || layout.settings.iter().any(keeps_paths)
-        || listings
-            .iter()
-            .flatten()
-            .any(|(input, _)| is_named(&input.path))
-        || folders.any(is_named)
-        || plan.steps().any(writes);
-    Script { text, has_names }
+    let writes_bytes = plan.steps().any(|edit| matches!(edit, Edit::Write { .. }));
+    layout.directories.len() > 1
+        || layout.settings.iter().any(lists_several_paths)
+        || files.any(is_user_path)
+        || folders.any(is_user_path)
+        || writes_bytes
 }
 
 /// Adds the script's functions, and decides what STORE means. For several directories it is the
@@ -184,43 +190,71 @@ fn append_prelude(text: &mut String, location: Option<&str>, layout: &CopyLayout
 }
 
 /// Adds the commands that copy a directory and verify the copy.
-fn append_copy_commands(text: &mut String, directory: &PlannedDirectory<'_>, files: &FileListing) {
+fn append_copy_commands(
+    text: &mut String,
+    directory: &PlannedDirectory<'_>,
+    listing: &FileListing,
+) {
     const BLOCK_BYTES: u64 = 4096;
     const BLOCKS_PER_MIB: u64 = 256;
-    let above = |path: &StorePath| Some(path.parent()).filter(|_| !path.as_str().is_empty());
-    let parents = files
+    let folders = folders_to_create(directory, listing);
+    let files: Vec<_> = listing
         .iter()
-        .flat_map(|(input, _)| std::iter::successors(above(&input.path), above));
-    let mut folders: BTreeSet<StorePath> = directory.files.dirs().cloned().chain(parents).collect();
-    folders.retain(|folder| !folder.as_str().is_empty() && !is_lost_and_found(folder));
-    let files = || {
-        files
-            .iter()
-            .filter(|(one, _)| !is_lost_and_found(&one.path))
-    };
-    let blocks = files().map(|(_, data_length)| data_length.div_ceil(BLOCK_BYTES));
-    let blocks = blocks.fold(u64_of(folders.len()), u64::saturating_add);
+        .filter(|(input, _)| !is_lost_and_found(&input.path))
+        .collect();
+    // The copy needs one block for each folder, and none for the trailing zeros of a file.
+    let needed_blocks = files
+        .iter()
+        .map(|(_, data_length)| data_length.div_ceil(BLOCK_BYTES))
+        .fold(u64_of(folders.len()), u64::saturating_add);
+    let needed_mib = needed_blocks.div_ceil(BLOCKS_PER_MIB);
     let name = shell_quote(directory.folder.as_str());
-    let _ = writeln!(text, "\nbegin {name} {}", blocks.div_ceil(BLOCKS_PER_MIB));
+    let _ = writeln!(text, "\nbegin {name} {needed_mib}");
     for folder in &folders {
         let _ = writeln!(text, "folder {}", shell_quote(folder.as_str()));
     }
-    for (input, data_length) in files() {
-        let name = input.path.as_str();
-        let _ = write!(
-            text,
-            "same {} {data_length} {} {}",
-            input.sha256,
-            input.length,
-            shell_quote(name)
-        );
-        if let Cow::Owned(shown) = escape_control(name) {
-            let _ = write!(text, " {}", shell_quote(&shown));
-        }
-        text.push('\n');
+    for (input, data_length) in &files {
+        append_file_copy_command(text, input, *data_length);
     }
-    let data_files = files().filter(|(input, _)| !is_configuration(input.path.name()));
+    let data_files = files
+        .iter()
+        .filter(|(input, _)| !is_configuration(input.path.name()));
     let _ = writeln!(text, "no_more_than {}\n", data_files.count());
+}
+
+/// Returns the folders of a directory and all ancestors of its files, without `lost+found`.
+fn folders_to_create(
+    directory: &PlannedDirectory<'_>,
+    listing: &FileListing,
+) -> BTreeSet<StorePath> {
+    let parent = |path: &StorePath| (!path.as_str().is_empty()).then(|| path.parent());
+    let ancestors = listing
+        .iter()
+        .flat_map(|(input, _)| std::iter::successors(parent(&input.path), parent));
+    directory
+        .files
+        .dirs()
+        .cloned()
+        .chain(ancestors)
+        .filter(|folder| !folder.as_str().is_empty() && !is_lost_and_found(folder))
+        .collect()
+}
+
+/// Adds the command that copies and verifies one file. A name with control characters is also
+/// passed in a printable form.
+fn append_file_copy_command(text: &mut String, input: &InputFile, data_length: u64) {
+    let name = input.path.as_str();
+    let _ = write!(
+        text,
+        "same {} {data_length} {} {}",
+        input.sha256,
+        input.length,
+        shell_quote(name)
+    );
+    if let Cow::Owned(printable) = escape_control(name) {
+        let _ = write!(text, " {}", shell_quote(&printable));
+    }
+    text.push('\n');
 }
 
 fn is_lost_and_found(path: &StorePath) -> bool {
@@ -243,15 +277,29 @@ fn append_startup_instructions(
     layout: &CopyLayout<'_>,
     language: Language,
 ) {
-    let say = |text: &mut String, sentence: Sentence| {
-        let _ = writeln!(text, "say {}", shell_quote(&terminal_text(&sentence)));
-    };
-    say(text, language.sentence("script.settings", &facts! {}));
-    let folder_of = |index: usize| {
-        let directory = layout.directories.get(index);
-        shell_quote(directory.map_or("", |directory| directory.folder.as_str()))
-    };
-    let mut explained = None;
+    append_say(text, &language.sentence("script.settings", &facts! {}));
+    append_path_settings(text, layout, language);
+    for edit in plan.steps() {
+        if let Edit::Set { setting, value } = edit {
+            append_say(text, &Sentence::plain(&format!("{setting}={value}")));
+        }
+    }
+    for (setting, value) in &plan.retention {
+        append_say(text, &Sentence::plain(&format!("{setting}={value}")));
+    }
+    for caveat in plans::describe_caveats_and_side_effects(plan, language) {
+        append_say(text, &caveat);
+    }
+    append_say(text, &language.sentence("script.keep-original", &facts! {}));
+    for line in &plan.log {
+        let facts = facts! { line = &line.text };
+        append_say(text, &language.sentence("plan.expect-log", &facts));
+    }
+}
+
+/// Adds commands that print the settings that point the broker to the copy.
+fn append_path_settings(text: &mut String, layout: &CopyLayout<'_>, language: Language) {
+    let mut last_explained = None;
     for setting in &layout.settings {
         match setting {
             PathSetting::Value {
@@ -259,84 +307,88 @@ fn append_startup_instructions(
                 entries,
                 is_inferred,
             } => {
-                let words = entries.iter().map(|entry| match entry {
-                    PathEntry::Kept(path) => shell_quote(&properties_escapes(path)),
-                    PathEntry::InCopy { directory, path } => {
-                        let slash = if path.as_str().is_empty() { "" } else { "/" };
-                        let below = shell_quote(&properties_escapes(&format!("{slash}{path}")));
-                        format!("\"$(path_of {})\"{below}", folder_of(*directory))
-                    }
-                });
-                let value = words.collect::<Vec<_>>().join(",");
-                let _ = writeln!(text, "say {}={value}", shell_quote(&escape_control(name)));
+                let paths: Vec<String> = entries
+                    .iter()
+                    .map(|entry| quoted_path_entry(layout, entry))
+                    .collect();
+                let name = shell_quote(&escape_control(name));
+                let _ = writeln!(text, "say {name}={}", paths.join(","));
                 if *is_inferred {
-                    say(text, language.sentence("script.log-dirs", &facts! {}));
+                    append_say(text, &language.sentence("script.log-dirs", &facts! {}));
                 }
             }
             PathSetting::ReplaceEntry { name, directory } => {
-                if explained.replace(name) != Some(name) {
+                // Consecutive replacements in one setting share an explanation.
+                if last_explained != Some(name) {
                     let facts = facts! { setting = Fact::word(name.clone()) };
-                    say(text, language.sentence("script.replace-entry", &facts));
+                    append_say(text, &language.sentence("script.replace-entry", &facts));
+                    last_explained = Some(name);
                 }
-                let _ = writeln!(text, "replacement {}", folder_of(*directory));
+                let _ = writeln!(text, "replacement {}", quoted_folder(layout, *directory));
             }
         }
     }
-    let of_steps = plan.steps().filter_map(|step| match step {
-        Edit::Set { setting, value } => Some((setting, value)),
-        _ => None,
-    });
-    for (name, value) in of_steps.chain(plan.retention.iter().map(|(name, value)| (name, value))) {
-        say(text, Sentence::plain(&format!("{name}={value}")));
+}
+
+/// Returns the shell word for one path in a setting. The script resolves a path in the copy.
+fn quoted_path_entry(layout: &CopyLayout<'_>, entry: &PathEntry) -> String {
+    match entry {
+        PathEntry::Kept(path) => shell_quote(&properties_escapes(path)),
+        PathEntry::InCopy { directory, path } => {
+            let slash = if path.as_str().is_empty() { "" } else { "/" };
+            let suffix = shell_quote(&properties_escapes(&format!("{slash}{path}")));
+            format!(
+                "\"$(path_of {})\"{suffix}",
+                quoted_folder(layout, *directory)
+            )
+        }
     }
-    let log = plan
-        .log
-        .iter()
-        .map(|line| language.sentence("plan.expect-log", &facts! { line = &line.text }));
-    let keep = language.sentence("script.keep-original", &facts! {});
-    for sentence in plans::describe_caveats_and_side_effects(plan, language)
-        .into_iter()
-        .chain([keep])
-        .chain(log)
-    {
-        say(text, sentence);
-    }
+}
+
+fn quoted_folder(layout: &CopyLayout<'_>, directory_index: usize) -> String {
+    let directory = layout.directories.get(directory_index);
+    shell_quote(directory.map_or("", |directory| directory.folder.as_str()))
+}
+
+/// Adds a command that prints a sentence.
+fn append_say(text: &mut String, sentence: &Sentence) {
+    let _ = writeln!(text, "say {}", shell_quote(&terminal_text(sentence)));
 }
 
 /// Appends the shell commands that apply one edit. Writing to a `String` cannot fail, so those
 /// results are ignored.
-fn append_edit_commands(text: &mut String, step: &Edit) {
-    let path = |path: &StorePath| shell_quote(&format!("./{path}"));
-    let _ = match step {
-        Edit::Delete { path: gone } => writeln!(text, "rm -rf {}", path(gone)),
-        Edit::Create { path: new, bytes } => {
-            let name = new.as_str();
-            for folder in name
+fn append_edit_commands(text: &mut String, edit: &Edit) {
+    let quote = |path: &StorePath| shell_quote(&format!("./{path}"));
+    match edit {
+        Edit::Delete { path } => {
+            let _ = writeln!(text, "rm -rf {}", quote(path));
+        }
+        Edit::Create { path, bytes } => {
+            let name = path.as_str();
+            let ancestors = name
                 .match_indices('/')
-                .filter_map(|(end, _)| name.get(..end))
-            {
+                .filter_map(|(end, _)| name.get(..end));
+            for folder in ancestors {
                 let _ = writeln!(text, "folder {}", shell_quote(folder));
             }
             let _ = writeln!(text, "create {}", shell_quote(name));
-            append_byte_write_commands(text, new, 0, &bytes.0);
-            Ok(())
+            append_byte_write_commands(text, path, 0, &bytes.0);
         }
-        Edit::Truncate { path: file, length } => {
-            writeln!(text, "truncate -s {length} {}", path(file))
+        Edit::Truncate { path, length } => {
+            let _ = writeln!(text, "truncate -s {length} {}", quote(path));
         }
         Edit::Write {
-            path: file,
+            path,
             offset,
             bytes,
-        } => {
-            append_byte_write_commands(text, file, *offset, &bytes.0);
-            Ok(())
+        } => append_byte_write_commands(text, path, *offset, &bytes.0),
+        Edit::Rename { path, to } => {
+            let _ = writeln!(text, "mv {} {}", quote(path), quote(to));
         }
-        Edit::Rename { path: from, to } => writeln!(text, "mv {} {}", path(from), path(to)),
         // The user must change settings and restore files manually. The script only prints
         // instructions for them.
-        Edit::Set { .. } | Edit::Restore { .. } => Ok(()),
-    };
+        Edit::Set { .. } | Edit::Restore { .. } => {}
+    }
 }
 
 /// Adds commands that write `bytes` at `offset`. The bytes are split into chunks to keep the

@@ -1,7 +1,7 @@
 //! Lists the fields of a record together with the bytes that belong to no field, so that every byte
 //! of the record is shown.
 
-use crate::decode::FieldTree;
+use crate::decode::{FieldTree, Value};
 
 /// A row in the list of a record's fields: a field, or a gap between fields.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -17,32 +17,35 @@ pub enum FieldOrGap {
 /// Returns the fields and gaps in file order. If the record's size field claims bytes after the
 /// last field, those are a gap too.
 pub fn fields_and_gaps(tree: &FieldTree) -> Vec<FieldOrGap> {
-    let mut lines = Vec::new();
-    let mut at = tree.start;
-    let gap = |lines: &mut Vec<FieldOrGap>, from: u64, to: u64| {
-        if from < to {
-            lines.push(FieldOrGap::Gap {
-                start: from,
-                len: to.saturating_sub(from),
-            });
+    let mut rows = Vec::new();
+    let mut covered_to = tree.start;
+    for (index, field) in tree.rows.iter().enumerate() {
+        rows.extend(gap_between(covered_to, field.start));
+        rows.push(FieldOrGap::Field(index));
+        covered_to = covered_to.max(field.start.saturating_add(field.len));
+    }
+    if let Some(end) = declared_end(tree) {
+        rows.extend(gap_between(covered_to, end));
+    }
+    rows
+}
+
+fn gap_between(start: u64, end: u64) -> Option<FieldOrGap> {
+    (start < end).then(|| FieldOrGap::Gap {
+        start,
+        len: end.saturating_sub(start),
+    })
+}
+
+/// Returns where a record of more than two fields ends according to its leading size field.
+fn declared_end(tree: &FieldTree) -> Option<u64> {
+    let first = tree.rows.first()?;
+    match first.value {
+        Value::Int(size) if tree.rows.len() > 2 && first.name.ends_with("Size") => {
+            Some(tree.start.saturating_add(u64::try_from(size).unwrap_or(0)))
         }
-    };
-    for (number, row) in tree.rows.iter().enumerate() {
-        gap(&mut lines, at, row.start);
-        lines.push(FieldOrGap::Field(number));
-        at = at.max(row.start.saturating_add(row.len));
+        _ => None,
     }
-    if let Some(crate::decode::Value::Int(size)) = tree.rows.first().map(|row| &row.value)
-        && tree.rows.len() > 2
-        && tree
-            .rows
-            .first()
-            .is_some_and(|row| row.name.ends_with("Size"))
-    {
-        let end = tree.start.saturating_add(u64::try_from(*size).unwrap_or(0));
-        gap(&mut lines, at, end);
-    }
-    lines
 }
 
 #[doc(hidden)]

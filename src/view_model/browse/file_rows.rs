@@ -76,36 +76,45 @@ pub fn files_listed_in_menu<'f, 'p>(
 /// Returns the first steps that mention or change a file, the most serious first.
 pub fn steps_affecting(outcome: &Outcome, path: &StorePath) -> Vec<Step> {
     const MAX_ITEMS: usize = 40;
-    let number = file_index_in_store_map(outcome, path);
-    let names = |step: &Step| {
-        let in_place = step.place.as_ref().is_some_and(|place| place.file == *path);
-        let in_facts = step
-            .facts
-            .values()
-            .any(|fact| fact.as_text() == Some(path.as_str()));
-        let in_changes = step.changes.iter().any(|change| match change {
-            Change::Wrote { file, .. } | Change::Deleted { file } => number == Some(*file),
-            Change::Created { path: made, .. } => made == path,
-            _ => false,
-        });
-        in_place || in_facts || in_changes
-    };
-    let mut matching: Vec<&Step> = outcome
+    let file_index = file_index_in_store_map(outcome, path);
+    let mut steps: Vec<&Step> = outcome
         .trace
         .steps
         .iter()
-        .filter(|step| names(step))
+        .filter(|step| involves_file(step, path, file_index))
         .collect();
-    let weight = |step: &&Step| match step.kind {
+    steps.sort_by_key(|step| severity_rank(step.kind));
+    steps.into_iter().take(MAX_ITEMS).cloned().collect()
+}
+
+/// Returns true if a step mentions or changes the file with this path and store map index.
+fn involves_file(step: &Step, path: &StorePath, file_index: Option<usize>) -> bool {
+    let in_location = step
+        .place
+        .as_ref()
+        .is_some_and(|location| location.file == *path);
+    let in_facts = step
+        .facts
+        .values()
+        .any(|fact| fact.as_text() == Some(path.as_str()));
+    let in_changes = step.changes.iter().any(|change| match change {
+        Change::Wrote { file, .. } | Change::Deleted { file } => file_index == Some(*file),
+        Change::Created { path: created, .. } => created == path,
+        _ => false,
+    });
+    in_location || in_facts || in_changes
+}
+
+/// Ranks a kind of step, with 0 as the most serious.
+fn severity_rank(kind: StepKind) -> u8 {
+    match kind {
         StepKind::Refuse | StepKind::Hang => 0,
         StepKind::Cut => 1,
         StepKind::Reject => 2,
         StepKind::Rebuild => 3,
         StepKind::Choice => 4,
         StepKind::Accept | StepKind::Notice | StepKind::Limit => 5,
-    };
-    matching.sort_by_key(weight);
-    matching.into_iter().take(MAX_ITEMS).cloned().collect()
+    }
 }
 
 /// Returns the index by which recovery steps refer to a file. Input files come first, followed by

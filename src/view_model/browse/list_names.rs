@@ -13,16 +13,19 @@ pub struct QueueOrIndexSummary<'o> {
     pub rebuilt: i64,
 }
 
-/// Returns the queues or the index files, depending on `kind`. They come from `last`, the state
-/// after recovery. If `last` has none of that kind, as with Kafka's indexes, they come from the
-/// outcome's list of files.
+/// Returns the queues or the index files, depending on `kind`. They come from the state after
+/// recovery. If that has none of this kind, as with Kafka's indexes, they come from the outcome's
+/// list of files.
 pub fn queue_or_index_summaries<'o>(
     outcome: &'o Outcome,
-    last: &'o StoreStateAtStep,
+    final_state: &'o StoreStateAtStep,
     kind: LaneKind,
 ) -> Vec<QueueOrIndexSummary<'o>> {
-    let lanes = last.lanes.iter().filter(|lane| lane.lane.kind == kind);
-    let of_lanes: Vec<_> = lanes
+    let lanes = final_state
+        .lanes
+        .iter()
+        .filter(|lane| lane.lane.kind == kind);
+    let summaries: Vec<_> = lanes
         .map(|lane| QueueOrIndexSummary {
             name: &lane.lane.name,
             entries: Some(lane.end.entries),
@@ -30,8 +33,8 @@ pub fn queue_or_index_summaries<'o>(
             rebuilt: lane.rebuilt,
         })
         .collect();
-    if !of_lanes.is_empty() {
-        return of_lanes;
+    if !summaries.is_empty() {
+        return summaries;
     }
     let files = outcome
         .files

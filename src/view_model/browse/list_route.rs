@@ -33,8 +33,8 @@ impl ListRoute {
     /// Parses the state from a URL. Unknown terms are ignored.
     pub fn parse(text: &str) -> Self {
         let mut route = Self::default();
-        for word in split_terms(text) {
-            let Some((name, value)) = word.split_once(':') else {
+        for term in split_terms(text) {
+            let Some((name, value)) = term.split_once(':') else {
                 continue;
             };
             let value = value.to_owned();
@@ -43,7 +43,7 @@ impl ListRoute {
                 "image" => {
                     route.image = SNAPSHOT_IDS
                         .iter()
-                        .find(|(word, _)| *word == value)
+                        .find(|(id, _)| *id == value)
                         .map(|(_, image)| *image);
                 }
                 "offset" => route.offset = value.parse().ok(),

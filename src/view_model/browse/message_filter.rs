@@ -75,14 +75,14 @@ fn set_field(filter: &mut Filter, name: &str, value: &str) -> Option<()> {
     if value.is_empty() {
         return None;
     }
-    let word = || Some(TextPattern::new(value));
+    let pattern = || Some(TextPattern::new(value));
     match name {
-        "topic" => filter.topic = word(),
-        "key" => filter.key = word(),
-        "uniq" => filter.unique_key = word(),
-        "tag" => filter.tag = word(),
-        "value" => filter.value = word(),
-        "codec" => filter.codec = word(),
+        "topic" => filter.topic = pattern(),
+        "key" => filter.key = pattern(),
+        "uniq" => filter.unique_key = pattern(),
+        "tag" => filter.tag = pattern(),
+        "value" => filter.value = pattern(),
+        "codec" => filter.codec = pattern(),
         "producer" => filter.producer = Some(parse_range(value, parse_number)?),
         "queue" | "partition" => filter.queue = Some(parse_range(value, parse_number)?),
         "offset" => filter.queue_offset = Some(parse_range(value, parse_number)?),
@@ -93,50 +93,44 @@ fn set_field(filter: &mut Filter, name: &str, value: &str) -> Option<()> {
             Some((name, value)) => (name.to_owned(), Some(TextPattern::new(value))),
             None => (value.to_owned(), None),
         }),
-        "is" => {
-            filter.only = Some(match value {
-                "kept" => RowCategory::Kept,
-                "cut" => RowCategory::Cut,
-                "wrong" => RowCategory::Wrong,
-                "end" => RowCategory::Ends,
-                "transactional" => RowCategory::Transactional,
-                "control" => RowCategory::Control,
-                _ => return None,
-            });
-        }
+        "is" => filter.only = Some(parse_category(value)?),
         _ => return None,
     }
     Some(())
 }
 
+fn parse_category(name: &str) -> Option<RowCategory> {
+    match name {
+        "kept" => Some(RowCategory::Kept),
+        "cut" => Some(RowCategory::Cut),
+        "wrong" => Some(RowCategory::Wrong),
+        "end" => Some(RowCategory::Ends),
+        "transactional" => Some(RowCategory::Transactional),
+        "control" => Some(RowCategory::Control),
+        _ => None,
+    }
+}
+
 /// Splits a filter into terms at whitespace outside quotes, and removes the quotes.
 pub fn split_terms(text: &str) -> Vec<String> {
-    let mut words = Vec::new();
-    let mut word = String::new();
-    let mut quoted = false;
-    let mut any = false;
+    let mut terms = Vec::new();
+    // This is `None` between terms. A pair of quotes alone makes an empty term.
+    let mut current: Option<String> = None;
+    let mut in_quotes = false;
     for c in text.chars() {
-        match c {
-            '"' => {
-                quoted = !quoted;
-                any = true;
-            }
-            c if c.is_whitespace() && !quoted => {
-                if any {
-                    words.push(std::mem::take(&mut word));
-                }
-                any = false;
-            }
-            c => {
-                word.push(c);
-                any = true;
-            }
+        if c.is_whitespace() && !in_quotes {
+            terms.extend(current.take());
+            continue;
+        }
+        let term = current.get_or_insert_default();
+        if c == '"' {
+            in_quotes = !in_quotes;
+        } else {
+            term.push(c);
         }
     }
-    if any {
-        words.push(word);
-    }
-    words
+    terms.extend(current);
+    terms
 }
 
 /// Formats the term `name:value`, with quotes if the value contains whitespace.

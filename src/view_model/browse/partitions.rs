@@ -48,9 +48,9 @@ pub fn counts_by_verdict(partitions: &[PartitionFate]) -> Vec<(PartitionVerdict,
 
 /// Describes what recovery does to a partition.
 pub fn sentence(partition: &PartitionFate, language: Language) -> Sentence {
-    let goes_back = partition.log_end.before > partition.log_end.after;
+    let log_end_decreases = partition.log_end.before > partition.log_end.after;
     let key = match partition.verdict {
-        PartitionVerdict::Cut if goes_back => "partition.cut.back",
+        PartitionVerdict::Cut if log_end_decreases => "partition.cut.back",
         PartitionVerdict::Cut if partition.cut_readable.bytes > 0 => "partition.cut.inside",
         PartitionVerdict::Cut => "partition.cut.torn",
         PartitionVerdict::Fails => "partition.fails.what",
@@ -61,6 +61,7 @@ pub fn sentence(partition: &PartitionFate, language: Language) -> Sentence {
         PartitionVerdict::NotRead => "partition.not-read.what",
         PartitionVerdict::ToDelete => "partition.to-delete.what",
     };
+    // All of these texts share one set of values. An offset that is not known is given as -1.
     let facts = facts! {
         cut = long_of(partition.cut_bytes()),
         records = long_of(partition.cut_readable.messages.unwrap_or(0)),
@@ -135,60 +136,74 @@ pub struct OffsetMarker {
 /// Lays out a partition's segments and offsets. The base offset of each segment comes from its file
 /// name.
 pub fn drawing(outcome: &Outcome, partition: &PartitionFate, width: f64) -> PartitionDrawing {
-    let own = |file: &&MapFile| file.path.parent().as_str() == partition.name;
-    let base = |file: &MapFile| file.path.name().split('.').next()?.parse::<i64>().ok();
-    let files: Vec<(i64, &StorePath)> = outcome
-        .map
-        .files
-        .iter()
-        .filter(own)
-        .filter_map(|file| Some((base(file)?, &file.path)))
-        .collect();
-    let named = [
+    let segments = segments_with_base_offsets(outcome, partition);
+    let base_offsets = segments.iter().map(|(base, _)| *base);
+    let markers = [
         ("logStartOffset", partition.log_start),
         ("recoveryPoint", partition.recovery_point),
         ("highWatermark", partition.high_watermark),
         ("logEndOffset", partition.log_end),
     ];
-    let offsets = named
+    let axis_start = base_offsets.clone().next().unwrap_or(0);
+    let axis_end = markers
         .iter()
-        .flat_map(|(_, moved)| [moved.before, moved.after])
+        .flat_map(|(_, offsets)| [offsets.before, offsets.after])
         .flatten()
-        .chain(files.iter().map(|(base, _)| *base));
-    let from = files.first().map_or(0, |(base, _)| *base);
-    let to = offsets.fold(from, i64::max);
-    let scale = Scale::new(from, to, width);
-    let end = partition.log_end.before.unwrap_or(to);
-    let ends = files.iter().skip(1).map(|(base, _)| *base).chain([end]);
-    let flushed = partition.recovery_point.before.unwrap_or(i64::MIN);
-    let mut bars: Vec<Bar> = files
-        .iter()
-        .zip(ends)
-        .map(|((base, path), end)| {
-            let tone = match partition.verdict {
-                PartitionVerdict::Fails
-                | PartitionVerdict::Offline
-                | PartitionVerdict::NotLoaded => Tone::Unread,
-                PartitionVerdict::NotRead | PartitionVerdict::ToDelete => Tone::Trusted,
-                _ if end <= flushed => Tone::Trusted,
-                _ => Tone::Verified,
-            };
-            segment_bar(&scale, (*base, end), tone, path.name())
-        })
-        .collect();
-    if let (Some(before), Some(after)) = (partition.log_end.before, partition.log_end.after)
+        .chain(base_offsets.clone())
+        .fold(axis_start, i64::max);
+    let scale = Scale::new(axis_start, axis_end, width);
+
+    // Each segment ends where the next one begins.
+    let log_end = partition.log_end;
+    let segment_ends = base_offsets
+        .skip(1)
+        .chain([log_end.before.unwrap_or(axis_end)]);
+    let mut bars = Vec::new();
+    for ((base, path), end) in segments.iter().zip(segment_ends) {
+        let tone = segment_tone(partition, end);
+        bars.push(segment_bar(&scale, (*base, end), tone, path.name()));
+    }
+    if let (Some(before), Some(after)) = (log_end.before, log_end.after)
         && after < before
     {
         bars.push(segment_bar(&scale, (after, before), Tone::Lost, ""));
     }
-    let ticks = named.map(|(name, moved)| OffsetMarker {
+
+    let ticks = markers.map(|(name, moved)| OffsetMarker {
         name,
         moved,
-        x: moved.after.or(moved.before).map(|at| scale.x(at)),
+        x: moved.after.or(moved.before).map(|offset| scale.x(offset)),
     });
     PartitionDrawing {
         bars,
         ticks: ticks.into(),
+    }
+}
+
+fn segments_with_base_offsets<'o>(
+    outcome: &'o Outcome,
+    partition: &PartitionFate,
+) -> Vec<(i64, &'o StorePath)> {
+    let base_offset = |path: &StorePath| path.name().split('.').next()?.parse::<i64>().ok();
+    outcome
+        .map
+        .files
+        .iter()
+        .filter(|file| file.path.parent().as_str() == partition.name)
+        .filter_map(|file| Some((base_offset(&file.path)?, &file.path)))
+        .collect()
+}
+
+/// Returns the colour of a segment. Recovery trusts a segment that ends by the recovery point.
+fn segment_tone(partition: &PartitionFate, end_offset: i64) -> Tone {
+    let recovery_point = partition.recovery_point.before.unwrap_or(i64::MIN);
+    match partition.verdict {
+        PartitionVerdict::Fails | PartitionVerdict::Offline | PartitionVerdict::NotLoaded => {
+            Tone::Unread
+        }
+        PartitionVerdict::NotRead | PartitionVerdict::ToDelete => Tone::Trusted,
+        _ if end_offset <= recovery_point => Tone::Trusted,
+        _ => Tone::Verified,
     }
 }
 

@@ -5,6 +5,8 @@ use crate::decode::calendar::{DAY_MS, epoch_days_at_month_start};
 use jiff::civil::Time;
 use std::ops::RangeInclusive;
 
+const SECOND_MS: i64 = 1000;
+
 /// Parses a UTC day, minute, second or millisecond, or a range of them, into Unix milliseconds.
 /// Plain digits are Unix milliseconds.
 pub fn parse_time_range(text: &str) -> Option<RangeInclusive<i64>> {
@@ -36,11 +38,17 @@ fn parse_time(text: &str) -> Option<RangeInclusive<i64>> {
         return Some(ms..=ms);
     }
     let text = text.strip_suffix('Z').unwrap_or(text);
-    let (day, clock) = match text.split_once('T') {
-        Some((day, clock)) => (day, Some(clock)),
-        None => (text, None),
+    let (date, (since_midnight, precision)) = match text.split_once('T') {
+        Some((date, clock)) => (date, parse_time_of_day(clock)?),
+        None => (text, (0, DAY_MS)),
     };
-    let mut parts = day.split('-').map(|part| part.parse::<i64>().ok());
+    let start = parse_date(date)?.checked_add(since_midnight)?;
+    Some(start..=start.checked_add(precision)?.checked_sub(1)?)
+}
+
+/// Parses a date such as `2026-03-02` into the Unix milliseconds of its midnight.
+fn parse_date(text: &str) -> Option<i64> {
+    let mut parts = text.split('-').map(|part| part.parse::<i64>().ok());
     let year = parts.next()??;
     let month = parts.next()??;
     let day = parts.next()??;
@@ -49,13 +57,7 @@ fn parse_time(text: &str) -> Option<RangeInclusive<i64>> {
     }
     // A day past the end of a short month counts into the next month.
     let days = epoch_days_at_month_start(year, month)?.checked_add(day.checked_sub(1)?)?;
-    let midnight = days.checked_mul(DAY_MS)?;
-    let (into_day, precision) = match clock {
-        None => (0, DAY_MS),
-        Some(clock) => parse_time_of_day(clock)?,
-    };
-    let start = midnight.checked_add(into_day)?;
-    Some(start..=start.checked_add(precision)?.checked_sub(1)?)
+    days.checked_mul(DAY_MS)
 }
 
 /// Parses a time of day. Returns its milliseconds since midnight, and its precision in
@@ -66,24 +68,27 @@ fn parse_time_of_day(text: &str) -> Option<(i64, i64)> {
         None => (text, None),
     };
     let mut parts = clock.split(':');
-    let mut next = || parts.next()?.parse::<i8>().ok();
-    let hour = next()?;
-    let minute = next()?;
+    let mut next_number = || parts.next()?.parse::<i8>().ok();
+    let hour = next_number()?;
+    let minute = next_number()?;
     let has_seconds = clock.matches(':').count() == 2;
-    let second = if has_seconds { next()? } else { 0 };
-    let ms = match fraction {
+    let second = if has_seconds { next_number()? } else { 0 };
+    let millis = match fraction {
         None => 0,
         Some(digits) if digits.len() == 3 && has_seconds => digits.parse::<i64>().ok()?,
         Some(_) => return None,
     };
-    let precision = match (has_seconds, fraction) {
-        (_, Some(_)) => 1,
-        (true, None) => 1_000,
-        (false, None) => 60_000,
+    let precision = match fraction {
+        Some(_) => 1,
+        None if has_seconds => SECOND_MS,
+        None => 60 * SECOND_MS,
     };
     let time = Time::new(hour, minute, second, 0).ok()?;
     let seconds = time.duration_since(Time::midnight()).as_secs();
-    Some((seconds.checked_mul(1000)?.checked_add(ms)?, precision))
+    Some((
+        seconds.checked_mul(SECOND_MS)?.checked_add(millis)?,
+        precision,
+    ))
 }
 
 #[cfg(test)]

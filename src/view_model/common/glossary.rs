@@ -40,7 +40,7 @@ impl Glossary {
     /// Splits a sentence at its glossary terms. Only the first occurrence of each term is marked.
     pub fn mark<'s>(&self, sentence: &'s Sentence) -> Vec<SentenceFragment<'s>> {
         let mut fragments = Vec::new();
-        let mut seen = Vec::new();
+        let mut marked_keys = Vec::new();
         for span in &sentence.0 {
             let fragment = |text, term| SentenceFragment {
                 look: span.look,
@@ -49,12 +49,12 @@ impl Glossary {
                 term,
             };
             let mut rest = span.text.as_str();
-            while let Some((before, word, after, key)) = self.find_first_term(rest, &seen) {
+            while let Some((before, word, after, key)) = self.find_first_term(rest, &marked_keys) {
                 if !before.is_empty() {
                     fragments.push(fragment(before, None));
                 }
                 fragments.push(fragment(word, Some(key)));
-                seen.push(key);
+                marked_keys.push(key);
                 rest = after;
             }
             if !rest.is_empty() {

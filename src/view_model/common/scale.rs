@@ -57,31 +57,43 @@ impl Scale {
     /// Returns the linear parts and the breaks from left to right.
     pub(crate) fn segments(&self) -> impl Iterator<Item = ScaleSegment> {
         let breaks = self.breaks.into_iter().flatten();
-        let (count, hidden) = breaks
-            .clone()
-            .fold((0.0, 0i64), |(count, sum), (from, to)| {
-                (count + 1.0, sum.saturating_add(to.saturating_sub(from)))
-            });
-        let break_width = BREAK_WIDTH.min(self.width / (2.0 * count + 1.0));
-        let linear_width = self.width - count * break_width;
-        let linear_length = to_float(self.to.saturating_sub(self.from).saturating_sub(hidden));
-        let ends = breaks.flat_map(|(from, to)| [(from, false), (to, true)]);
-        let ends = ends.chain([(self.to, false)]);
-        let segments = ends.scan((self.from, 0.0), move |(from, x), (to, is_break)| {
+        let mut break_count = 0.0;
+        let mut hidden_length = 0i64;
+        for (from, to) in breaks.clone() {
+            break_count += 1.0;
+            hidden_length = hidden_length.saturating_add(to.saturating_sub(from));
+        }
+        // On a narrow scale, a break gets no more than an equal share of the width.
+        let break_width = BREAK_WIDTH.min(self.width / (2.0 * break_count + 1.0));
+        let linear_width = self.width - break_count * break_width;
+        let linear_length = to_float(
+            self.to
+                .saturating_sub(self.from)
+                .saturating_sub(hidden_length),
+        );
+
+        // Each item is the end offset of a segment, and whether that segment is a break.
+        let ends = breaks
+            .flat_map(|(from, to)| [(from, false), (to, true)])
+            .chain([(self.to, false)]);
+        let mut from = self.from;
+        let mut x = 0.0;
+        let segments = ends.map(move |(to, is_break)| {
             let width = if is_break {
                 break_width
             } else {
-                to_float(to.saturating_sub(*from)) / linear_length.max(1.0) * linear_width
+                to_float(to.saturating_sub(from)) / linear_length.max(1.0) * linear_width
             };
             let segment = ScaleSegment {
-                from: *from,
+                from,
                 to,
-                x: *x,
+                x,
                 width,
                 is_break,
             };
-            (*from, *x) = (to, *x + width);
-            Some(segment)
+            from = to;
+            x += width;
+            segment
         });
         segments.filter(|segment| segment.from < segment.to)
     }

@@ -62,28 +62,29 @@ const MAX_VISIBLE_ROWS: u64 = 200;
     reason = "pixels are floats; a row number above 2^53 would need a table of petabytes"
 )]
 pub fn visible_rows(rows: u64, row_height: f64, scroll_top: f64, height: f64) -> VisibleRows {
-    let tall = rows as f64 * row_height;
-    let table_height = tall.clamp(0.0, MAX_TABLE_HEIGHT);
-    let on_screen = ((height / row_height).ceil().max(1.0) as u64).min(MAX_VISIBLE_ROWS);
+    let full_height = rows as f64 * row_height;
+    let table_height = full_height.clamp(0.0, MAX_TABLE_HEIGHT);
+    let viewport_rows = ((height / row_height).ceil().max(1.0) as u64).min(MAX_VISIBLE_ROWS);
     let max_scroll = (table_height - height).max(0.0);
     let top = scroll_top.clamp(0.0, max_scroll);
-    let exact = tall <= MAX_TABLE_HEIGHT;
-    let first_seen = if exact {
+    // A table that exceeds the maximum height maps the scroll range proportionally onto its rows.
+    let is_to_scale = full_height <= MAX_TABLE_HEIGHT;
+    let first_visible = if is_to_scale {
         (top / row_height).floor() as u64
     } else {
         (top / max_scroll * last_top_row(rows, row_height, height)).round() as u64
     };
-    let first = first_seen.saturating_sub(OVERSCAN_ROWS);
-    let end = first_seen
-        .saturating_add(on_screen)
+    let first = first_visible.saturating_sub(OVERSCAN_ROWS);
+    let end = first_visible
+        .saturating_add(viewport_rows)
         .saturating_add(OVERSCAN_ROWS)
         .min(rows);
     let count = end.saturating_sub(first);
-    let spare = first_seen.saturating_sub(first) as f64 * row_height;
-    let above = if exact {
+    let overscan_height = first_visible.saturating_sub(first) as f64 * row_height;
+    let above = if is_to_scale {
         first as f64 * row_height
     } else {
-        (top - spare).max(0.0)
+        (top - overscan_height).max(0.0)
     };
     let below = (table_height - above - count as f64 * row_height).max(0.0);
     VisibleRows {

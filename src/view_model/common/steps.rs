@@ -141,34 +141,27 @@ pub(crate) fn find_groups_among(steps: &[Step], deciding: u32) -> Vec<StepGroup>
 fn leading_step_group_length(steps: &[Step], deciding: u32) -> usize {
     let Some(first) = steps.first() else { return 0 };
     let mut rules: Vec<&str> = Vec::new();
-    let mut all_quiet = true;
-    let mut best = 1;
-    let mut len: usize = 0;
+    let mut all_routine = true;
+    let mut group_length = 1;
+    let mut scanned: usize = 0;
     for step in steps {
-        let fits = step.phase == first.phase && step.number != deciding;
-        if !fits {
+        if step.phase != first.phase || step.number == deciding {
             break;
         }
         if !rules.contains(&step.rule.as_ref()) {
             rules.push(&step.rule);
-            all_quiet &= is_routine(step.kind);
+            all_routine &= is_routine(step.kind);
         }
-        if rules.len() > MAX_GROUP_RULES || (rules.len() > 1 && !all_quiet) {
+        if rules.len() > MAX_GROUP_RULES || (rules.len() > 1 && !all_routine) {
             break;
         }
-        len = len.saturating_add(1);
-        // A group that mixes recovery rules is only collapsed if it has at least three steps per
-        // rule. Fewer steps are easier to read one by one.
-        let least = if rules.len() == 1 {
-            MIN_GROUP_STEPS
-        } else {
-            rules.len().saturating_mul(3)
-        };
-        if len >= least {
-            best = len;
+        scanned = scanned.saturating_add(1);
+        // A group needs enough steps for each of its rules. Fewer are easier to read one by one.
+        if scanned >= rules.len().saturating_mul(MIN_GROUP_STEPS) {
+            group_length = scanned;
         }
     }
-    best
+    group_length
 }
 
 fn is_routine(kind: StepKind) -> bool {
@@ -308,29 +301,23 @@ pub fn group_sentence(trace: &Trace, step_group: &StepGroup, language: Language)
 /// Returns the text key for a phase of startup. If `group` is `run.phase`, the text labels a
 /// collapsed group of the phase's steps. Otherwise the text is the name of the phase.
 pub fn phase_key(group: &str, phase: Phase) -> &'static str {
-    match (group, phase) {
-        ("run.phase", Phase::Load) => "run.phase.load",
-        ("run.phase", Phase::Queues) => "run.phase.queues",
-        ("run.phase", Phase::StartFile) => "run.phase.start-file",
-        ("run.phase", Phase::Scan) => "run.phase.scan",
-        ("run.phase", Phase::Truncate) => "run.phase.truncate",
-        ("run.phase", Phase::Reput) => "run.phase.reput",
-        ("run.phase", Phase::Ready) => "run.phase.ready",
-        ("run.phase", Phase::Walk) => "run.phase.walk",
-        ("run.phase", Phase::Check) => "run.phase.check",
-        ("run.phase", Phase::Producers) => "run.phase.producers",
-        ("run.phase", Phase::Shutdown) => "run.phase.shutdown",
-        (_, Phase::Load) => "phase.load",
-        (_, Phase::Queues) => "phase.queues",
-        (_, Phase::StartFile) => "phase.start-file",
-        (_, Phase::Scan) => "phase.scan",
-        (_, Phase::Truncate) => "phase.truncate",
-        (_, Phase::Reput) => "phase.reput",
-        (_, Phase::Ready) => "phase.ready",
-        (_, Phase::Walk) => "phase.walk",
-        (_, Phase::Check) => "phase.check",
-        (_, Phase::Producers) => "phase.producers",
-        (_, Phase::Shutdown) => "phase.shutdown",
+    let (name_key, group_key) = match phase {
+        Phase::Load => ("phase.load", "run.phase.load"),
+        Phase::Queues => ("phase.queues", "run.phase.queues"),
+        Phase::StartFile => ("phase.start-file", "run.phase.start-file"),
+        Phase::Scan => ("phase.scan", "run.phase.scan"),
+        Phase::Truncate => ("phase.truncate", "run.phase.truncate"),
+        Phase::Reput => ("phase.reput", "run.phase.reput"),
+        Phase::Ready => ("phase.ready", "run.phase.ready"),
+        Phase::Walk => ("phase.walk", "run.phase.walk"),
+        Phase::Check => ("phase.check", "run.phase.check"),
+        Phase::Producers => ("phase.producers", "run.phase.producers"),
+        Phase::Shutdown => ("phase.shutdown", "run.phase.shutdown"),
+    };
+    if group == "run.phase" {
+        group_key
+    } else {
+        name_key
     }
 }
 

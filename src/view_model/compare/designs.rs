@@ -217,33 +217,34 @@ impl DesignComparisonColumn {
     /// Returns the values for the placeholders in an answer's text: the values recorded by all
     /// steps up to `step`, and the totals of the recovery.
     fn template_values_up_to_step(&self, step: &Step) -> Facts {
-        let with = |fates: fn(LossFate) -> bool| {
-            let fates = self.lost.values().filter(|fate| fates(**fate));
-            fates.count()
-        };
-        let same = self.outcome.trace.steps.iter();
+        let steps = &self.outcome.trace.steps;
+        let mut facts = Facts::new();
+        for earlier in steps
+            .iter()
+            .take_while(|earlier| earlier.number <= step.number)
+        {
+            facts.extend(earlier.facts.clone());
+        }
+        let truncated = self
+            .lost
+            .values()
+            .filter(|fate| **fate == LossFate::Cut)
+            .count();
         let counts = &self.outcome.counts;
-        let totals = facts! {
-            fired = same.filter(|other| other.rule == step.rule).count(),
+        facts.extend(facts! {
+            fired = steps.iter().filter(|other| other.rule == step.rule).count(),
             before = self.read_from,
             read = self.next.saturating_sub(self.read_from),
             next = self.next,
-            cut = with(|fate| fate == LossFate::Cut),
-            damaged = with(|fate| fate != LossFate::Cut),
+            cut = truncated,
+            damaged = self.lost.len().saturating_sub(truncated),
             lost = self.lost.len(),
             whole = self.lost_but_intact,
             queued = counts.queue_entries_rebuilt,
             unqueued = counts.queue_entries_cut,
             indexed = counts.index_entries_rebuilt,
             unindexed = counts.index_entries_lost,
-        };
-        let by_now = self.outcome.trace.steps.iter();
-        let by_now = by_now.take_while(|earlier| earlier.number <= step.number);
-        let mut facts = Facts::new();
-        for earlier in by_now {
-            facts.extend(earlier.facts.clone());
-        }
-        facts.extend(totals);
+        });
         facts
     }
 }

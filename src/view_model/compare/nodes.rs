@@ -122,6 +122,14 @@ fn describe_cost_of_following(
     Some(language.sentence(key, &facts))
 }
 
+/// A node that could take over from the other one.
+struct TakeoverCandidate<'p> {
+    node: &'p FailoverResult,
+    other: &'p FailoverResult,
+    /// The display names of `node` and `other`.
+    names: (&'p str, &'p str),
+}
+
 /// Says which of two nodes should take over, and what to do about its consumer offsets. Returns
 /// `None` if neither qualifies.
 fn advise_takeover(
@@ -129,32 +137,41 @@ fn advise_takeover(
     [left, right]: [&str; 2],
     language: Language,
 ) -> Option<Sentence> {
-    let say = |key, names| Some(language.sentence(key, &node_name_facts(names)));
-    let sides = [
-        (&pair.left, &pair.right, (left, right)),
-        (&pair.right, &pair.left, (right, left)),
-    ];
-    if pair.forked() > 0 || pair.left.lost > 0 && pair.right.lost > 0 {
-        return say("nodes.both-written", (left, right));
+    let advise = |key, names| Some(language.sentence(key, &node_name_facts(names)));
+    let both_lose_messages = pair.left.lost > 0 && pair.right.lost > 0;
+    if pair.forked() > 0 || both_lose_messages {
+        return advise("nodes.both-written", (left, right));
     }
+    let candidates = [
+        TakeoverCandidate {
+            node: &pair.left,
+            other: &pair.right,
+            names: (left, right),
+        },
+        TakeoverCandidate {
+            node: &pair.right,
+            other: &pair.left,
+            names: (right, left),
+        },
+    ];
     // Prefer a node that has all the messages and consumer offsets of the other node. Otherwise
     // choose the one with the longer log.
-    let stores = sides.iter().filter(|(one, ..)| !one.is_file);
-    if let Some((_, _, names)) = stores.clone().find(|(one, ..)| one.has_all()) {
-        return say("nodes.take", *names);
+    let stores = candidates
+        .iter()
+        .filter(|candidate| !candidate.node.is_file);
+    if let Some(complete) = stores.clone().find(|candidate| candidate.node.has_all()) {
+        return advise("nodes.take", complete.names);
     }
-    let mut longer = stores.filter(|(one, ..)| one.lost == 0);
-    let (_, other, names) = longer
-        .clone()
-        .find(|(_, other, _)| !other.loses_offsets())
-        .or(longer.next())?;
-    match &other.positions_file {
-        Some(path) if !other.loses_offsets() => {
-            let mut facts = node_name_facts(*names);
+    let chosen = stores
+        .filter(|candidate| candidate.node.lost == 0)
+        .min_by_key(|candidate| candidate.other.loses_offsets())?;
+    match &chosen.other.positions_file {
+        Some(path) if !chosen.other.loses_offsets() => {
+            let mut facts = node_name_facts(chosen.names);
             facts.extend(facts! { path = Fact::path(path.as_str()) });
             Some(language.sentence("nodes.take-with-positions", &facts))
         }
-        _ => say("nodes.take-and-reset", *names),
+        _ => advise("nodes.take-and-reset", chosen.names),
     }
 }
 

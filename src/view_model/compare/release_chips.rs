@@ -53,37 +53,40 @@ pub fn release_options(
         return Vec::new();
     }
     let is_simulated = |group: &Vec<String>| is_simulated_with_any_release(outcome, group);
-    let simulated = release_groups.iter().position(is_simulated);
-    let offered = simulated
-        .and_then(|newest| release_groups.get(..=newest))
-        .unwrap_or_default();
+    let Some(simulated_index) = release_groups.iter().position(is_simulated) else {
+        return Vec::new();
+    };
+    let offered = release_groups
+        .iter()
+        .take(simulated_index.saturating_add(1));
     let differences = |group: &Vec<String>| {
         let other = others
             .iter()
             .find(|other| other.releases == group.as_slice());
         other.map(|other| other.differs).unwrap_or_default()
     };
-    if !offered
-        .iter()
+    let release_matters = offered
+        .clone()
         .flat_map(differences)
-        .any(justifies_asking_for_release)
-    {
+        .any(justifies_asking_for_release);
+    if !release_matters {
         return Vec::new();
     }
-    let option = |group: &Vec<String>| {
-        let no_difference = if is_simulated(group) {
+    let mut options = Vec::new();
+    for group in offered {
+        let fallback_key = if is_simulated(group) {
             "ask.own"
         } else {
             "ask.same"
         };
-        ReleaseOption {
+        options.push(ReleaseOption {
             release: group.first().cloned().unwrap_or_default(),
             names: group.join(", "),
             what: describe_main_difference(differences(group), language)
-                .unwrap_or_else(|| language.text(no_difference).to_owned()),
-        }
-    };
-    offered.iter().map(option).collect()
+                .unwrap_or_else(|| language.text(fallback_key).to_owned()),
+        });
+    }
+    options
 }
 
 /// Returns true if a difference justifies asking the user for the release. A difference only in how
@@ -107,43 +110,53 @@ pub fn chips<'o>(
     others: &[ReleaseDifferences<'o>],
     language: Language,
 ) -> Vec<ReleaseChip> {
-    let all: Vec<&String> = release_groups.iter().flatten().collect();
-    let mut groups: Vec<(&[ComparedVerdictField], Vec<&'o [String]>)> = Vec::new();
+    let all_releases: Vec<&String> = release_groups.iter().flatten().collect();
+    let verdicts = group_by_differences(others);
+    let has_one_verdict = verdicts.len() == 1;
+    let mut chips = Vec::new();
+    for (differences, mut groups) in verdicts {
+        let is_same = differences.is_empty();
+        if is_same && !has_one_verdict {
+            continue;
+        }
+        let Some(release) = groups.first().and_then(|group| group.first()).cloned() else {
+            continue;
+        };
+        if is_same {
+            // The releases that were simulated agree too.
+            let simulated = release_groups
+                .iter()
+                .find(|group| is_simulated_with_any_release(outcome, group));
+            groups.extend(simulated.map(Vec::as_slice));
+        }
+        let names = format_version_ranges(&all_releases, |name| {
+            groups.iter().any(|group| group.contains(name))
+        });
+        chips.push(ReleaseChip {
+            text: release_difference_label(differences, names, language),
+            is_same,
+            tone: if is_same { Tone::Plain } else { Tone::Warn },
+            release,
+        });
+    }
+    chips
+}
+
+/// Returns each distinct list of differences with the groups of releases that have it.
+fn group_by_differences<'o>(
+    others: &[ReleaseDifferences<'o>],
+) -> Vec<(&'o [ComparedVerdictField], Vec<&'o [String]>)> {
+    let mut verdicts: Vec<(&[ComparedVerdictField], Vec<&[String]>)> = Vec::new();
     for other in others {
-        match groups.iter_mut().find(|group| group.0 == other.differs) {
-            Some((_, releases)) => releases.push(other.releases),
-            None => groups.push((other.differs, vec![other.releases])),
+        match verdicts
+            .iter_mut()
+            .find(|(differences, _)| *differences == other.differs)
+        {
+            Some((_, groups)) => groups.push(other.releases),
+            None => verdicts.push((other.differs, vec![other.releases])),
         }
     }
-    let chip = |differs: &[ComparedVerdictField], mut releases: Vec<&'o [String]>| {
-        let release = releases.first()?.first()?.clone();
-        if differs.is_empty() {
-            releases.extend(
-                release_groups
-                    .iter()
-                    .find(|release_group| is_simulated_with_any_release(outcome, release_group))
-                    .map(Vec::as_slice),
-            );
-        }
-        let names =
-            format_version_ranges(&all, |name| releases.iter().any(|some| some.contains(name)));
-        Some(ReleaseChip {
-            text: release_difference_label(differs, names, language),
-            is_same: differs.is_empty(),
-            tone: if differs.is_empty() {
-                Tone::Plain
-            } else {
-                Tone::Warn
-            },
-            release,
-        })
-    };
-    let is_one = groups.len() == 1;
-    groups
-        .into_iter()
-        .filter(|(differs, _)| is_one || !differs.is_empty())
-        .filter_map(|(differs, releases)| chip(differs, releases))
-        .collect()
+    verdicts
 }
 
 fn release_difference_label(
@@ -162,35 +175,32 @@ fn release_difference_label(
 
 /// Formats the chosen versions as ranges: `4.9–5.1, 5.5`. The patch number is left out if every
 /// patch of that minor version is chosen.
-fn format_version_ranges(all: &[&String], is_chosen: impl Fn(&String) -> bool) -> String {
-    let short = |name: &'_ str| {
-        let mut of_line = all
+fn format_version_ranges(releases: &[&String], is_chosen: impl Fn(&String) -> bool) -> String {
+    let shorten = |release: &str| {
+        let minor = minor_version(release);
+        let mut patches = releases
             .iter()
-            .filter(|other| minor_version(other) == minor_version(name));
-        let is_complete = of_line.all(|other| is_chosen(other));
-        if is_complete {
-            minor_version(name)
+            .filter(|other| minor_version(other) == minor);
+        if patches.all(|patch| is_chosen(patch)) {
+            minor.to_owned()
         } else {
-            name
+            release.to_owned()
         }
-        .to_owned()
     };
-    let mut runs: Vec<(&str, &str)> = Vec::new();
-    let mut is_run = false;
-    for name in all {
-        let is_next = is_chosen(name);
-        match runs.last_mut() {
-            _ if !is_next => {}
-            Some(run) if is_run => run.1 = name,
-            _ => runs.push((name, name)),
-        }
-        is_run = is_next;
+    let mut ranges = Vec::new();
+    for run in releases.split(|release| !is_chosen(release)) {
+        let (Some(first), Some(last)) = (run.first(), run.last()) else {
+            continue;
+        };
+        let first = shorten(first);
+        let last = shorten(last);
+        ranges.push(if first == last {
+            first
+        } else {
+            format!("{first}–{last}")
+        });
     }
-    let named = |(first, last): (&str, &str)| match (short(first), short(last)) {
-        (first, last) if first == last => first,
-        (first, last) => format!("{first}–{last}"),
-    };
-    runs.into_iter().map(named).collect::<Vec<_>>().join(", ")
+    ranges.join(", ")
 }
 
 /// Returns the minor version of a release: `4.9` for `4.9.3`.

@@ -45,47 +45,70 @@ pub fn replica_advice(comparison: &ReplicaComparison, language: Language) -> Rep
             leader: None,
         };
     }
-    let copies = logs.clone().flat_map(|log| &log.nodes);
-    let leaders: BTreeSet<usize> = logs.clone().map(|log| log.leader).collect();
-    let leader = leaders.first().copied().filter(|_| leaders.len() == 1);
-    let must_appoint = logs
-        .clone()
-        .any(|log| !log.elected && log.nodes.get(log.leader).is_some_and(|copy| !copy.master));
-    let is_hidden_loss = |copy: &ReplicaLogStatus| {
-        copy.fix != ReplicaFix::None && (copy.damaged > 0 || copy.forked > 0)
+    let leaders: BTreeSet<usize> = logs.map(|log| log.leader).collect();
+    let leader = if leaders.len() == 1 {
+        leaders.first().copied()
+    } else {
+        None
     };
-    let action = match copies.clone().map(|copy| copy.fix).max() {
+    let action = advised_action(comparison);
+    let facts =
+        facts! { leader = writer.node_name(leader.unwrap_or(0)), nodes = comparison.nodes.len() };
+    ReplicaAdvice {
+        action,
+        tone: advice_tone(comparison, action),
+        headline: language.sentence(headline_key(comparison, leaders.len()), &facts),
+        steps: writer.advice_steps(),
+        leader,
+    }
+}
+
+/// Returns the action that the worst copy of any log calls for.
+fn advised_action(comparison: &ReplicaComparison) -> AdvisedAction {
+    let copies = comparison.differing_logs().flat_map(|log| &log.nodes);
+    match copies.map(|copy| copy.fix).max() {
         Some(ReplicaFix::Repair) => AdvisedAction::Repair,
         Some(ReplicaFix::Replace) => AdvisedAction::Restore,
         _ if comparison.nodes.iter().any(|node| !node.starts) => AdvisedAction::Unknown,
         _ if comparison.has_unexplained_difference() => AdvisedAction::Unknown,
-        _ if must_appoint => AdvisedAction::Configure,
+        _ if comparison.differing_logs().any(needs_appointed_leader) => AdvisedAction::Configure,
         _ => AdvisedAction::Start,
-    };
-    let is_complete = logs.clone().all(|log| log.best.contains(&log.leader));
-    let key = match (leaders.len(), is_complete) {
-        (0, _) if comparison.has_unexplained_difference() => "replicas.not-equal",
-        (0, _) => "replicas.same",
-        (1, true) => "replicas.leader",
-        (1, false) => "replicas.leader-incomplete",
+    }
+}
+
+/// Returns true if the best leader of a log is not the master, and no election will change that.
+fn needs_appointed_leader(log: &ComparedLog) -> bool {
+    !log.elected
+        && log
+            .nodes
+            .get(log.leader)
+            .is_some_and(|leader| !leader.master)
+}
+
+fn headline_key(comparison: &ReplicaComparison, leader_count: usize) -> &'static str {
+    let is_complete = comparison
+        .differing_logs()
+        .all(|log| log.best.contains(&log.leader));
+    match leader_count {
+        0 if comparison.has_unexplained_difference() => "replicas.not-equal",
+        0 => "replicas.same",
+        1 if is_complete => "replicas.leader",
+        1 => "replicas.leader-incomplete",
         _ => "replicas.leaders",
-    };
-    let tone = match action {
-        AdvisedAction::Start if leaders.is_empty() => Tone::Verified,
-        AdvisedAction::Start if !copies.clone().any(is_hidden_loss) => Tone::Trusted,
+    }
+}
+
+fn advice_tone(comparison: &ReplicaComparison, action: AdvisedAction) -> Tone {
+    let logs_are_equal = comparison.differing_logs().next().is_none();
+    let has_hidden_loss = comparison
+        .differing_logs()
+        .flat_map(|log| &log.nodes)
+        .any(|copy| copy.fix != ReplicaFix::None && (copy.damaged > 0 || copy.forked > 0));
+    match action {
+        AdvisedAction::Start if logs_are_equal => Tone::Verified,
+        AdvisedAction::Start if !has_hidden_loss => Tone::Trusted,
         AdvisedAction::Start | AdvisedAction::Configure | AdvisedAction::Unknown => Tone::Warn,
         AdvisedAction::Repair | AdvisedAction::Restore => Tone::Lost,
-    };
-    let headline = language.sentence(
-        key,
-        &facts! { leader = writer.node_name(leader.unwrap_or(0)), nodes = comparison.nodes.len() },
-    );
-    ReplicaAdvice {
-        action,
-        tone,
-        headline,
-        steps: writer.advice_steps(),
-        leader,
     }
 }
 
@@ -119,36 +142,39 @@ pub fn table(
             .find(&format!("replicas.column.{column}"))
             .unwrap_or(column)
     });
-    let row = |log: &ComparedLog, index: usize, copy: &ReplicaLogStatus| {
-        let state = match copy.fix {
-            ReplicaFix::None if index == log.leader => "replicas.state.leader",
-            ReplicaFix::None => "replicas.state.complete",
-            ReplicaFix::Fetch => "replicas.state.fetch",
-            ReplicaFix::Replace => "replicas.state.replace",
-            ReplicaFix::Repair => "replicas.state.repair",
-        };
-        let names = [log.name.clone(), comparison.nodes.get(index)?.name.clone()];
-        let numbers = [
-            copy.start?.to_string(),
-            copy.end?.to_string(),
-            copy.missing.to_string(),
-            copy.damaged.to_string(),
-        ];
-        Some(
-            names
-                .into_iter()
-                .chain(numbers)
-                .chain([language.text(state).to_owned()])
-                .collect(),
-        )
+    let mut rows = Vec::new();
+    for log in comparison.differing_logs() {
+        rows.extend(
+            (0..log.nodes.len()).filter_map(|node| table_row(comparison, log, node, language)),
+        );
+    }
+    (headings.into(), rows)
+}
+
+/// Returns the row of one node's copy of a log, or `None` if its offsets are unknown.
+fn table_row(
+    comparison: &ReplicaComparison,
+    log: &ComparedLog,
+    node: usize,
+    language: Language,
+) -> Option<Vec<String>> {
+    let copy = log.nodes.get(node)?;
+    let state_key = match copy.fix {
+        ReplicaFix::None if node == log.leader => "replicas.state.leader",
+        ReplicaFix::None => "replicas.state.complete",
+        ReplicaFix::Fetch => "replicas.state.fetch",
+        ReplicaFix::Replace => "replicas.state.replace",
+        ReplicaFix::Repair => "replicas.state.repair",
     };
-    let rows = comparison.differing_logs().flat_map(|log| {
-        log.nodes
-            .iter()
-            .enumerate()
-            .filter_map(move |(index, copy)| row(log, index, copy))
-    });
-    (headings.into(), rows.collect())
+    Some(vec![
+        log.name.clone(),
+        comparison.nodes.get(node)?.name.clone(),
+        copy.start?.to_string(),
+        copy.end?.to_string(),
+        copy.missing.to_string(),
+        copy.damaged.to_string(),
+        language.text(state_key).to_owned(),
+    ])
 }
 
 impl AdviceWriter<'_> {
@@ -216,81 +242,63 @@ impl AdviceWriter<'_> {
             .sentence(if has_variant { &variant } else { key }, facts)
     }
 
+    /// Returns the instructions in the order in which the operator should carry them out.
     fn advice_steps(&self) -> Vec<Sentence> {
-        let comparison = self.comparison;
+        let instructions_for =
+            |key, fix| self.sentences_by_node_and_leader(key, |_, copy| copy.fix == fix);
         let mut steps = self.things_to_settle_first();
-        let logs = comparison.differing_logs();
-        let exports = logs.flat_map(|log| self.export_advice_for_diverged_nodes(log));
+        let exports = self
+            .comparison
+            .differing_logs()
+            .flat_map(|log| self.export_advice_for_diverged_nodes(log));
         steps.extend(exports.take(MAX_NAMED_LOGS));
-        steps.extend(
-            self.sentences_by_node_and_leader("replicas.repair", |_, copy| {
-                copy.fix == ReplicaFix::Repair
-            }),
-        );
-        steps.extend(
-            self.sentences_by_node_and_leader("replicas.replace", |_, copy| {
-                copy.fix == ReplicaFix::Replace
-            }),
-        );
-        let failing = comparison
-            .nodes
-            .iter()
-            .enumerate()
-            .filter(|(_, node)| !node.starts);
-        steps.extend(failing.map(|(node, _)| {
-            self.broker_sentence(
-                "replicas.fails",
-                &facts! { node = self.node_name(node), path = self.argument(node) },
-            )
-        }));
-        let is_appointed = |log: &ComparedLog, copy: &ReplicaLogStatus| {
-            !log.elected
-                && copy.fix != ReplicaFix::None
-                && log
-                    .nodes
-                    .get(log.leader)
-                    .is_some_and(|leader| !leader.master)
-        };
-        steps.extend(
-            self.sentences_by_node_and_leader("replicas.appoint", is_appointed)
-                .into_iter()
-                .take(1),
-        );
-        steps.extend(
-            self.sentences_by_node_and_leader("replicas.fetch", |_, copy| {
-                copy.fix == ReplicaFix::Fetch
-            }),
-        );
+        steps.extend(instructions_for("replicas.repair", ReplicaFix::Repair));
+        steps.extend(instructions_for("replicas.replace", ReplicaFix::Replace));
+        for (index, node) in self.comparison.nodes.iter().enumerate() {
+            if !node.starts {
+                let facts = facts! { node = self.node_name(index), path = self.argument(index) };
+                steps.push(self.broker_sentence("replicas.fails", &facts));
+            }
+        }
+        let appointments = self.sentences_by_node_and_leader("replicas.appoint", |log, copy| {
+            copy.fix != ReplicaFix::None && needs_appointed_leader(log)
+        });
+        steps.extend(appointments.into_iter().next());
+        steps.extend(instructions_for("replicas.fetch", ReplicaFix::Fetch));
         steps
     }
 
     /// Returns one instruction for each node that would lose messages by following the leader:
     /// export those messages first.
     fn export_advice_for_diverged_nodes(&self, log: &ComparedLog) -> Vec<Sentence> {
-        let forks = log
-            .nodes
-            .iter()
-            .enumerate()
-            .filter(|(_, copy)| copy.forked > 0 && !log.name.starts_with("__"));
-        let export = |(node, copy): (usize, &ReplicaLogStatus)| {
-            let offset = copy.forks_at?;
-            let filter = match log
-                .name
-                .rsplit_once('-')
-                .filter(|_| self.comparison.has_partitions)
+        let is_internal = log.name.starts_with("__");
+        if is_internal {
+            return Vec::new();
+        }
+        let mut instructions = Vec::new();
+        for (node, copy) in log.nodes.iter().enumerate() {
+            if copy.forked > 0
+                && let Some(offset) = copy.forks_at
             {
-                Some((topic, partition)) => {
-                    format!("topic:{topic} partition:{partition} offset:{offset}..")
-                }
-                None => format!("at:{offset}.."),
-            };
-            let facts = facts! {
-                node = self.node_name(node), leader = self.node_name(log.leader), log = Fact::path(&log.name), offset = offset,
-                n = copy.forked, filter = filter, path = self.argument(node),
-            };
-            Some(self.broker_sentence("replicas.export", &facts))
-        };
-        forks.filter_map(export).collect()
+                let filter = match log.name.rsplit_once('-') {
+                    Some((topic, partition)) if self.comparison.has_partitions => {
+                        format!("topic:{topic} partition:{partition} offset:{offset}..")
+                    }
+                    _ => format!("at:{offset}.."),
+                };
+                let facts = facts! {
+                    node = self.node_name(node),
+                    leader = self.node_name(log.leader),
+                    log = Fact::path(&log.name),
+                    offset = offset,
+                    n = copy.forked,
+                    filter = filter,
+                    path = self.argument(node),
+                };
+                instructions.push(self.broker_sentence("replicas.export", &facts));
+            }
+        }
+        instructions
     }
 
     /// Finds the copies of logs that meet `condition`, groups them by node and leader, and returns
@@ -302,30 +310,30 @@ impl AdviceWriter<'_> {
     ) -> Vec<Sentence> {
         let mut groups: BTreeMap<(usize, usize), Vec<&str>> = BTreeMap::new();
         for log in self.comparison.differing_logs() {
-            for (node, _) in log
-                .nodes
-                .iter()
-                .enumerate()
-                .filter(|(_, copy)| condition(log, copy))
-            {
-                groups
-                    .entry((node, log.leader))
-                    .or_default()
-                    .push(&log.name);
+            for (node, copy) in log.nodes.iter().enumerate() {
+                if condition(log, copy) {
+                    groups
+                        .entry((node, log.leader))
+                        .or_default()
+                        .push(&log.name);
+                }
             }
         }
-        let sentence = |((node, leader), logs): ((usize, usize), Vec<&str>)| {
-            let names = self.list_of_logs(&logs);
-            let others = self
-                .comparison
-                .nodes
-                .iter()
-                .enumerate()
-                .filter(|(other, _)| *other != node);
-            let others: Vec<String> = others.map(|(other, _)| self.argument(other)).collect();
-            let facts = facts! { node = self.node_name(node), leader = self.node_name(leader), logs = names, path = self.argument(node), others = others.join(" ") };
-            self.broker_sentence(key, &facts)
-        };
-        groups.into_iter().map(sentence).collect()
+        let mut sentences = Vec::new();
+        for ((node, leader), logs) in groups {
+            let other_paths: Vec<String> = (0..self.comparison.nodes.len())
+                .filter(|other| *other != node)
+                .map(|other| self.argument(other))
+                .collect();
+            let facts = facts! {
+                node = self.node_name(node),
+                leader = self.node_name(leader),
+                logs = self.list_of_logs(&logs),
+                path = self.argument(node),
+                others = other_paths.join(" "),
+            };
+            sentences.push(self.broker_sentence(key, &facts));
+        }
+        sentences
     }
 }

@@ -2,10 +2,12 @@
 //! recoveries diverge.
 
 use crate::contents::log_pair::{EntryTotals, LogComparison};
+use crate::decode::num::{long_len, long_of};
 use crate::facts;
 use crate::language::{Language, Sentence, numbers};
 use crate::recovery::replay::map::StoreMap;
 use crate::recovery::replay::rule::RuleCitation;
+use crate::recovery::replay::trace::Mark;
 use crate::recovery::result::difference::{
     self, AffectedMessageCount, ComparedVerdictField, OutcomeDifference, StepAlignment, UNUSED_MARK,
 };
@@ -25,39 +27,28 @@ pub struct ComparedValue {
 }
 
 /// Formats one compared value.
-pub fn compared_value(differs: &ComparedVerdictField, language: Language) -> ComparedValue {
-    match differs {
+pub fn compared_value(field: &ComparedVerdictField, language: Language) -> ComparedValue {
+    match field {
         ComparedVerdictField::End { left, right, .. } => ComparedValue {
             label: language.text("differs.end").to_owned(),
             left: startup_result_label(*left, language).to_owned(),
             right: startup_result_label(*right, language).to_owned(),
         },
-        ComparedVerdictField::Mark { mark, left, right } => {
-            let shown = |offset: &Option<i64>| match *offset {
-                Some(UNUSED_MARK) => "–".to_owned(),
-                Some(time) if mark.is_time() => language.time(time),
-                Some(offset) => numbers::offset(offset),
-                None => language.text("differs.none").to_owned(),
-            };
-            ComparedValue {
-                label: mark.0.to_string(),
-                left: shown(left),
-                right: shown(right),
-            }
-        }
+        ComparedVerdictField::Mark { mark, left, right } => ComparedValue {
+            label: mark.0.to_string(),
+            left: mark_value_text(mark, *left, language),
+            right: mark_value_text(mark, *right, language),
+        },
         ComparedVerdictField::Ledger { part, left, right } => ComparedValue {
             label: language.text(byte_total_text_key(part)).to_owned(),
             left: amount_text(*left, language),
             right: amount_text(*right, language),
         },
-        ComparedVerdictField::Count { count, left, right } => {
-            let shown = |count: u64| numbers::grouped(crate::decode::num::long_of(count));
-            ComparedValue {
-                label: language.text(entry_count_text_key(count)).to_owned(),
-                left: shown(*left),
-                right: shown(*right),
-            }
-        }
+        ComparedVerdictField::Count { count, left, right } => ComparedValue {
+            label: language.text(entry_count_text_key(count)).to_owned(),
+            left: numbers::grouped(long_of(*left)),
+            right: numbers::grouped(long_of(*right)),
+        },
         ComparedVerdictField::Hazard {
             hazard,
             left,
@@ -67,6 +58,15 @@ pub fn compared_value(differs: &ComparedVerdictField, language: Language) -> Com
             left: hazard_cost_text(*left, language),
             right: hazard_cost_text(*right, language),
         },
+    }
+}
+
+fn mark_value_text(mark: &Mark, value: Option<i64>, language: Language) -> String {
+    match value {
+        Some(UNUSED_MARK) => "–".to_owned(),
+        Some(time) if mark.is_time() => language.time(time),
+        Some(offset) => numbers::offset(offset),
+        None => language.text("differs.none").to_owned(),
     }
 }
 
@@ -251,29 +251,43 @@ pub fn divergent_steps<'o>(
     left: &'o Outcome,
     right: &'o Outcome,
 ) -> impl Iterator<Item = DivergentStep> + 'o {
-    let rules = &left.rules;
-    let others = &right.rules;
-    difference.steps.iter().filter_map(move |pair| {
-        let ours = |number| steps::step(&left.trace, number).cloned();
-        let theirs = |number| steps::step(&right.trace, number).cloned();
-        let (left, right) = match *pair {
-            StepAlignment::Same { .. } => return None,
-            StepAlignment::Otherwise { left, right } => (ours(left), theirs(right)),
-            StepAlignment::Left { left } => (ours(left), None),
-            StepAlignment::Right { right } => (None, theirs(right)),
-        };
-        // Skip a pair of steps that would read the same to the user. If the two differ in a way
-        // that matters, later steps will differ visibly.
-        let words = |step: &Option<Step>| {
-            step.as_ref()
-                .map(|step| steps::sentence(step, Language::English))
-        };
-        if left.is_some() && words(&left) == words(&right) {
-            return None;
-        }
-        let rule = left.as_ref().or(right.as_ref()).map(|step| &step.rule);
-        let rule = rule.and_then(|rule| rules.get(rule).or(others.get(rule)).cloned());
-        Some(DivergentStep { left, right, rule })
+    difference
+        .steps
+        .iter()
+        .filter_map(move |alignment| divergent_step(alignment, left, right))
+}
+
+/// Resolves a pair of aligned step numbers. Returns `None` if the steps do not visibly differ.
+fn divergent_step(
+    alignment: &StepAlignment,
+    left_outcome: &Outcome,
+    right_outcome: &Outcome,
+) -> Option<DivergentStep> {
+    let left_step = |number| steps::step(&left_outcome.trace, number);
+    let right_step = |number| steps::step(&right_outcome.trace, number);
+    let (left, right) = match *alignment {
+        StepAlignment::Same { .. } => return None,
+        StepAlignment::Otherwise { left, right } => (left_step(left), right_step(right)),
+        StepAlignment::Left { left } => (left_step(left), None),
+        StepAlignment::Right { right } => (None, right_step(right)),
+    };
+    // Skip a pair of steps that would read the same to the user. If the two differ in a way that
+    // matters, later steps will differ visibly.
+    if let (Some(left), Some(right)) = (left, right)
+        && steps::sentence(left, Language::English) == steps::sentence(right, Language::English)
+    {
+        return None;
+    }
+    let rule = left.or(right).and_then(|step| {
+        left_outcome
+            .rules
+            .get(&step.rule)
+            .or(right_outcome.rules.get(&step.rule))
+    });
+    Some(DivergentStep {
+        left: left.cloned(),
+        right: right.cloned(),
+        rule: rule.cloned(),
     })
 }
 
@@ -302,17 +316,18 @@ impl RecoveryComparison {
     /// not show.
     pub fn new(first: &Outcome, mut other: Outcome) -> Self {
         let difference = difference::difference(first, &other);
-        let mut all: Vec<DivergentStep> = divergent_steps(&difference, first, &other).collect();
-        let all_parted = crate::decode::num::long_len(all.len());
-        all.truncate(MAX_DIVERGENT_STEPS);
-        let sides = all
+        let mut divergent: Vec<DivergentStep> =
+            divergent_steps(&difference, first, &other).collect();
+        let divergent_count = long_len(divergent.len());
+        divergent.truncate(MAX_DIVERGENT_STEPS);
+        let sides = divergent
             .iter_mut()
             .flat_map(|pair| [&mut pair.left, &mut pair.right]);
         for step in sides.flatten() {
             step.changes.clear();
         }
-        let last = other.map.at(&other.trace, u32::MAX);
-        let amounts = verdict::amounts(&other, &last);
+        let final_state = other.map.at(&other.trace, u32::MAX);
+        let amounts = verdict::amounts(&other, &final_state);
         other.trace = Default::default();
         other.rules.clear();
         other.files = Default::default();
@@ -325,8 +340,8 @@ impl RecoveryComparison {
             outcome: other,
             amounts,
             differs: difference.verdict,
-            parted: all,
-            all_parted,
+            parted: divergent,
+            all_parted: divergent_count,
         }
     }
 
@@ -356,8 +371,8 @@ pub fn terminal_lines(
     if difference.verdict.is_empty() {
         lines.push(language.text("differs.same").to_owned());
     }
-    for differs in &difference.verdict {
-        let row = compared_value(differs, language);
+    for field in &difference.verdict {
+        let row = compared_value(field, language);
         lines.push(format!(
             "{:<28} {:>28} {:>28}",
             row.label, row.left, row.right
@@ -365,16 +380,22 @@ pub fn terminal_lines(
     }
     lines.push(String::new());
     for divergent in divergent_steps(difference, left, right) {
-        for (side, step) in [('<', &divergent.left), ('>', &divergent.right)] {
-            let Some(step) = step else { continue };
-            lines.push(format!(
-                "{side} {:>5} {:<28} {}{}",
-                step.number,
-                step.rule,
-                steps::sentence(step, language),
-                divergent.rule.as_ref().map_or(String::new(), rule_citation)
-            ));
-        }
+        lines.extend(divergent_step_lines(&divergent, language));
+    }
+    lines
+}
+
+/// Returns one line for each side that has the step.
+fn divergent_step_lines(divergent: &DivergentStep, language: Language) -> Vec<String> {
+    let citation = divergent.rule.as_ref().map_or(String::new(), rule_citation);
+    let mut lines = Vec::new();
+    for (side, step) in [('<', &divergent.left), ('>', &divergent.right)] {
+        let Some(step) = step else { continue };
+        let sentence = steps::sentence(step, language);
+        lines.push(format!(
+            "{side} {:>5} {:<28} {sentence}{citation}",
+            step.number, step.rule
+        ));
     }
     lines
 }

@@ -52,9 +52,13 @@ impl CollapsedAxis {
     fn from_active_ranges((start, end): (i64, i64), mut ranges: Vec<(i64, i64)>) -> Self {
         ranges.retain(|(from, to)| from <= to && *to >= start && *from <= end);
         ranges.sort_unstable();
-        let active = ranges.iter().copied().reduce(|a, b| (a.0, a.1.max(b.1)));
+        let active = ranges
+            .iter()
+            .copied()
+            .reduce(|(from, to), (_, next_to)| (from, to.max(next_to)));
         let mut gaps = Vec::new();
         let mut covered_to = start;
+        // The empty range at the end closes the last gap.
         for (from, to) in ranges.into_iter().chain([(end, end)]) {
             if from > covered_to {
                 gaps.push((covered_to, from));
@@ -62,15 +66,12 @@ impl CollapsedAxis {
             covered_to = covered_to.max(to);
         }
         let length = |(from, to): &(i64, i64)| to.saturating_sub(*from);
-        let all_gaps = gaps.iter().map(length).fold(0, i64::saturating_add);
-        let data = length(&(start, end)).saturating_sub(all_gaps);
-        if data <= 0 {
+        let gap_bytes = gaps.iter().map(length).fold(0, i64::saturating_add);
+        let active_bytes = end.saturating_sub(start).saturating_sub(gap_bytes);
+        if active_bytes <= 0 {
             return Self::default();
         }
-        gaps.retain(|gap| match length(gap) {
-            gap @ LARGE_GAP_BYTES.. => gap > data / 2,
-            gap => gap > data.saturating_mul(SMALL_GAP_FACTOR),
-        });
+        gaps.retain(|gap| crowds_out_data(length(gap), active_bytes));
         gaps.sort_unstable_by_key(|gap| Reverse(length(gap)));
         gaps.truncate(MAX_BREAKS);
         gaps.sort_unstable();
@@ -78,6 +79,15 @@ impl CollapsedAxis {
             active: active.map(|(from, to)| (from.max(start), to.min(end))),
             breaks: gaps,
         }
+    }
+}
+
+/// Returns true if a gap would leave too little width for the bytes that recovery works on.
+fn crowds_out_data(gap_bytes: i64, active_bytes: i64) -> bool {
+    if gap_bytes >= LARGE_GAP_BYTES {
+        gap_bytes > active_bytes / 2
+    } else {
+        gap_bytes > active_bytes.saturating_mul(SMALL_GAP_FACTOR)
     }
 }
 

@@ -3,8 +3,8 @@
 
 use super::frame::{self, LOG_BAND};
 use super::log_row::{
-    CloseUp, MIN_READABLE_WIDTH, PaintedRange, RowGeometry, painted_log_ranges, row_name,
-    size_and_state_label,
+    CloseUp, MIN_READABLE_WIDTH, PaintedRange, RowGeometry, first_contiguous_run,
+    painted_log_ranges, row_name, size_and_state_label,
 };
 use super::paint::Paint;
 use super::rows::{BAR_HEIGHT, DiagramRow, ROW_PITCH, names_width};
@@ -16,7 +16,7 @@ use crate::contents::loss_map::LossClass;
 use crate::decode::num::{long_len, long_of};
 use crate::facts;
 use crate::language::numbers;
-use crate::recovery::replay::map::{LaneState, StoreStateAtStep};
+use crate::recovery::replay::map::StoreStateAtStep;
 use crate::view_model::common::scale::Scale;
 use crate::view_model::layout::timeline::{
     self, ClockTick, MapSelection, Timeline, TimelineOptions,
@@ -26,6 +26,14 @@ const USER_ROWS: usize = 6;
 /// The width of the column with the numbers of lost messages.
 const COUNTS_WIDTH: f64 = 64.0;
 const TICK_SPACING: f64 = 190.0;
+/// The vertical space below the heading of the queues, and above the index row.
+pub(super) const SECTION_GAP: f64 = 4.0;
+pub(super) const CHECKPOINT_LABEL_HEIGHT: f64 = 16.0;
+/// The position of the heading above the topics.
+pub(super) const QUEUES_HEADING: VerticalExtent = VerticalExtent {
+    y: LOG_BAND.y + LOG_BAND.height + 8.0,
+    height: 14.0,
+};
 
 /// Draws the commit log, the topics and the index after recovery.
 pub(super) fn draw_commit_log_result(
@@ -33,18 +41,13 @@ pub(super) fn draw_commit_log_result(
     folds: ExpandedRowGroups,
     width: f64,
 ) -> Diagram {
-    let DiagramInput {
-        ground: layout,
-        last,
-        data,
-        language,
-        ..
-    } = *input;
-    let rows = DiagramRow::visible_rows(data, folds, USER_ROWS);
+    let rows = DiagramRow::visible_rows(input.data, folds, USER_ROWS);
     let left = names_width(input, &rows, width);
-    let has_counts = data.losses.log.user > 0;
+    let has_counts = input.data.losses.log.user > 0;
     let counts_width = if has_counts { COUNTS_WIDTH } else { 0.0 };
-    let scale = data.scale(layout, None, width - left - counts_width);
+    let scale = input
+        .data
+        .scale(input.ground, None, width - left - counts_width);
     let timeline = final_timeline(input, scale);
     let log = RowGeometry {
         left,
@@ -54,49 +57,79 @@ pub(super) fn draw_commit_log_result(
     let spans = painted_log_ranges(input, &scale);
 
     let mut elements = log_with_axes(input, &timeline, &log, &spans);
-
-    let heading = VerticalExtent {
-        y: LOG_BAND.bottom() + 8.0,
-        height: 14.0,
-    };
-    elements.push(row_name(timeline.words.queues, left, heading));
-    if rows.is_empty() {
-        let no_queues = timeline.words.no_queues;
-        elements.push(text("count", left, heading.baseline(), no_queues));
-    }
+    elements.extend(queues_heading(&timeline, left, &rows));
     if has_counts {
-        let lost = language.text("diagram.lost");
-        elements.push(text_ending_at("count", width, heading.baseline(), lost));
+        let lost = input.language.text("diagram.lost");
+        let baseline = QUEUES_HEADING.baseline();
+        elements.push(text_ending_at("count", width, baseline, lost));
     }
-    let mut y = heading.bottom() + 4.0;
+
+    let mut y = QUEUES_HEADING.bottom() + SECTION_GAP;
     for row in &rows {
         let track = log.with_vertical_position(y, BAR_HEIGHT);
         elements.push(topic_row(input, row, folds, &track, width));
         y += ROW_PITCH;
     }
-    let index_track = log.with_vertical_position(y + 4.0, BAR_HEIGHT);
-    if let Some(index) = index_row(&timeline, &index_track) {
-        elements.push(index);
-        y += ROW_PITCH + 4.0;
-    }
-    elements.extend(frame::process_offset_line(input, &timeline, &log, y));
-    elements.extend(entry_counts(input, last, &timeline, heading, &index_track));
-    if let Some(checkpoint) = frame::checkpoint_lines(&timeline, &log, y, language) {
-        elements.push(checkpoint);
-        y += 16.0;
-    }
+    y = push_index_and_markers(&mut elements, input, &timeline, &log, y);
     if let Some(close_up) = choose_loss_to_magnify(input, &log, &spans) {
-        let spans = painted_log_ranges(input, &close_up.scale(scale.width));
-        elements.push(close_up.draw(&log, y, &spans, &|span| size_and_state_label(input, span)));
+        let magnified = painted_log_ranges(input, &close_up.scale(scale.width));
+        elements.push(close_up.draw(&log, y, &magnified, &|span| {
+            size_and_state_label(input, span)
+        }));
         y += CloseUp::HEIGHT;
     }
-    let facts = facts! { files = layout.log.files.len(), queues = layout.queues.len() };
+
+    let facts = facts! { files = input.ground.log.files.len(), queues = input.ground.queues.len() };
     Diagram {
         width,
         height: y,
-        label: language.plain("diagram.label", &facts),
+        label: input.language.plain("diagram.label", &facts),
         elements,
     }
+}
+
+/// Draws the heading above the rows of queues or topics, with a notice if there are no rows.
+pub(super) fn queues_heading<Row>(
+    timeline: &Timeline,
+    names_width: f64,
+    rows: &[Row],
+) -> Vec<Element> {
+    let words = &timeline.words;
+    let mut elements = vec![row_name(words.queues, names_width, QUEUES_HEADING)];
+    if rows.is_empty() {
+        let baseline = QUEUES_HEADING.baseline();
+        elements.push(text("count", names_width, baseline, words.no_queues));
+    }
+    elements
+}
+
+/// Adds the index row at `y`, the entry counts, and the lines for processOffset and the checkpoint.
+/// Returns the y coordinate below them.
+fn push_index_and_markers(
+    elements: &mut Vec<Element>,
+    input: &DiagramInput<'_>,
+    timeline: &Timeline,
+    log: &RowGeometry,
+    mut y: f64,
+) -> f64 {
+    let index_track = log.with_vertical_position(y + SECTION_GAP, BAR_HEIGHT);
+    if let Some(index) = index_row(timeline, &index_track) {
+        elements.push(index);
+        y += ROW_PITCH + SECTION_GAP;
+    }
+    elements.extend(frame::process_offset_line(input, timeline, log, y));
+    elements.extend(entry_counts(
+        input,
+        input.last,
+        timeline,
+        QUEUES_HEADING,
+        &index_track,
+    ));
+    if let Some(checkpoint) = frame::checkpoint_lines(timeline, log, y, input.language) {
+        elements.push(checkpoint);
+        y += CHECKPOINT_LABEL_HEIGHT;
+    }
+    y
 }
 
 /// Lays out the store as it is after the last step, without rows for single queues.
@@ -141,10 +174,12 @@ fn topic_row(
     track: &RowGeometry,
     width: f64,
 ) -> Element {
-    let label = row.draw_label(input, folds, false, track.left, track.band);
+    let can_open = false;
+    let label = row.draw_label(input, folds, can_open, track.left, track.band);
     group("queue", [label])
         .with_attribute("data-row", row.name(input))
-        .with_children(row.topic_bars(input, input.last, track, true))
+        .with_children(row.entry_bars(input, input.last, track))
+        .with_children(row.loss_bars(input, track))
         .with_children(row.lost_count_label(width, track.band))
 }
 
@@ -175,40 +210,62 @@ pub(super) fn index_row(timeline: &Timeline, track: &RowGeometry) -> Option<Elem
     Some(group("index", [name]).with_children(bars))
 }
 
-/// Writes how many entries recovery has rebuilt and truncated in the state `now`: beside the
-/// heading of the queues, and on the index row.
+/// Writes how many entries recovery has rebuilt and truncated in `state`: beside the heading of the
+/// queues, and on the index row.
 pub(super) fn entry_counts(
     input: &DiagramInput<'_>,
-    now: &StoreStateAtStep,
+    state: &StoreStateAtStep,
     timeline: &Timeline,
     heading: VerticalExtent,
-    index: &RowGeometry,
+    index_track: &RowGeometry,
 ) -> Vec<Element> {
-    let label = |row: &str, counts: &[(&str, i64)], x: f64, band: VerticalExtent| {
-        let counts = counts.iter().filter(|(_, n)| *n > 0);
-        let parts = counts.map(|(key, n)| input.language.plain(key, &facts! { n = *n }));
-        let label = parts.collect::<Vec<_>>().join(" · ");
-        let x = x.min(index.right() - text_width(&label)).max(index.left);
-        let label = shorten_to_width(&label, index.right() - x + 1.0);
-        (!label.is_empty()).then(|| {
-            text("entry-count", x, band.baseline(), label).with_attribute("data-entries", row)
-        })
-    };
+    const GAP_AFTER_BARS: f64 = 8.0;
     if !input.outcome.broker.rebuilds_entries || input.ground.queues.is_empty() {
         return Vec::new();
     }
-    let of_queues = [
-        ("diagram.rebuilt", now.of_queues.rebuilt),
-        ("diagram.truncated", now.of_queues.cut),
+    let queue_counts = [
+        ("diagram.rebuilt", state.of_queues.rebuilt),
+        ("diagram.truncated", state.of_queues.cut),
     ];
-    let of_index = [("diagram.rebuilt", now.of_index.rebuilt)];
-    let bars_end = timeline.index.iter().map(|bar| bar.x + bar.width);
-    let after_bars = index.left + bars_end.fold(0.0, f64::max) + 8.0;
-    let labels = [
-        label("queues", &of_queues, index.left, heading),
-        label("index", &of_index, after_bars, index.band),
-    ];
-    labels.into_iter().flatten().collect()
+    let queue_track = RowGeometry {
+        band: heading,
+        ..*index_track
+    };
+    let queue_label = entry_count_label(
+        input,
+        "queues",
+        &queue_counts,
+        &queue_track,
+        queue_track.left,
+    );
+    let index_counts = [("diagram.rebuilt", state.of_index.rebuilt)];
+    let bar_ends = timeline.index.iter().map(|bar| bar.x + bar.width);
+    let after_bars = index_track.left + bar_ends.fold(0.0, f64::max) + GAP_AFTER_BARS;
+    let index_label = entry_count_label(input, "index", &index_counts, index_track, after_bars);
+    queue_label.into_iter().chain(index_label).collect()
+}
+
+/// Writes the positive `counts`, each with its text key, as close to `preferred_x` as fits.
+fn entry_count_label(
+    input: &DiagramInput<'_>,
+    row_id: &str,
+    counts: &[(&str, i64)],
+    track: &RowGeometry,
+    preferred_x: f64,
+) -> Option<Element> {
+    let parts: Vec<String> = counts
+        .iter()
+        .filter(|(_, count)| *count > 0)
+        .map(|(key, count)| input.language.plain(key, &facts! { n = *count }))
+        .collect();
+    let label = parts.join(" · ");
+    let x = preferred_x
+        .min(track.right() - text_width(&label))
+        .max(track.left);
+    let label = shorten_to_width(&label, track.right() - x + 1.0);
+    (!label.is_empty()).then(|| {
+        text("entry-count", x, track.band.baseline(), label).with_attribute("data-entries", row_id)
+    })
 }
 
 /// Chooses a lost range to magnify because it is too narrow to read. The first candidate is the
@@ -221,12 +278,7 @@ fn choose_loss_to_magnify(
 ) -> Option<CloseUp> {
     let is_narrow = |(from, to): &(i64, i64)| log.x(*to) - log.x(*from) < MIN_READABLE_WIDTH;
     let mut losses = spans.iter().filter(|span| span.paint.is_loss());
-    let first = losses.clone().next()?;
-    let run = losses
-        .clone()
-        .fold((first.from, first.to), |(from, to), span| {
-            (from, if span.from == to { span.to } else { to })
-        });
+    let run = first_contiguous_run(losses.clone())?;
     let damage = losses.find(|span| span.paint == Paint::Loss(LossClass::Destroyed));
     let candidates = [Some(run), damage.map(|span| (span.from, span.to))];
     let range = candidates.into_iter().flatten().find(is_narrow)?;
@@ -247,24 +299,15 @@ pub(super) fn topic_counts_table(input: &DiagramInput<'_>) -> DiagramTable {
         "diagram.column.truncated",
         "diagram.column.lost",
     ];
-    let members = input.data.user.iter().chain(&input.data.internal);
-    let rows = members.map(|member| {
-        let lanes = member
-            .lanes
-            .iter()
-            .filter_map(|lane| input.last.lanes.get(*lane));
-        let sum =
-            |count: fn(&LaneState) -> i64| lanes.clone().map(count).fold(0, i64::saturating_add);
-        let counts = [
-            long_len(member.lanes.len()),
-            sum(|lane| lane.rebuilt),
-            sum(|lane| lane.cut),
-            long_of(member.lost),
-        ];
-        [member.name.clone()]
-            .into_iter()
-            .chain(counts.map(numbers::grouped))
-            .collect()
+    let topics = input.data.user.iter().chain(&input.data.internal);
+    let rows = topics.map(|topic| {
+        vec![
+            topic.name.clone(),
+            numbers::grouped(long_len(topic.lanes.len())),
+            numbers::grouped(topic.sum_over_queues(input.last, |queue| queue.rebuilt)),
+            numbers::grouped(topic.sum_over_queues(input.last, |queue| queue.cut)),
+            numbers::grouped(long_of(topic.lost)),
+        ]
     });
     DiagramTable {
         headings: headings.map(|key| input.language.text(key)).into(),

@@ -5,7 +5,7 @@ use super::axis::CollapsedAxis;
 use crate::contents::loss_map::LossMap;
 use crate::recovery::Outcome;
 use crate::recovery::replay::lane::is_internal_topic;
-use crate::recovery::replay::map::StoreStateAtStep;
+use crate::recovery::replay::map::{LaneState, StoreStateAtStep};
 use crate::recovery::result::partition::PartitionVerdict;
 use crate::view_model::common::scale::Scale;
 use crate::view_model::layout::timeline::TimelineLayout;
@@ -37,6 +37,45 @@ pub(super) struct TopicOrPartition {
     pub lost: u64,
 }
 
+impl TopicOrPartition {
+    /// Adds up a count over the topic's queues in the given state of the store.
+    pub fn sum_over_queues(&self, state: &StoreStateAtStep, count: fn(&LaneState) -> i64) -> i64 {
+        let queues = self.lanes.iter().filter_map(|lane| state.lanes.get(*lane));
+        queues.map(count).fold(0, i64::saturating_add)
+    }
+}
+
+/// Lists the topics or partitions by name, including those that are only known from their losses.
+fn topics_or_partitions(
+    outcome: &Outcome,
+    layout: &TimelineLayout,
+    losses: &LossMap,
+) -> Vec<TopicOrPartition> {
+    let mut members: BTreeMap<&str, TopicOrPartition> = BTreeMap::new();
+    if outcome.broker.has_records() {
+        for (index, partition) in outcome.partitions.iter().enumerate() {
+            members.entry(&partition.name).or_default().partition = Some(index);
+        }
+    } else {
+        for (lane, name) in &layout.queues {
+            let topic = name
+                .rsplit_once('/')
+                .map_or(name.as_str(), |(topic, _)| topic);
+            members.entry(topic).or_default().lanes.push(*lane);
+        }
+    }
+    for (name, row) in &losses.rows {
+        members.entry(name).or_default().lost = row.user;
+    }
+    members
+        .into_iter()
+        .map(|(name, member)| TopicOrPartition {
+            name: name.to_owned(),
+            ..member
+        })
+        .collect()
+}
+
 impl DiagramData {
     /// Groups and ranks the rows. `last` is the state of the store after the last recovery step.
     /// `losses` may be empty until they have been counted.
@@ -47,60 +86,37 @@ impl DiagramData {
         losses: LossMap,
     ) -> Self {
         let has_partitions = outcome.broker.has_records();
-        let mut members: BTreeMap<&str, TopicOrPartition> = BTreeMap::new();
-        if has_partitions {
-            for (index, partition) in outcome.partitions.iter().enumerate() {
-                members.entry(&partition.name).or_default().partition = Some(index);
-            }
-        } else {
-            for (lane, name) in &layout.queues {
-                let topic = name
-                    .rsplit_once('/')
-                    .map_or(name.as_str(), |(topic, _)| topic);
-                members.entry(topic).or_default().lanes.push(*lane);
-            }
-        }
-        for (name, row) in &losses.rows {
-            members.entry(name).or_default().lost = row.user;
-        }
-        let named = |(name, member): (&str, TopicOrPartition)| TopicOrPartition {
-            name: name.to_owned(),
-            ..member
-        };
-        let mut members: Vec<TopicOrPartition> = members.into_iter().map(named).collect();
+        let fate_of = |member: &TopicOrPartition| outcome.partitions.get(member.partition?);
         let is_affected = |member: &TopicOrPartition| {
-            let fate = member
-                .partition
-                .and_then(|index| outcome.partitions.get(index));
             losses.rows.contains_key(&member.name)
-                || fate.is_some_and(|fate| fate.verdict <= PartitionVerdict::Cut)
+                || fate_of(member).is_some_and(|fate| fate.verdict <= PartitionVerdict::Cut)
         };
+        let mut members = topics_or_partitions(outcome, layout, &losses);
         members.sort_by_cached_key(|member| {
-            let lanes = member.lanes.iter().filter_map(|lane| last.lanes.get(*lane));
-            let (changed, entries) = lanes.fold((0i64, 0i64), |(changed, entries), lane| {
-                let changed = changed
-                    .saturating_add(lane.cut)
-                    .saturating_add(lane.rebuilt);
-                (changed, entries.saturating_add(lane.end.entries))
-            });
-            let fate = member
-                .partition
-                .and_then(|index| outcome.partitions.get(index));
-            let size = fate.map(|fate| (Reverse(fate.verdict), fate.bytes));
-            Reverse((member.lost, is_affected(member), changed, entries, size))
+            let changed_entries =
+                member.sum_over_queues(last, |queue| queue.cut.saturating_add(queue.rebuilt));
+            let entries = member.sum_over_queues(last, |queue| queue.end.entries);
+            let verdict_and_size = fate_of(member).map(|fate| (Reverse(fate.verdict), fate.bytes));
+            Reverse((
+                member.lost,
+                is_affected(member),
+                changed_entries,
+                entries,
+                verdict_and_size,
+            ))
         });
         // Damage in one of Kafka's internal partitions is as serious as any other, so a damaged one
         // is listed with the user partitions.
-        let is_folded = |member: &TopicOrPartition| {
+        let (internal, user) = members.into_iter().partition(|member| {
             is_internal_topic(&member.name) && !(has_partitions && is_affected(member))
+        });
+        let axis = if has_partitions {
+            CollapsedAxis::default()
+        } else {
+            CollapsedAxis::new(outcome, layout, last, &losses)
         };
-        let (internal, user) = members.into_iter().partition(is_folded);
         Self {
-            axis: if has_partitions {
-                CollapsedAxis::default()
-            } else {
-                CollapsedAxis::new(outcome, layout, last, &losses)
-            },
+            axis,
             losses,
             user,
             internal,

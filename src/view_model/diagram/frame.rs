@@ -70,53 +70,63 @@ pub(super) fn draw_breaks(input: &DiagramInput<'_>, track: &RowGeometry) -> Vec<
         .collect()
 }
 
+/// Draws one axis break as a box that is labelled with the size and the state of its range.
 fn draw_break(input: &DiagramInput<'_>, track: &RowGeometry, segment: &ScaleSegment) -> Element {
-    let ScaleSegment { from, to, .. } = *segment;
-    let language = input.language;
-    let middle = from.midpoint(to);
-    let pieces = input
-        .ground
-        .log
-        .regions_between(input.last, middle, middle.saturating_add(1));
-    let piece = pieces.iter().find(|piece| piece.to > middle);
-    let paint = piece.map(|piece| match piece.tone {
-        Tone::Blank => Paint::Unused,
-        _ => Paint::Skipped,
-    });
-    let state = paint.map_or("loss.gone", Paint::legend_text_key);
+    const SIZE_BASELINE: f64 = 14.0;
+    const STATE_BASELINE: f64 = 27.0;
+    const EDGE_INSET: f64 = 5.0;
+    let ScaleSegment {
+        from, to, width, ..
+    } = *segment;
     let x = track.left + segment.x;
-    let width = segment.width;
-    let label = |line: f64, content: String| {
-        text("", x + width / 2.0, LOG_BAND.y + line, content)
+    let paint = break_paint(input, from.midpoint(to));
+    let state_key = paint.map_or("loss.gone", Paint::legend_text_key);
+    let label = |baseline: f64, content: String| {
+        text("", x + width / 2.0, LOG_BAND.y + baseline, content)
             .with_attribute("text-anchor", "middle")
     };
-    let inner_edges = [
-        (from > track.scale.from).then_some(x + 5.0),
-        (to < track.scale.to).then_some(x + width - 5.0),
-    ];
-    let cuts = inner_edges.into_iter().flatten().map(|x| {
-        path(
-            "break-cut",
-            format_args!(
-                "M{:.1} {}l4 -{h}h4l-4 {h}z",
-                x - 4.0,
-                LOG_BAND.bottom() + 3.0,
-                h = LOG_BAND.height + 6.0
-            ),
-        )
-    });
+    let mut edges = Vec::new();
+    if from > track.scale.from {
+        edges.push(slanted_edge(x + EDGE_INSET));
+    }
+    if to < track.scale.to {
+        edges.push(slanted_edge(x + width - EDGE_INSET));
+    }
     let files = input.ground.log.between(from, to).len();
+    let facts = facts! { from = from, to = to, files = files };
     group("break", [rect("break-box", (x, width), LOG_BAND)])
         .with_attribute("data-names", paint.map_or("", Paint::id))
-        .with_tooltip(language.plain(
-            "diagram.break",
-            &facts! { from = from, to = to, files = files },
-        ))
-        .with_children(cuts)
+        .with_tooltip(input.language.plain("diagram.break", &facts))
+        .with_children(edges)
         .with_children([
-            label(14.0, numbers::bytes(to.saturating_sub(from))),
-            label(27.0, language.text(state).to_owned()),
+            label(SIZE_BASELINE, numbers::bytes(to.saturating_sub(from))),
+            label(STATE_BASELINE, input.language.text(state_key).to_owned()),
         ])
+}
+
+/// Returns the fill of the break around `offset`, or `None` if no file covers that offset.
+fn break_paint(input: &DiagramInput<'_>, offset: i64) -> Option<Paint> {
+    let regions = input
+        .ground
+        .log
+        .regions_between(input.last, offset, offset.saturating_add(1));
+    let region = regions.iter().find(|region| region.to > offset)?;
+    Some(match region.tone {
+        Tone::Blank => Paint::Unused,
+        _ => Paint::Skipped,
+    })
+}
+
+/// Draws a slanted stripe across the log at `x`, which extends a little above and below the log.
+fn slanted_edge(x: f64) -> Element {
+    const OVERHANG: f64 = 3.0;
+    let left = x - 4.0;
+    let bottom = LOG_BAND.bottom() + OVERHANG;
+    let height = LOG_BAND.height + 2.0 * OVERHANG;
+    path(
+        "break-cut",
+        format_args!("M{left:.1} {bottom}l4 -{height}h4l-4 {height}z"),
+    )
 }
 
 /// Draws a vertical line at processOffset down to `bottom`, labelled with its value. If recovery
@@ -128,36 +138,32 @@ pub(super) fn process_offset_line(
     track: &RowGeometry,
     bottom: f64,
 ) -> Option<Element> {
-    let (line, step) = match (&timeline.process_offset, &timeline.coming) {
+    const LINE_TOP: f64 = LOG_BAND.y - 6.0;
+    const LABEL_BASELINE: f64 = LOG_BAND.y - 10.0;
+    /// The label is bold, and so wider by this fraction than the estimate that centres it.
+    const BOLD_MARGIN: f64 = 0.08;
+    let (line, pending_step) = match (&timeline.process_offset, &timeline.coming) {
         (Some(line), _) => (line, None),
         (None, Some((line, step))) => (line, Some(*step)),
         (None, None) => return None,
     };
-    let name = format!("{} {}", line.name, line.value);
-    let label = match step {
-        Some(step) => input
+    let mut label = format!("{} {}", line.name, line.value);
+    let mut class = String::from("process-offset");
+    if let Some(step) = pending_step {
+        label = input
             .language
-            .plain("map.coming", &facts! { name = name, step = step }),
-        None => name,
-    };
-    let classes = [
-        Some("process-offset"),
-        step.map(|_| "coming"),
-        (!input.outcome.map.dirty.is_empty()).then_some("truncates"),
-    ];
-    let class = classes.into_iter().flatten().collect::<Vec<_>>().join(" ");
+            .plain("map.coming", &facts! { name = label, step = step });
+        class.push_str(" coming");
+    }
+    if !input.outcome.map.dirty.is_empty() {
+        class.push_str(" truncates");
+    }
     let x = track.left + line.x;
-    // The label is bold, and so wider than the estimate that centres it.
-    let margin = text_width(&label) * 0.08;
+    let margin = text_width(&label) * BOLD_MARGIN;
+    let limits = (margin, track.right() - margin);
     let parts = [
-        path("", format_args!("M{x:.1} {}V{bottom:.1}", LOG_BAND.y - 6.0)),
-        centred_text(
-            "",
-            x,
-            LOG_BAND.y - 10.0,
-            (margin, track.right() - margin),
-            label,
-        ),
+        path("", format_args!("M{x:.1} {LINE_TOP}V{bottom:.1}")),
+        centred_text("", x, LABEL_BASELINE, limits, label),
     ];
     Some(group(&class, parts).with_attribute("data-value", line.value))
 }
@@ -169,25 +175,15 @@ pub(super) fn checkpoint_lines(
     bottom: f64,
     language: Language,
 ) -> Option<Element> {
-    let last = timeline.times.last()?;
+    const LABEL_OFFSET: f64 = 12.0;
+    let label_x = track.left + timeline.times.last()?.x;
+    let top = LOG_BAND.bottom();
     let lines = timeline.times.iter().map(|line| {
-        path(
-            "",
-            format_args!(
-                "M{:.1} {}V{bottom:.1}",
-                track.left + line.x,
-                LOG_BAND.bottom()
-            ),
-        )
-        .with_tooltip(&line.title)
+        let x = track.left + line.x;
+        path("", format_args!("M{x:.1} {top}V{bottom:.1}")).with_tooltip(&line.title)
     });
-    let label = language.text("diagram.checkpoint").to_owned();
-    let label = centred_text(
-        "",
-        track.left + last.x,
-        bottom + 12.0,
-        (0.0, track.right()),
-        label,
-    );
+    let caption = language.text("diagram.checkpoint").to_owned();
+    let limits = (0.0, track.right());
+    let label = centred_text("", label_x, bottom + LABEL_OFFSET, limits, caption);
     Some(group("times", lines).with_children([label]))
 }

@@ -45,6 +45,18 @@ pub(super) fn paint_over(spans: &mut Vec<PaintedRange>, top: PaintedRange) {
     *spans = all.filter(|span| span.from < span.to).collect();
 }
 
+/// Returns the range that the first span covers together with the spans that adjoin it.
+pub(super) fn first_contiguous_run<'s>(
+    mut spans: impl Iterator<Item = &'s PaintedRange>,
+) -> Option<(i64, i64)> {
+    let first = spans.next()?;
+    let end = spans.fold(
+        first.to,
+        |end, span| if span.from == end { span.to } else { end },
+    );
+    Some((first.from, end))
+}
+
 /// Returns the commit log ranges of the lost messages in one diagram row, in drawing order.
 ///
 /// A message that is only known from a gap in its queue has no log offset. Such a message is drawn
@@ -68,37 +80,29 @@ pub(super) fn loss_ranges(
 /// Returns the most likely log range of losses whose offsets are unknown. Without any hint, it
 /// is one byte at the end of the log.
 fn estimated_loss_range(input: &DiagramInput<'_>, class: LossClass) -> (i64, i64) {
-    let DiagramInput {
-        outcome,
-        ground: layout,
-        data,
-        ..
-    } = input;
-    let hull = |a: (i64, i64), b: (i64, i64)| (a.0.min(b.0), a.1.max(b.1));
-    let placed = data
-        .losses
-        .log
-        .classes
-        .get(&class)
-        .map(|lost| lost.ranges());
-    let placed = placed
-        .into_iter()
-        .flatten()
-        .map(|range| (range.from, range.to));
-    let truncated = outcome.map.dirty.iter().copied().reduce(hull);
+    let layout = input.ground;
+    let same_class = input.data.losses.log.classes.get(&class);
+    let known_ranges = same_class.into_iter().flat_map(|losses| losses.ranges());
+    let known = enclosing_range(known_ranges.map(|range| (range.from, range.to)));
+    let truncated = enclosing_range(input.outcome.map.dirty.iter().copied());
     let files = &layout.log.files;
-    let mut between_files = files
+    let missing_file = files
         .iter()
         .zip(files.iter().skip(1))
-        .map(|(a, b)| (a.to, b.from));
-    let missing_file = between_files.find(|(from, to)| from < to);
+        .map(|(file, next)| (file.to, next.from))
+        .find(|(from, to)| from < to);
     let likely = match class {
-        LossClass::Truncated => truncated.or(placed.reduce(hull)),
-        LossClass::Destroyed => missing_file.or(placed.reduce(hull)).or(truncated),
-        LossClass::Unreachable | LossClass::Undelivered => placed.reduce(hull),
+        LossClass::Truncated => truncated.or(known),
+        LossClass::Destroyed => missing_file.or(known).or(truncated),
+        LossClass::Unreachable | LossClass::Undelivered => known,
     };
     let end = layout.cut.map_or(layout.to, |(offset, _)| offset);
     likely.unwrap_or((end, end.saturating_add(1)))
+}
+
+/// Returns the smallest range that contains all of `ranges`.
+fn enclosing_range(ranges: impl Iterator<Item = (i64, i64)>) -> Option<(i64, i64)> {
+    ranges.reduce(|(from, to), (next_from, next_to)| (from.min(next_from), to.max(next_to)))
 }
 
 /// Returns the losses that are painted on the commit log itself. Messages that consumers will not
@@ -119,30 +123,34 @@ pub(super) fn commit_log_loss_ranges(
 /// Returns the coloured ranges of the commit log after recovery, for the offsets that `scale`
 /// covers.
 pub(super) fn painted_log_ranges(input: &DiagramInput<'_>, scale: &Scale) -> Vec<PaintedRange> {
-    let pieces = input
+    let regions = input
         .ground
         .log
         .regions_between(input.last, scale.from, scale.to);
     let mut spans: Vec<PaintedRange> = Vec::new();
-    for piece in pieces {
-        let paint = Paint::from_tone(piece.tone);
+    for region in regions {
+        let paint = Paint::from_tone(region.tone);
         // Merge the padding at the end of a file into the previous range if it is too narrow to
         // see, so that it does not split a labelled bar.
-        let is_invisible = paint == Paint::Unused && scale.x(piece.to) - scale.x(piece.from) < 1.0;
+        let is_invisible =
+            paint == Paint::Unused && scale.x(region.to) - scale.x(region.from) < 1.0;
         match spans.last_mut() {
-            Some(last) if last.to == piece.from && (last.paint == paint || is_invisible) => {
-                last.to = piece.to
+            Some(last) if last.to == region.from && (last.paint == paint || is_invisible) => {
+                last.to = region.to
             }
             _ => spans.push(PaintedRange {
-                from: piece.from,
-                to: piece.to,
+                from: region.from,
+                to: region.to,
                 paint,
             }),
         }
     }
-    commit_log_loss_ranges(input).for_each(|loss| paint_over(&mut spans, loss));
+    for loss in commit_log_loss_ranges(input) {
+        paint_over(&mut spans, loss);
+    }
+    // Join adjacent ranges that now have the same fill.
     spans.dedup_by(|next, last| {
-        let is_continued = (last.to, last.paint) == (next.from, next.paint);
+        let is_continued = last.to == next.from && last.paint == next.paint;
         if is_continued {
             last.to = next.to;
         }
@@ -226,24 +234,35 @@ impl RowGeometry {
         let bars = spans
             .iter()
             .map(|span| self.draw_bar(span).with_tooltip(label(span)));
-        let texts = spans.iter().filter_map(|span| {
-            let ((x, width), label) = (self.x_and_width(span), label(span));
-            let is_inside = self.scale.contains(span.from) && self.scale.contains(span.to);
-            let label_width = text_width(&label) + 8.0;
-            (is_inside && label_width + 8.0 <= width).then(|| {
-                let band = VerticalExtent {
-                    y: self.band.baseline() - 12.0,
-                    height: 16.0,
-                };
-                let centre = x + width / 2.0;
-                let plate = rect("", (centre - label_width / 2.0, label_width), band)
-                    .with_attribute("rx", 3);
-                let label = text("", centre, self.band.baseline(), label)
-                    .with_attribute("text-anchor", "middle");
-                group("bar-label", [plate, label]).with_attribute("data-names", span.paint.id())
-            })
-        });
-        bars.chain(texts).collect()
+        let labels = spans
+            .iter()
+            .filter_map(|span| self.draw_bar_label(span, label(span)));
+        bars.chain(labels).collect()
+    }
+
+    /// Draws a label on a plate in the middle of a bar. Returns `None` if the bar is too narrow, or
+    /// extends beyond the scale.
+    fn draw_bar_label(&self, span: &PaintedRange, label: String) -> Option<Element> {
+        const PADDING: f64 = 8.0;
+        const PLATE_ASCENT: f64 = 12.0;
+        const PLATE_HEIGHT: f64 = 16.0;
+        let (x, width) = self.x_and_width(span);
+        let is_inside = self.scale.contains(span.from) && self.scale.contains(span.to);
+        let plate_width = text_width(&label) + PADDING;
+        let fits = plate_width + PADDING <= width;
+        if !is_inside || !fits {
+            return None;
+        }
+        let band = VerticalExtent {
+            y: self.band.baseline() - PLATE_ASCENT,
+            height: PLATE_HEIGHT,
+        };
+        let centre = x + width / 2.0;
+        let plate =
+            rect("", (centre - plate_width / 2.0, plate_width), band).with_attribute("rx", 3);
+        let label =
+            text("", centre, self.band.baseline(), label).with_attribute("text-anchor", "middle");
+        Some(group("bar-label", [plate, label]).with_attribute("data-names", span.paint.id()))
     }
 }
 
@@ -278,39 +297,51 @@ impl CloseUp {
         spans: &[PaintedRange],
         label: &dyn Fn(&PaintedRange) -> String,
     ) -> Element {
+        const TOP_MARGIN: f64 = 10.0;
+        const BAR_HEIGHT: f64 = 26.0;
         let scale = self.scale(row.scale.width);
         let track = RowGeometry {
             scale,
-            ..row.with_vertical_position(top + 10.0, 26.0)
+            ..row.with_vertical_position(top + TOP_MARGIN, BAR_HEIGHT)
         };
-        let (from, to) = self.range;
-        let seen = spans
+        let visible: Vec<PaintedRange> = spans
             .iter()
-            .filter(|span| span.to > scale.from && span.from < scale.to);
-        let seen: Vec<PaintedRange> = seen.copied().collect();
-        let below = track.band.bottom() + 13.0;
-        let edges = [from, to].map(|offset| {
-            path(
-                "line",
-                format_args!("M{:.1} {:.1}v5", track.x(offset), track.band.bottom()),
-            )
-        });
-        let offsets = [
-            text_ending_at("mono", track.x(from) - 3.0, below, from.to_string()),
-            text("mono", track.x(to) + 3.0, below, to.to_string()),
-        ];
-        let limits = (track.x(from), track.x(to));
-        let caption = self
-            .caption
-            .clone()
-            .filter(|caption| text_width(caption) <= limits.1 - limits.0);
-        let caption = caption.map(|caption| {
-            centred_text("mono", limits.0.midpoint(limits.1), below, limits, caption)
-        });
+            .filter(|span| span.to > scale.from && span.from < scale.to)
+            .copied()
+            .collect();
         group("close-up", [row_name(&self.name, row.left, track.band)])
-            .with_children(track.labelled_bars(&seen, label))
-            .with_children(edges)
-            .with_children(offsets)
-            .with_children(caption)
+            .with_children(track.labelled_bars(&visible, label))
+            .with_children(self.draw_annotations(&track))
+    }
+
+    /// Draws a tick and the offset below each end of the range, and the caption if it fits between.
+    fn draw_annotations(&self, track: &RowGeometry) -> Vec<Element> {
+        const BASELINE_OFFSET: f64 = 13.0;
+        const TICK_GAP: f64 = 3.0;
+        let (from, to) = self.range;
+        let left = track.x(from);
+        let right = track.x(to);
+        let bottom = track.band.bottom();
+        let baseline = bottom + BASELINE_OFFSET;
+        let tick = |x: f64| path("line", format_args!("M{x:.1} {bottom:.1}v5"));
+        let mut elements = vec![
+            tick(left),
+            tick(right),
+            text_ending_at("mono", left - TICK_GAP, baseline, from.to_string()),
+            text("mono", right + TICK_GAP, baseline, to.to_string()),
+        ];
+        if let Some(caption) = &self.caption
+            && text_width(caption) <= right - left
+        {
+            let centre = left.midpoint(right);
+            elements.push(centred_text(
+                "mono",
+                centre,
+                baseline,
+                (left, right),
+                caption.clone(),
+            ));
+        }
+        elements
     }
 }

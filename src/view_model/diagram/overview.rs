@@ -32,6 +32,7 @@ pub fn draw(input: &DiagramInput<'_>, width: f64) -> Diagram {
         }
         is_merged
     });
+    // Losses are drawn last, so that they are on top.
     spans.sort_by_key(|span| span.paint.is_loss());
     let label = broker_text(input.outcome, "overview.name", input.language);
     Diagram {

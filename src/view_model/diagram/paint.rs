@@ -107,6 +107,8 @@ impl Paint {
     /// Returns the SVG fill pattern of this paint. Hatching keeps the paints distinguishable
     /// without colour.
     fn pattern(self) -> Element {
+        const TILE_SIZE: f64 = 6.0;
+        // The SVG path of the hatching within one tile, and the tile's rotation in degrees.
         let (lines, angle) = match self {
             Self::Verified | Self::Entries | Self::Unused => ("", 0),
             Self::Skipped => ("M3 0V6", 45),
@@ -117,19 +119,21 @@ impl Paint {
             Self::Loss(LossClass::Unreachable) => ("M3 0V6", 0),
             Self::Loss(LossClass::Undelivered) => ("M0 3H6", 0),
         };
-        let word = self.id();
+        let id = self.id();
         let tile = VerticalExtent {
             y: 0.0,
-            height: 6.0,
+            height: TILE_SIZE,
         };
+        let background = rect(&format!("ground-{id}"), (0.0, TILE_SIZE), tile);
+        let hatching = (!lines.is_empty()).then(|| path(&format!("hatch-{id}"), lines));
         Element::new("pattern", "")
-            .with_attribute("id", format_args!("fill-{word}"))
-            .with_attribute("width", 6)
-            .with_attribute("height", 6)
+            .with_attribute("id", format_args!("fill-{id}"))
+            .with_attribute("width", TILE_SIZE)
+            .with_attribute("height", TILE_SIZE)
             .with_attribute("patternUnits", "userSpaceOnUse")
             .with_attribute("patternTransform", format_args!("rotate({angle})"))
-            .with_children([rect(&format!("ground-{word}"), (0.0, 6.0), tile)])
-            .with_children((!lines.is_empty()).then(|| path(&format!("hatch-{word}"), lines)))
+            .with_children([background])
+            .with_children(hatching)
     }
 }
 

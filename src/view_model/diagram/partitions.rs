@@ -3,14 +3,15 @@
 
 use super::data::TopicOrPartition;
 use super::log_row::{
-    CloseUp, MIN_READABLE_WIDTH, PaintedRange, RowGeometry, paint_over, row_name,
+    CloseUp, MIN_READABLE_WIDTH, PaintedRange, RowGeometry, first_contiguous_run, paint_over,
+    row_name,
 };
 use super::paint::Paint;
 use super::rows::{BAR_HEIGHT, DiagramRow, names_width};
 use super::svg::{Element, VerticalExtent, group, path, text, text_ending_at, text_width};
 use super::{Diagram, DiagramInput, DiagramTable, ExpandedRowGroups};
 use crate::contents::loss_map::{DiagramRowLosses, LossClass};
-use crate::decode::num::long_of;
+use crate::decode::num::{long_len, long_of};
 use crate::facts;
 use crate::language::numbers;
 use crate::recovery::result::amount::BeforeAfter;
@@ -25,6 +26,8 @@ const MAX_ROWS_AT_STEP: usize = 5;
 /// for the markers above and below.
 const PARTITION_ROW_PITCH: f64 = 23.0;
 const COUNTS_WIDTH: f64 = 60.0;
+/// The horizontal space between a label and the bar or marker beside it.
+const LABEL_GAP: f64 = 8.0;
 const HEADING: VerticalExtent = VerticalExtent {
     y: 0.0,
     height: 16.0,
@@ -96,49 +99,86 @@ impl<'p> PartitionWithLosses<'p> {
 
     /// Returns the coloured ranges of the partition after recovery, in order of offset.
     fn painted_ranges(&self) -> Vec<PaintedRange> {
+        let mut layers = self.log_layers();
+        for (class, losses) in self.losses.iter().flat_map(|losses| &losses.classes) {
+            layers.extend(losses.ranges().into_iter().map(|range| PaintedRange {
+                from: range.from,
+                to: range.to.max(range.from.saturating_add(1)),
+                paint: Paint::Loss(*class),
+            }));
+        }
+        layers.extend(self.torn_tail());
         let mut spans = Vec::new();
-        let mut add = |from: i64, to: i64, paint: Paint| {
-            if from < to {
-                paint_over(&mut spans, PaintedRange { from, to, paint });
+        for layer in layers {
+            if layer.from < layer.to {
+                paint_over(&mut spans, layer);
             }
-        };
-        if let (Some(fate), Some(end)) = (self.fate, self.log_end_offset()) {
-            let start = self.log_start_offset().unwrap_or(0);
-            let verified_from = match fate.walked_bytes {
-                0 => end,
-                bytes if bytes >= fate.bytes => start,
-                _ => stored_or_recovered(fate.recovery_point)
-                    .unwrap_or(start)
-                    .max(start),
-            };
-            let unread = if fate.verdict == PartitionVerdict::NotLoaded {
-                Paint::NotReached
-            } else {
-                Paint::Skipped
-            };
-            add(start, end, unread);
-            add(verified_from, end, Paint::Verified);
-            if fate.cut_bytes() > 0 {
-                add(
-                    end,
-                    stored_or_recovered(fate.log_end).unwrap_or(end),
-                    Paint::Loss(LossClass::Truncated),
-                );
-            }
-        }
-        for (class, lost) in self.losses.iter().flat_map(|losses| &losses.classes) {
-            for range in lost.ranges() {
-                add(
-                    range.from,
-                    range.to.max(range.from.saturating_add(1)),
-                    Paint::Loss(*class),
-                );
-            }
-        }
-        if let Some(tail) = self.torn_tail() {
-            add(tail.from, tail.to, tail.paint);
         }
         spans
+    }
+
+    /// Returns the ranges that recovery skips, verifies and truncates, in painting order.
+    fn log_layers(&self) -> Vec<PaintedRange> {
+        let (Some(fate), Some(end)) = (self.fate, self.log_end_offset()) else {
+            return Vec::new();
+        };
+        let start = self.log_start_offset().unwrap_or(0);
+        let verified_from = match fate.walked_bytes {
+            0 => end,
+            bytes if bytes >= fate.bytes => start,
+            _ => stored_or_recovered(fate.recovery_point)
+                .unwrap_or(start)
+                .max(start),
+        };
+        let unread = if fate.verdict == PartitionVerdict::NotLoaded {
+            Paint::NotReached
+        } else {
+            Paint::Skipped
+        };
+        let layer = |from, to, paint| PaintedRange { from, to, paint };
+        let mut layers = vec![
+            layer(start, end, unread),
+            layer(verified_from, end, Paint::Verified),
+        ];
+        if fate.cut_bytes() > 0 {
+            let stored_end = stored_or_recovered(fate.log_end).unwrap_or(end);
+            layers.push(layer(end, stored_end, Paint::Loss(LossClass::Truncated)));
+        }
+        layers
+    }
+
+    /// Greys out the spans that recovery has not reached by `step`, and the losses that it has not
+    /// decided yet.
+    fn grey_out_pending(&self, input: &DiagramInput<'_>, step: u32, spans: &mut [PaintedRange]) {
+        let deciding = self
+            .fate
+            .and_then(|fate| deciding_step(input.outcome, fate));
+        let is_undecided = deciding.is_some_and(|deciding| step < deciding);
+        for span in spans {
+            if !self.is_reached_by(step) || (is_undecided && span.paint.is_loss()) {
+                span.paint = Paint::NotReached;
+            }
+        }
+    }
+
+    /// Returns the one fill that stands for the partition in a collapsed group.
+    fn summary_paint(&self, step: Option<u32>) -> Paint {
+        if step.is_some_and(|step| !self.is_reached_by(step)) {
+            return Paint::NotReached;
+        }
+        if let Some(worst) = self
+            .losses
+            .and_then(|losses| losses.classes.keys().next_back())
+        {
+            return Paint::Loss(*worst);
+        }
+        match self.fate {
+            Some(fate) if fate.cut_bytes() > 0 => Paint::Loss(LossClass::Truncated),
+            Some(fate) if fate.verdict == PartitionVerdict::NotLoaded => Paint::NotReached,
+            Some(fate) if fate.walked_bytes > 0 => Paint::Verified,
+            Some(fate) if fate.bytes == 0 => Paint::Unused,
+            _ => Paint::Skipped,
+        }
     }
 
     /// Returns a scale that includes all spans and the high watermark, which may be after the end
@@ -240,64 +280,69 @@ pub fn draw(
     step: Option<u32>,
     width: f64,
 ) -> Diagram {
-    let DiagramInput {
-        outcome,
-        data,
-        language,
-        ..
-    } = *input;
+    const HEADING_GAP: f64 = 10.0;
+    /// The part of the last row's pitch that stays empty.
+    const TRAILING_SPACE: f64 = 4.0;
     let rows = shown_rows(input, folds, step);
     let partitions: Vec<PartitionWithLosses<'_>> = rows
         .iter()
         .filter_map(DiagramRow::single_member)
         .map(|member| PartitionWithLosses::new(input, member))
         .collect();
-    let names = names_width(input, &rows, width);
-    let has_counts = data.user.iter().any(|member| member.lost > 0);
+    let label_width = names_width(input, &rows, width);
+    let has_counts = input.data.user.iter().any(|member| member.lost > 0);
     let counts_width = if has_counts { COUNTS_WIDTH } else { 0.0 };
-    let start_width = widest_offset(
-        partitions
-            .iter()
-            .filter_map(PartitionWithLosses::log_start_offset),
-    );
-    let end_width = widest_offset(
-        partitions
-            .iter()
-            .filter_map(PartitionWithLosses::log_end_offset),
-    )
-    .max(text_width(language.text("diagram.column.log-end")));
-    let left = names + start_width + 8.0;
-    let right = width - end_width - 10.0 - counts_width;
-    let area = RowGeometry {
-        left,
-        scale: Scale::new(0, 1, right - left),
-        band: HEADING,
-    };
+    let area = bar_area(input, &partitions, label_width, counts_width, width);
 
     let mut elements = vec![column_headings(input, &area, has_counts.then_some(width))];
-    let mut y = HEADING.bottom() + 10.0;
+    let mut y = HEADING.bottom() + HEADING_GAP;
     for row in &rows {
         let track = area.with_vertical_position(y, BAR_HEIGHT);
-        let label = row.draw_label(input, folds, step.is_some(), names, track.band);
+        let label = row.draw_label(input, folds, step.is_some(), label_width, track.band);
         let element = row_with_bars(input, row, label, step, &track);
         elements.push(element.with_children(row.lost_count_label(width, track.band)));
         y += PARTITION_ROW_PITCH;
     }
+    y -= TRAILING_SPACE;
     if step.is_none()
-        && let Some(first) = partitions.first()
-        && let Some(close_up) = draw_close_up(input, first, &area, y - 4.0)
+        && let Some(worst) = partitions.first()
+        && let Some(close_up) = draw_close_up(input, worst, &area, y)
     {
         elements.push(close_up);
         y += CloseUp::HEIGHT;
     }
+    let facts = facts! { partitions = input.outcome.partitions.len() };
     Diagram {
         width,
-        height: y - 4.0,
-        label: language.plain(
-            "diagram.label.kafka",
-            &facts! { partitions = outcome.partitions.len() },
-        ),
+        height: y,
+        label: input.language.plain("diagram.label.kafka", &facts),
         elements,
+    }
+}
+
+/// Returns the space that the columns of labels, offsets and counts leave for the bars.
+fn bar_area(
+    input: &DiagramInput<'_>,
+    partitions: &[PartitionWithLosses<'_>],
+    label_width: f64,
+    counts_width: f64,
+    width: f64,
+) -> RowGeometry {
+    const END_OFFSET_PADDING: f64 = 10.0;
+    let start_offsets = partitions
+        .iter()
+        .filter_map(PartitionWithLosses::log_start_offset);
+    let end_offsets = partitions
+        .iter()
+        .filter_map(PartitionWithLosses::log_end_offset);
+    let end_heading = input.language.text("diagram.column.log-end");
+    let end_width = widest_offset(end_offsets).max(text_width(end_heading));
+    let left = label_width + widest_offset(start_offsets) + LABEL_GAP;
+    let right = width - end_width - END_OFFSET_PADDING - counts_width;
+    RowGeometry {
+        left,
+        scale: Scale::new(0, 1, right - left),
+        band: HEADING,
     }
 }
 
@@ -363,106 +408,85 @@ fn column_headings(
     area: &RowGeometry,
     counts_end: Option<f64>,
 ) -> Element {
+    const START_OUTDENT: f64 = 12.0;
+    const LEGEND_GAP: f64 = 40.0;
     let language = input.language;
     let y = HEADING.baseline();
-    let name = row_name(
-        broker_text(input.outcome, "map.queues", language),
-        area.left,
-        HEADING,
-    );
+    let title = broker_text(input.outcome, "map.queues", language);
     let start = language.text("diagram.column.log-start");
+    let end = language.text("diagram.column.log-end");
     let mut elements = vec![
-        name,
-        text("count", area.left - 12.0, y, start),
-        text(
-            "count",
-            area.right() + 8.0,
-            y,
-            language.text("diagram.column.log-end"),
-        ),
+        row_name(title, area.left, HEADING),
+        text("count", area.left - START_OUTDENT, y, start),
+        text("count", area.right() + LABEL_GAP, y, end),
     ];
-    elements
-        .extend(counts_end.map(|x| text_ending_at("count", x, y, language.text("diagram.lost"))));
-    let mut x = area.left + text_width(start) + 40.0;
-    for (checkpoint, top) in CheckpointOffset::ALL.into_iter().zip([6.0, 11.0]) {
-        let name = language.text(checkpoint.label_key());
-        if x + text_width(name) < area.right() {
-            elements.push(checkpoint.draw_marker(
-                x,
-                VerticalExtent {
-                    y: top,
-                    height: 0.0,
-                },
-            ));
-            elements.push(text("count", x + 8.0, y, name));
-        }
-        x += text_width(name) + 24.0;
+    if let Some(x) = counts_end {
+        elements.push(text_ending_at("count", x, y, language.text("diagram.lost")));
     }
-    group("heading", elements)
+    let legend_x = area.left + text_width(start) + LEGEND_GAP;
+    group("heading", elements).with_children(marker_legend(input, legend_x, area.right()))
 }
 
+/// Draws the marker and the name of each checkpoint offset that fits between `x` and `right`.
+fn marker_legend(input: &DiagramInput<'_>, mut x: f64, right: f64) -> Vec<Element> {
+    const ITEM_GAP: f64 = 24.0;
+    /// The y coordinates that put each marker level with the text.
+    const MARKER_YS: [f64; 2] = [6.0, 11.0];
+    let mut elements = Vec::new();
+    for (checkpoint, y) in CheckpointOffset::ALL.into_iter().zip(MARKER_YS) {
+        let name = input.language.text(checkpoint.label_key());
+        if x + text_width(name) < right {
+            elements.push(checkpoint.draw_marker(x, VerticalExtent { y, height: 0.0 }));
+            elements.push(text("count", x + LABEL_GAP, HEADING.baseline(), name));
+        }
+        x += text_width(name) + ITEM_GAP;
+    }
+    elements
+}
+
+/// Draws one partition on its own scale: its bars, checkpoint markers, and start and end offsets.
 fn partition_row(
     input: &DiagramInput<'_>,
     partition: &PartitionWithLosses<'_>,
     step: Option<u32>,
     area: &RowGeometry,
 ) -> Vec<Element> {
+    const START_OFFSET_GAP: f64 = 6.0;
     let mut spans = partition.painted_ranges();
     let track = RowGeometry {
         scale: partition.scale(&spans, area.scale.width),
         ..*area
     };
     if let Some(step) = step {
-        let deciding = (partition.fate).and_then(|fate| deciding_step(input.outcome, fate));
-        let is_undecided = deciding.is_some_and(|deciding| step < deciding);
-        for span in &mut spans {
-            if !partition.is_reached_by(step) || is_undecided && span.paint.is_loss() {
-                span.paint = Paint::NotReached;
-            }
-        }
+        partition.grey_out_pending(input, step, &mut spans);
     }
+    // Losses are drawn last, so that they are on top.
     spans.sort_by_key(|span| span.paint.is_loss());
-    let band = track.band;
-    let y = track.band.baseline();
-    let line = path(
-        "lane-line",
-        format_args!(
-            "M{:.1} {:.1}H{:.1}",
-            track.left,
-            band.y + band.height / 2.0,
-            track.right()
-        ),
-    );
-    let mut elements = vec![line];
-    elements.extend(spans.iter().map(|span| {
-        let title = format!(
-            "{} ({}–{})",
-            partition.range_label(input, span),
-            span.from,
-            span.to.saturating_sub(1)
-        );
-        track.draw_bar(span).with_tooltip(title)
-    }));
+
+    let middle = track.band.y + track.band.height / 2.0;
+    let axis = format!("M{:.1} {middle:.1}H{:.1}", track.left, track.right());
+    let mut elements = vec![path("lane-line", axis)];
+    for span in &spans {
+        let label = partition.range_label(input, span);
+        let title = format!("{label} ({}–{})", span.from, span.to.saturating_sub(1));
+        elements.push(track.draw_bar(span).with_tooltip(title));
+    }
     for checkpoint in CheckpointOffset::ALL {
         if let Some(offset) = partition.fate.and_then(|fate| checkpoint.offset(fate)) {
             let title = format!("{} {offset}", input.language.text(checkpoint.label_key()));
-            elements.push(
-                checkpoint
-                    .draw_marker(track.x(offset), band)
-                    .with_tooltip(title),
-            );
+            let marker = checkpoint.draw_marker(track.x(offset), track.band);
+            elements.push(marker.with_tooltip(title));
         }
     }
-    elements.extend(
-        partition
-            .log_start_offset()
-            .map(|start| text_ending_at("mono", track.left - 6.0, y, start.to_string())),
-    );
-    elements.extend(
-        partition
-            .log_end_offset()
-            .map(|end| text("mono log-end", track.right() + 8.0, y, end.to_string())),
-    );
+    let baseline = track.band.baseline();
+    if let Some(start) = partition.log_start_offset() {
+        let x = track.left - START_OFFSET_GAP;
+        elements.push(text_ending_at("mono", x, baseline, start.to_string()));
+    }
+    if let Some(end) = partition.log_end_offset() {
+        let x = track.right() + LABEL_GAP;
+        elements.push(text("mono log-end", x, baseline, end.to_string()));
+    }
     elements
 }
 
@@ -474,47 +498,30 @@ fn draw_collapsed_partitions(
     step: Option<u32>,
     area: &RowGeometry,
 ) -> Vec<Element> {
-    let paints = row.members.iter().map(|member| {
-        let partition = PartitionWithLosses::new(input, member);
-        let worst = partition
-            .losses
-            .and_then(|losses| losses.classes.keys().next_back());
-        match (worst, partition.fate) {
-            _ if step.is_some_and(|step| !partition.is_reached_by(step)) => Paint::NotReached,
-            (Some(class), _) => Paint::Loss(*class),
-            (_, Some(fate)) if fate.cut_bytes() > 0 => Paint::Loss(LossClass::Truncated),
-            (_, Some(fate)) if fate.verdict == PartitionVerdict::NotLoaded => Paint::NotReached,
-            (_, Some(fate)) if fate.walked_bytes > 0 => Paint::Verified,
-            (_, Some(fate)) if fate.bytes == 0 => Paint::Unused,
-            _ => Paint::Skipped,
-        }
-    });
-    let paints: Vec<Paint> = paints.collect();
-    let mut spans: Vec<PaintedRange> = Vec::new();
-    for paint in Paint::ALL {
-        let from = spans.last().map_or(0, |span| span.to);
-        let count = paints
-            .iter()
-            .filter(|other| **other == paint)
-            .fold(0, |count, _| i64::saturating_add(count, 1));
-        spans.extend((count > 0).then(|| PaintedRange {
-            from,
-            to: from.saturating_add(count),
-            paint,
-        }));
-    }
+    const INSET: f64 = 2.0;
+    let paints: Vec<Paint> = row
+        .members
+        .iter()
+        .map(|member| PartitionWithLosses::new(input, member).summary_paint(step))
+        .collect();
     let track = RowGeometry {
-        scale: Scale::new(0, spans.last().map_or(1, |span| span.to), area.scale.width),
-        ..area.with_vertical_position(area.band.y + 2.0, BAR_HEIGHT - 4.0)
+        scale: Scale::new(0, long_len(paints.len()), area.scale.width),
+        ..area.with_vertical_position(area.band.y + INSET, BAR_HEIGHT - 2.0 * INSET)
     };
-    let bar = |span: &PaintedRange| {
-        let facts =
-            facts! { n = span.length(), state = input.language.text(span.paint.legend_text_key()) };
-        track
-            .draw_bar(span)
-            .with_tooltip(input.language.plain("diagram.partitions", &facts))
-    };
-    spans.iter().map(bar).collect()
+    let mut bars = Vec::new();
+    let mut from = 0i64;
+    for paint in Paint::ALL {
+        let count = long_len(paints.iter().filter(|other| **other == paint).count());
+        if count == 0 {
+            continue;
+        }
+        let to = from.saturating_add(count);
+        let facts = facts! { n = count, state = input.language.text(paint.legend_text_key()) };
+        let bar = track.draw_bar(&PaintedRange { from, to, paint });
+        bars.push(bar.with_tooltip(input.language.plain("diagram.partitions", &facts)));
+        from = to;
+    }
+    bars
 }
 
 /// Draws a magnified view of a partition's first lost offsets, with the name of the segment file
@@ -527,24 +534,18 @@ fn draw_close_up(
 ) -> Option<Element> {
     let spans = partition.painted_ranges();
     let scale = partition.scale(&spans, area.scale.width);
-    let mut losses = spans.iter().filter(|span| span.paint.is_loss());
-    let first = losses.next()?;
-    let run = losses.fold((first.from, first.to), |(from, to), span| {
-        (from, if span.from == to { span.to } else { to })
-    });
-    let is_narrow = scale.x(run.1) - scale.x(run.0) < MIN_READABLE_WIDTH;
+    let losses = spans.iter().filter(|span| span.paint.is_loss());
+    let first = losses.clone().next()?;
+    let (from, run_end) = first_contiguous_run(losses)?;
+    // Adjacent losses are magnified together only if they are too narrow to read as they are.
+    let is_narrow = scale.x(run_end) - scale.x(from) < MIN_READABLE_WIDTH;
     let close_up = CloseUp {
         name: partition.name.to_owned(),
-        caption: partition.segment_at(input, first.from),
-        range: if is_narrow {
-            run
-        } else {
-            (first.from, first.to)
-        },
+        caption: partition.segment_at(input, from),
+        range: (from, if is_narrow { run_end } else { first.to }),
     };
-    Some(close_up.draw(area, top, &spans, &|span| {
-        partition.range_label(input, span)
-    }))
+    let label = |span: &PaintedRange| partition.range_label(input, span);
+    Some(close_up.draw(area, top, &spans, &label))
 }
 
 /// Returns a table with the offsets and the losses of each partition.
@@ -559,38 +560,32 @@ pub(super) fn partition_offsets_table(input: &DiagramInput<'_>) -> DiagramTable 
         "diagram.column.lost.kafka",
     ];
     let members = input.data.user.iter().chain(&input.data.internal);
-    let rows = members.map(|member| {
-        let partition = PartitionWithLosses::new(input, member);
-        let [recovery_point, watermark] =
-            CheckpointOffset::ALL.map(|checkpoint| checkpoint.offset(partition.fate?));
-        let offsets = [
-            partition.log_start_offset(),
-            recovery_point,
-            watermark,
-            partition.log_end_offset(),
-        ];
-        let offsets =
-            offsets.map(|offset| offset.map(|offset| offset.to_string()).unwrap_or_default());
-        let lost = partition
-            .painted_ranges()
-            .into_iter()
-            .filter(|span| span.paint.is_loss());
-        let lost = lost
-            .map(|span| (span.from, span.to))
-            .reduce(|first, last| (first.0, last.1));
-        let lost = lost.map(|(from, to)| format!("{from}–{}", to.saturating_sub(1)));
-        let totals = [
-            lost.unwrap_or_default(),
-            numbers::grouped(long_of(member.lost)),
-        ];
-        [member.name.clone()]
-            .into_iter()
-            .chain(offsets)
-            .chain(totals)
-            .collect()
-    });
+    let rows = members.map(|member| offsets_table_row(input, member));
     DiagramTable {
         headings: headings.map(|key| input.language.text(key)).into(),
         rows: rows.collect(),
     }
+}
+
+fn offsets_table_row(input: &DiagramInput<'_>, member: &TopicOrPartition) -> Vec<String> {
+    let partition = PartitionWithLosses::new(input, member);
+    let cell = |offset: Option<i64>| offset.map(|offset| offset.to_string()).unwrap_or_default();
+    let checkpoint_cell = |checkpoint: CheckpointOffset| {
+        cell(partition.fate.and_then(|fate| checkpoint.offset(fate)))
+    };
+    let mut losses = partition.painted_ranges();
+    losses.retain(|span| span.paint.is_loss());
+    let lost_offsets = match (losses.first(), losses.last()) {
+        (Some(first), Some(last)) => format!("{}–{}", first.from, last.to.saturating_sub(1)),
+        _ => String::new(),
+    };
+    vec![
+        member.name.clone(),
+        cell(partition.log_start_offset()),
+        checkpoint_cell(CheckpointOffset::RecoveryPoint),
+        checkpoint_cell(CheckpointOffset::HighWatermark),
+        cell(partition.log_end_offset()),
+        lost_offsets,
+        numbers::grouped(long_of(member.lost)),
+    ]
 }

@@ -8,7 +8,7 @@ use super::svg::{
     Element, VerticalExtent, group, path, shorten_to_width, text, text_ending_at, text_width,
 };
 use super::{CollapsibleRowGroup, DiagramClickAction, DiagramInput, ExpandedRowGroups};
-use crate::contents::loss_map::LossClass;
+use crate::contents::loss_map::{LossClass, LossRange};
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::numbers;
@@ -25,6 +25,23 @@ pub(super) const INDENT: f64 = 8.0;
 /// of them.
 const MAX_EXPANDED_ROWS: usize = 400;
 
+/// A number of queue entries, and the range of the log that they point to.
+struct EntryRange {
+    from: i64,
+    to: i64,
+    entries: i64,
+}
+
+impl EntryRange {
+    fn merge(self, other: Self) -> Self {
+        Self {
+            from: self.from.min(other.from),
+            to: self.to.max(other.to),
+            entries: self.entries.saturating_add(other.entries),
+        }
+    }
+}
+
 /// One row of a diagram. It shows one topic or partition, or the sum of a collapsed group of them
 /// (a fold).
 pub(super) struct DiagramRow<'d> {
@@ -40,21 +57,21 @@ impl<'d> DiagramRow<'d> {
         folds: ExpandedRowGroups,
         capacity: usize,
     ) -> Vec<Self> {
-        let single = |member| Self {
+        let row_for_member = |member| Self {
             members: std::slice::from_ref(member),
             fold: None,
         };
         // If the rows do not all fit, the last row is used for the collapsed group. The group
         // therefore always has at least two members.
-        let shown = if data.user.len() > capacity {
+        let shown_count = if data.user.len() > capacity {
             capacity.saturating_sub(1)
         } else {
             data.user.len()
         };
-        let (first, more) = data.user.split_at(shown);
-        let mut rows: Vec<Self> = first.iter().map(single).collect();
+        let (shown, overflow) = data.user.split_at(shown_count);
+        let mut rows: Vec<Self> = shown.iter().map(row_for_member).collect();
         for (fold, members) in [
-            (CollapsibleRowGroup::More, more),
+            (CollapsibleRowGroup::More, overflow),
             (CollapsibleRowGroup::Internal, &data.internal),
         ] {
             if !members.is_empty() {
@@ -64,7 +81,7 @@ impl<'d> DiagramRow<'d> {
                 });
             }
             if folds.is_open(fold) {
-                rows.extend(members.iter().take(MAX_EXPANDED_ROWS).map(single));
+                rows.extend(members.iter().take(MAX_EXPANDED_ROWS).map(row_for_member));
             }
         }
         rows
@@ -88,14 +105,14 @@ impl<'d> DiagramRow<'d> {
             .plain(&key, &facts! { n = self.members.len() })
     }
 
-    /// Draws the row's label in a column that is `capacity` pixels wide. A group's label is always
-    /// a button. The label of a topic or partition is a button only if `can_open` is true.
+    /// Draws the row's label in a column that is `column_width` pixels wide. A group's label is
+    /// always a button. The label of a topic or partition is a button only if `can_open` is true.
     pub fn draw_label(
         &self,
         input: &DiagramInput<'_>,
         folds: ExpandedRowGroups,
         can_open: bool,
-        capacity: f64,
+        column_width: f64,
         band: VerticalExtent,
     ) -> Element {
         let name = self.name(input);
@@ -104,18 +121,13 @@ impl<'d> DiagramRow<'d> {
                 class,
                 INDENT,
                 band.baseline(),
-                shorten_to_width(content, capacity - 2.0 * INDENT),
+                shorten_to_width(content, column_width - 2.0 * INDENT),
             )
         };
         match self.fold {
             Some(fold) => {
                 let is_open = folds.is_open(fold);
-                let (x, y) = (INDENT - 8.0, band.y + 1.0);
-                let arrow = if is_open {
-                    path("", format_args!("M{x} {:.1}h7l-3.5 5z", y + 2.0))
-                } else {
-                    path("", format_args!("M{x} {y:.1}l5 4l-5 4z"))
-                };
+                let arrow = fold_arrow(is_open, band);
                 let toggle = group("link fold", [arrow, label("", &name)])
                     .with_attribute("aria-expanded", is_open);
                 toggle.on_activate(DiagramClickAction::Toggle(fold))
@@ -141,103 +153,101 @@ impl<'d> DiagramRow<'d> {
         })
     }
 
-    /// Draws the queue entries of the row's topics in the state `now`, and also the lost messages
-    /// if `with_losses` is true.
-    pub fn topic_bars(
+    /// Draws the row's centre line, and the queue entries of its topics in `state`.
+    pub fn entry_bars(
         &self,
         input: &DiagramInput<'_>,
-        now: &StoreStateAtStep,
+        state: &StoreStateAtStep,
         track: &RowGeometry,
-        with_losses: bool,
     ) -> Vec<Element> {
-        let language = input.language;
-        let line = path(
-            "lane-line",
-            format_args!(
-                "M{} {:.1}h{:.1}",
-                track.left,
-                track.band.y + BAR_HEIGHT / 2.0,
-                track.scale.width
-            ),
-        );
-        let mut elements = vec![line];
+        let middle = track.band.y + BAR_HEIGHT / 2.0;
+        let centre_line = format!("M{} {middle:.1}h{:.1}", track.left, track.scale.width);
+        let mut elements = vec![path("lane-line", centre_line)];
         let name = self.name(input);
-        for (how, span, entries) in self.entry_ranges_by_change(now) {
-            let key = match how {
-                LaneMove::Read => "map.lane.read",
-                LaneMove::Rebuilt => "map.lane.rebuilt",
-                LaneMove::Cut | LaneMove::Destroyed => "map.lane.cut",
-            };
-            if track.scale.overlaps(span.from, span.to) {
-                let title = language.plain(key, &facts! { name = &name, entries = entries });
-                elements.push(track.draw_bar(&span).with_tooltip(title));
+        let truncated = Paint::Loss(LossClass::Truncated);
+        for (change, paint, key) in [
+            (LaneMove::Read, Paint::Entries, "map.lane.read"),
+            (LaneMove::Destroyed, truncated, "map.lane.cut"),
+            (LaneMove::Cut, truncated, "map.lane.cut"),
+            (LaneMove::Rebuilt, Paint::Rebuilt, "map.lane.rebuilt"),
+        ] {
+            if let Some(EntryRange { from, to, entries }) = self.entry_range(state, change)
+                && track.scale.overlaps(from, to)
+            {
+                let title = input
+                    .language
+                    .plain(key, &facts! { name = &name, entries = entries });
+                let bar = track.draw_bar(&PaintedRange { from, to, paint });
+                elements.push(bar.with_tooltip(title));
             }
         }
-        let rows = self.members.iter().filter(|_| with_losses);
-        let rows = rows.filter_map(|member| input.data.losses.rows.get(&member.name));
-        let mut ranges: Vec<_> = rows.flat_map(|row| loss_ranges(input, row)).collect();
+        elements
+    }
+
+    /// Draws the lost messages of the row's topics.
+    pub fn loss_bars(&self, input: &DiagramInput<'_>, track: &RowGeometry) -> Vec<Element> {
+        const MIN_VISIBLE_GAP: f64 = 2.0;
+        let mut ranges: Vec<_> = self
+            .members
+            .iter()
+            .filter_map(|member| input.data.losses.rows.get(&member.name))
+            .flat_map(|losses| loss_ranges(input, losses))
+            .collect();
         ranges.sort_unstable();
         // Ranges that would touch on the screen become one bar.
         ranges.dedup_by(|(next_class, next), (class, last)| {
-            let is_touching = next_class == class && track.x(next.from) - track.x(last.to) < 2.0;
+            let is_touching =
+                next_class == class && track.x(next.from) - track.x(last.to) < MIN_VISIBLE_GAP;
             if is_touching {
                 last.to = last.to.max(next.to);
                 last.messages = last.messages.saturating_add(next.messages);
             }
             is_touching
         });
-        for (class, range) in ranges {
+        let name = self.name(input);
+        let mut bars = Vec::new();
+        for (class, LossRange { from, to, messages }) in ranges {
             let paint = Paint::Loss(class);
-            let facts = facts! { name = &name, n = range.messages, state = language.text(paint.legend_text_key()) };
-            let span = PaintedRange {
-                from: range.from,
-                to: range.to,
-                paint,
-            };
-            elements.push(
-                track
-                    .draw_bar(&span)
-                    .with_tooltip(language.plain("diagram.topic-loss", &facts)),
-            );
+            let state = input.language.text(paint.legend_text_key());
+            let facts = facts! { name = &name, n = messages, state = state };
+            let bar = track.draw_bar(&PaintedRange { from, to, paint });
+            bars.push(bar.with_tooltip(input.language.plain("diagram.topic-loss", &facts)));
         }
-        elements
+        bars
     }
 
-    /// Returns the log range and the number of the entries that recovery has read, truncated and
-    /// rebuilt.
-    fn entry_ranges_by_change(&self, now: &StoreStateAtStep) -> Vec<(LaneMove, PaintedRange, i64)> {
-        let end = timeline::process_offset(now).unwrap_or(0);
+    /// Sums up the entries of the row's queues that recovery has changed in one way.
+    fn entry_range(&self, state: &StoreStateAtStep, change: LaneMove) -> Option<EntryRange> {
         let lanes = self.members.iter().flat_map(|member| &member.lanes);
-        let lane_ranges = lanes
-            .filter_map(|lane| now.lanes.get(*lane))
-            .flat_map(|lane| &lane.stretches);
-        let lane_ranges =
-            lane_ranges.filter(|lane_range| lane_range.to >= 0 && lane_range.entries > 0);
-        let truncated = Paint::Loss(LossClass::Truncated);
-        let moves = [
-            (LaneMove::Read, Paint::Entries),
-            (LaneMove::Destroyed, truncated),
-            (LaneMove::Cut, truncated),
-            (LaneMove::Rebuilt, Paint::Rebuilt),
-        ];
-        let sum = |(how, paint): (LaneMove, Paint)| {
-            let own = lane_ranges
-                .clone()
-                .filter(|lane_range| lane_range.how == how);
-            let own = own.map(|lane_range| (lane_range.from, lane_range.to, lane_range.entries));
-            let (from, to, entries) =
-                own.reduce(|a, b| (a.0.min(b.0), a.1.max(b.1), a.2.saturating_add(b.2)))?;
-            // Start the bar of truncated entries at processOffset, the end of the valid log. The
-            // queue's last kept entry may point far earlier, but no entry that points before
-            // processOffset is truncated.
-            let from = if how == LaneMove::Cut {
-                from.max(end).min(to)
-            } else {
-                from
-            };
-            Some((how, PaintedRange { from, to, paint }, entries))
-        };
-        moves.into_iter().filter_map(sum).collect()
+        let mut total = lanes
+            .filter_map(|lane| state.lanes.get(*lane))
+            .flat_map(|lane| &lane.stretches)
+            .filter(|range| range.how == change && range.to >= 0 && range.entries > 0)
+            .map(|range| EntryRange {
+                from: range.from,
+                to: range.to,
+                entries: range.entries,
+            })
+            .reduce(EntryRange::merge)?;
+        // Start the bar of truncated entries at processOffset, the end of the valid log. The
+        // queue's last kept entry may point far earlier, but no entry that points before
+        // processOffset is truncated.
+        if change == LaneMove::Cut {
+            let log_end = timeline::process_offset(state).unwrap_or(0);
+            total.from = total.from.max(log_end).min(total.to);
+        }
+        Some(total)
+    }
+}
+
+/// Draws the triangle before a group's label. It points down if the group is open, or else right.
+fn fold_arrow(is_open: bool, band: VerticalExtent) -> Element {
+    let x = INDENT - 8.0;
+    let y = band.y + 1.0;
+    if is_open {
+        path("", format_args!("M{x} {:.1}h7l-3.5 5z", y + 2.0))
+    } else {
+        path("", format_args!("M{x} {y:.1}l5 4l-5 4z"))
     }
 }
 

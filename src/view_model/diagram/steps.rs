@@ -1,19 +1,19 @@
 //! The log and its queues at any step of recovery, with marks for what the step reads and changes.
 
+use super::commit_log::{self, CHECKPOINT_LABEL_HEIGHT, QUEUES_HEADING, SECTION_GAP};
 use super::frame::{self, LOG_BAND};
 use super::log_row::{RowGeometry, commit_log_loss_ranges, row_name, size_and_state_label};
 use super::paint::Paint;
 use super::rows::{BAR_HEIGHT, DiagramRow, INDENT, ROW_PITCH};
 use super::svg::{Element, VerticalExtent, group, path, rect, shorten_to_width, text};
-use super::{
-    CollapsibleRowGroup, Diagram, DiagramClickAction, DiagramInput, ExpandedRowGroups, commit_log,
-};
+use super::{CollapsibleRowGroup, Diagram, DiagramClickAction, DiagramInput, ExpandedRowGroups};
 use crate::facts;
 use crate::language::Language;
 use crate::recovery::replay::map::StoreStateAtStep;
 use crate::view_model::common::scale::{self, AxisTick, Scale};
 use crate::view_model::layout::lane_filter::QueueRowFilter;
 use crate::view_model::layout::lanes::LaneRow;
+use crate::view_model::layout::log_bars::FileBox;
 use crate::view_model::layout::step_changes;
 use crate::view_model::layout::timeline::{self, MapSelection, Timeline, TimelineOptions};
 use crate::view_model::results::consumer_offsets::ResumePoints;
@@ -70,22 +70,70 @@ pub fn step_diagram_scale(
 
 /// Draws the log, the queues and the index at one step.
 pub fn draw(input: &DiagramInput<'_>, view: &StepDiagramOptions<'_>, width: f64) -> Diagram {
-    let DiagramInput {
-        outcome,
-        ground: layout,
-        language,
-        ..
-    } = *input;
+    let language = input.language;
     let scale = step_diagram_scale(input, view.window, width);
-    let is_grouped = !outcome.broker.has_records()
+    let timeline = step_timeline(input, view, scale);
+    let log = RowGeometry {
+        left: NAMES_WIDTH,
+        scale,
+        band: LOG_BAND,
+    };
+    let mut elements = log_with_axes(input, view, &timeline, &log);
+    let mut y = push_queue_section(&mut elements, input, view, &timeline, &log);
+    let index_track = log.with_vertical_position(y + SECTION_GAP, BAR_HEIGHT);
+    if let Some(index) = commit_log::index_row(&timeline, &index_track) {
+        elements.push(index);
+        y += ROW_PITCH + SECTION_GAP;
+    }
+    elements.extend(frame::checkpoint_lines(&timeline, &log, y, language));
+    elements.extend(draw_step_highlights(&timeline));
+    elements.extend(frame::process_offset_line(input, &timeline, &log, y));
+    elements.extend(commit_log::entry_counts(
+        input,
+        view.now,
+        &timeline,
+        QUEUES_HEADING,
+        &index_track,
+    ));
+    // The label's space is reserved at every step, so that the height stays the same.
+    if input.outcome.broker.rebuilds_entries {
+        y += CHECKPOINT_LABEL_HEIGHT;
+    }
+    let step_count = input
+        .outcome
+        .trace
+        .steps
+        .last()
+        .map_or(0, |step| step.number);
+    Diagram {
+        width,
+        height: y,
+        label: timeline::accessible_description(&timeline, view.step, step_count, language),
+        elements,
+    }
+}
+
+/// Returns true if the diagram has one row per topic instead of one per queue.
+fn groups_by_topic(input: &DiagramInput<'_>, view: &StepDiagramOptions<'_>) -> bool {
+    let is_unfiltered = view
+        .choice
+        .is_none_or(|choice| *choice == QueueRowFilter::default());
+    !input.outcome.broker.has_records()
         && view.queues.len() > MAX_UNGROUPED_QUEUES
         && view.readers.is_none()
-        && view
-            .choice
-            .is_none_or(|choice| *choice == QueueRowFilter::default());
+        && is_unfiltered
+}
+
+/// Lays out the store at the step. Queues that are grouped by topic get no rows of their own.
+fn step_timeline(
+    input: &DiagramInput<'_>,
+    view: &StepDiagramOptions<'_>,
+    scale: Scale,
+) -> Timeline {
+    let is_grouped = groups_by_topic(input, view);
     let options = TimelineOptions {
-        outcome,
-        ground: layout,
+        outcome: input.outcome,
+        ground: input.ground,
         before: view.before,
         now: view.now,
         chosen: view.chosen,
@@ -97,72 +145,57 @@ pub fn draw(input: &DiagramInput<'_>, view: &StepDiagramOptions<'_>, width: f64)
             Some(_) if view.folds.is_open(CollapsibleRowGroup::More) => UNFOLDED_ROWS,
             Some(_) => QUEUE_ROWS,
         },
-        language,
+        language: input.language,
     };
     let mut timeline = timeline::lay_out_store_map(&options, scale, input.data.losses.last_time);
-    timeline.coming.take_if(|_| !view.previews_process_offset);
-    if outcome.broker.has_records() {
+    if !view.previews_process_offset {
+        timeline.coming = None;
+    }
+    if input.outcome.broker.has_records() {
         timeline.ticks = kafka_byte_axis_ticks(input, &scale);
     }
-    let log = RowGeometry {
-        left: NAMES_WIDTH,
-        scale,
-        band: LOG_BAND,
-    };
-
-    let mut elements = vec![frame::offset_axis(&timeline, &log, 0.0)];
-    elements.extend(frame::time_axis(&timeline, &timeline.clock, &log));
-    elements.push(draw_log_files(input, view, &timeline, &log));
-    elements.extend(frame::draw_breaks(input, &log));
-    let heading = VerticalExtent {
-        y: LOG_BAND.bottom() + 8.0,
-        height: 14.0,
-    };
-    elements.push(row_name(timeline.words.queues, NAMES_WIDTH, heading));
-    if view.queues.is_empty() {
-        elements.push(text(
-            "count",
-            NAMES_WIDTH,
-            heading.baseline(),
-            timeline.words.no_queues,
-        ));
-    }
-    let first_row = log.with_vertical_position(heading.bottom() + 3.0, BAR_HEIGHT);
-    let (rows, mut y) = if is_grouped {
-        topic_rows(input, view, &timeline, &first_row)
-    } else {
-        queue_rows(view, &timeline, &first_row, language)
-    };
-    elements.push(group("queues", rows));
-    let index_track = log.with_vertical_position(y + 4.0, BAR_HEIGHT);
-    if let Some(index) = commit_log::index_row(&timeline, &index_track) {
-        elements.push(index);
-        y += ROW_PITCH + 4.0;
-    }
-    elements.extend(frame::checkpoint_lines(&timeline, &log, y, language));
-    elements.extend(draw_step_highlights(&timeline));
-    elements.extend(frame::process_offset_line(input, &timeline, &log, y));
-    elements.extend(commit_log::entry_counts(
-        input,
-        view.now,
-        &timeline,
-        heading,
-        &index_track,
-    ));
-    let steps = outcome.trace.steps.last().map_or(0, |step| step.number);
     if is_grouped {
         timeline.more = view.queues.len();
     }
-    Diagram {
-        width,
-        height: y + if outcome.broker.rebuilds_entries {
-            16.0
-        } else {
-            0.0
-        },
-        label: timeline::accessible_description(&timeline, view.step, steps, language),
-        elements,
-    }
+    timeline
+}
+
+/// Draws the row of the log with its offset and time axes.
+fn log_with_axes(
+    input: &DiagramInput<'_>,
+    view: &StepDiagramOptions<'_>,
+    timeline: &Timeline,
+    log: &RowGeometry,
+) -> Vec<Element> {
+    let mut elements = vec![frame::offset_axis(timeline, log, 0.0)];
+    elements.extend(frame::time_axis(timeline, &timeline.clock, log));
+    elements.push(draw_log_files(input, view, timeline, log));
+    elements.extend(frame::draw_breaks(input, log));
+    elements
+}
+
+/// Adds the heading and the rows of the queues or topics. Returns the y coordinate below them.
+fn push_queue_section(
+    elements: &mut Vec<Element>,
+    input: &DiagramInput<'_>,
+    view: &StepDiagramOptions<'_>,
+    timeline: &Timeline,
+    log: &RowGeometry,
+) -> f64 {
+    const HEADING_GAP: f64 = 3.0;
+    elements.extend(commit_log::queues_heading(
+        timeline,
+        NAMES_WIDTH,
+        view.queues,
+    ));
+    let first_row = log.with_vertical_position(QUEUES_HEADING.bottom() + HEADING_GAP, BAR_HEIGHT);
+    let (rows, bottom) = if groups_by_topic(input, view) {
+        topic_rows(input, view, timeline, &first_row)
+    } else {
+        queue_rows(view, timeline, &first_row, input.language)
+    };
+    elements.push(group("queues", rows));
+    bottom
 }
 
 /// Returns axis ticks for Kafka, in bytes from the first visible segment. The diagram's internal
@@ -174,6 +207,7 @@ fn kafka_byte_axis_ticks(input: &DiagramInput<'_>, shown: &Scale) -> Vec<AxisTic
     scale::ticks(&Scale::new(from, to, shown.width), &[])
 }
 
+/// Draws the log's row: the state of each file, the losses once recovery is over, and the outlines.
 fn draw_log_files(
     input: &DiagramInput<'_>,
     view: &StepDiagramOptions<'_>,
@@ -192,25 +226,10 @@ fn draw_log_files(
         log.draw_bar(&span)
             .with_tooltip(size_and_state_label(input, &span))
     });
-    let boxes = timeline.files.iter().flat_map(|file| {
-        let class = if file.deleted { "file deleted" } else { "file" };
-        let label = file.label.as_ref().map(|label| {
-            let label = if file.deleted && file.width > DELETED_LABEL_WIDTH {
-                format!("{label} · {}", input.language.text("map.deleted"))
-            } else {
-                label.clone()
-            };
-            text(
-                "file-name",
-                log.left + file.x + 7.0,
-                LOG_BAND.baseline(),
-                label,
-            )
-        });
-        [rect(class, (log.left + file.x, file.width), LOG_BAND)]
-            .into_iter()
-            .chain(label)
-    });
+    let boxes = timeline
+        .files
+        .iter()
+        .flat_map(|file| file_outline(file, log.left + file.x, input.language));
     let name = row_name(timeline.words.log, NAMES_WIDTH, LOG_BAND);
     group("log", [name])
         .with_children(bars)
@@ -218,33 +237,52 @@ fn draw_log_files(
         .with_children(boxes)
 }
 
+/// Draws the outline of a file at `x`, and its name if that fits.
+fn file_outline(file: &FileBox, x: f64, language: Language) -> Vec<Element> {
+    const LABEL_PADDING: f64 = 7.0;
+    let class = if file.deleted { "file deleted" } else { "file" };
+    let mut elements = vec![rect(class, (x, file.width), LOG_BAND)];
+    if let Some(name) = &file.label {
+        let label = if file.deleted && file.width > DELETED_LABEL_WIDTH {
+            format!("{name} · {}", language.text("map.deleted"))
+        } else {
+            name.clone()
+        };
+        elements.push(text(
+            "file-name",
+            x + LABEL_PADDING,
+            LOG_BAND.baseline(),
+            label,
+        ));
+    }
+    elements
+}
+
 /// Underlines the part of the log that the step has read, and draws a frame around the selected
 /// bytes.
 fn draw_step_highlights(timeline: &Timeline) -> Vec<Element> {
-    let read = timeline.changed.iter().map(|spot| {
-        path(
+    const UNDERLINE_GAP: f64 = 3.0;
+    const FRAME_MARGIN_X: f64 = 1.5;
+    const FRAME_MARGIN_Y: f64 = 4.0;
+    let mut elements = Vec::new();
+    for range in &timeline.changed {
+        let x = NAMES_WIDTH + range.x;
+        let y = LOG_BAND.bottom() + UNDERLINE_GAP;
+        elements.push(path(
             "changed-line",
-            format_args!(
-                "M{:.1} {}h{:.1}",
-                NAMES_WIDTH + spot.x,
-                LOG_BAND.bottom() + 3.0,
-                spot.width
-            ),
-        )
-    });
-    let around = VerticalExtent {
-        y: LOG_BAND.y - 4.0,
-        height: LOG_BAND.height + 8.0,
-    };
-    let selected = timeline.spot.iter().map(|spot| {
-        rect(
-            "spot",
-            (NAMES_WIDTH + spot.x - 1.5, spot.width + 3.0),
-            around,
-        )
-        .with_attribute("rx", 3)
-    });
-    read.chain(selected).collect()
+            format_args!("M{x:.1} {y}h{:.1}", range.width),
+        ));
+    }
+    if let Some(selection) = &timeline.spot {
+        let band = VerticalExtent {
+            y: LOG_BAND.y - FRAME_MARGIN_Y,
+            height: LOG_BAND.height + 2.0 * FRAME_MARGIN_Y,
+        };
+        let x = NAMES_WIDTH + selection.x - FRAME_MARGIN_X;
+        let width = selection.width + 2.0 * FRAME_MARGIN_X;
+        elements.push(rect("spot", (x, width), band).with_attribute("rx", 3));
+    }
+    elements
 }
 
 fn row_class(is_chosen: bool, is_changed: bool) -> &'static str {
@@ -261,32 +299,31 @@ fn topic_rows(
     input: &DiagramInput<'_>,
     view: &StepDiagramOptions<'_>,
     timeline: &Timeline,
-    first: &RowGeometry,
+    first_track: &RowGeometry,
 ) -> (Vec<Element>, f64) {
     let has_controls = view.choice.is_some();
-    let mut y = first.band.y;
+    let capacity = if has_controls {
+        TOPIC_ROWS
+    } else {
+        COMPACT_ROWS
+    };
+    let shows_losses = view.now.is_over && view.window.is_none();
+    let mut y = first_track.band.y;
     let mut elements = Vec::new();
-    for row in DiagramRow::visible_rows(
-        input.data,
-        view.folds,
-        if has_controls {
-            TOPIC_ROWS
-        } else {
-            COMPACT_ROWS
-        },
-    ) {
-        let track = first.with_vertical_position(y, BAR_HEIGHT);
+    for row in DiagramRow::visible_rows(input.data, view.folds, capacity) {
+        let track = first_track.with_vertical_position(y, BAR_HEIGHT);
         let lanes = || row.members.iter().flat_map(|member| &member.lanes).copied();
         let is_chosen = lanes().any(|lane| Some(lane) == timeline.lane);
         let is_changed =
             lanes().any(|lane| step_changes::changed_range(view.before, view.now, lane).is_some());
-        let with_losses = view.now.is_over && view.window.is_none();
-        let element = group(
-            row_class(is_chosen, is_changed),
-            [row.draw_label(input, view.folds, has_controls, NAMES_WIDTH, track.band)],
-        )
-        .with_attribute("data-row", row.name(input))
-        .with_children(row.topic_bars(input, view.now, &track, with_losses));
+        let label = row.draw_label(input, view.folds, has_controls, NAMES_WIDTH, track.band);
+        let mut bars = row.entry_bars(input, view.now, &track);
+        if shows_losses {
+            bars.extend(row.loss_bars(input, &track));
+        }
+        let element = group(row_class(is_chosen, is_changed), [label])
+            .with_attribute("data-row", row.name(input))
+            .with_children(bars);
         elements.push(element);
         y += ROW_PITCH;
     }
@@ -297,103 +334,112 @@ fn topic_rows(
 fn queue_rows(
     view: &StepDiagramOptions<'_>,
     timeline: &Timeline,
-    first: &RowGeometry,
+    first_track: &RowGeometry,
     language: Language,
 ) -> (Vec<Element>, f64) {
-    let mut y = first.band.y;
+    let mut y = first_track.band.y;
     let mut elements = Vec::new();
     for row in &timeline.queues {
-        let track = first.with_vertical_position(y, BAR_HEIGHT - 1.0);
-        let band = track.band;
-        let line = path(
-            "lane-line",
-            format_args!(
-                "M{NAMES_WIDTH} {:.1}h{:.1}",
-                y + band.height / 2.0,
-                track.scale.width
-            ),
-        );
-        let bars = row.bars.iter().map(|bar| {
-            Paint::from_entry_tone(bar.tone)
-                .draw_bar((NAMES_WIDTH + bar.x, bar.width), band)
-                .with_tooltip(&bar.title)
-        });
-        let around = VerticalExtent {
-            y: y - 1.5,
-            height: band.height + 3.0,
-        };
-        let change = row.spot.iter().map(|spot| {
-            rect(
-                "changed-spot",
-                (NAMES_WIDTH + spot.x - 1.0, spot.width + 2.0),
-                around,
-            )
-        });
-        let offsets = view
-            .readers
-            .and_then(|readers| readers.get(&row.name))
-            .into_iter()
-            .flatten();
-        let readers = offsets
-            .filter(|(offset, _)| track.scale.contains(**offset))
-            .map(|(offset, groups)| {
-                let title = language.plain("map.reader", &facts! { groups = groups.join(", ") });
-                path(
-                    "mark reader",
-                    format_args!("M{:.1} {:.1}h10l-5 8z", track.x(*offset) - 5.0, y - 3.0),
-                )
-                .with_tooltip(title)
-            });
-        let name = queue_name(row, view.choice, band, language);
-        let element = group(
-            row_class(timeline.lane == Some(row.lane), row.changed),
-            [name, line],
-        )
-        .with_attribute("data-lane", &row.name)
-        .with_children(bars)
-        .with_children(readers)
-        .with_children(change);
+        let track = first_track.with_vertical_position(y, BAR_HEIGHT - 1.0);
+        let class = row_class(timeline.lane == Some(row.lane), row.changed);
+        let element = group(class, [queue_name(row, view.choice, track.band, language)])
+            .with_attribute("data-lane", &row.name)
+            .with_children(queue_bars(row, &track))
+            .with_children(reader_markers(view, row, &track, language))
+            .with_children(changed_range_frame(row, track.band));
         elements.push(element);
         y += QUEUE_PITCH;
     }
     let is_open = view.folds.is_open(CollapsibleRowGroup::More);
-    if view.choice.is_some() && (timeline.more > 0 || is_open && timeline.queues.len() > QUEUE_ROWS)
-    {
-        let label = if is_open {
-            language.text("map.less-queues").to_owned()
-        } else {
-            language.plain("map.more-queues", &facts! { n = timeline.more })
-        };
-        let toggle =
-            group("link", [text("", INDENT, y + 9.0, label)]).with_attribute("id", "more-queues");
-        elements.push(
-            toggle
-                .with_attribute("aria-expanded", is_open)
-                .on_activate(DiagramClickAction::Toggle(CollapsibleRowGroup::More)),
-        );
+    let can_collapse = is_open && timeline.queues.len() > QUEUE_ROWS;
+    if view.choice.is_some() && (timeline.more > 0 || can_collapse) {
+        elements.push(more_queues_toggle(is_open, timeline.more, y, language));
         y += QUEUE_PITCH;
     }
     (elements, y)
+}
+
+/// Draws a queue's centre line and its entries.
+fn queue_bars(row: &LaneRow, track: &RowGeometry) -> Vec<Element> {
+    let middle = track.band.y + track.band.height / 2.0;
+    let centre_line = format!("M{NAMES_WIDTH} {middle:.1}h{:.1}", track.scale.width);
+    let mut elements = vec![path("lane-line", centre_line)];
+    elements.extend(row.bars.iter().map(|bar| {
+        Paint::from_entry_tone(bar.tone)
+            .draw_bar((NAMES_WIDTH + bar.x, bar.width), track.band)
+            .with_tooltip(&bar.title)
+    }));
+    elements
+}
+
+/// Draws a triangle at each visible offset at which consumer groups resume in a queue.
+fn reader_markers(
+    view: &StepDiagramOptions<'_>,
+    row: &LaneRow,
+    track: &RowGeometry,
+    language: Language,
+) -> Vec<Element> {
+    let resume_points = view.readers.and_then(|readers| readers.get(&row.name));
+    let mut markers = Vec::new();
+    for (&offset, groups) in resume_points.into_iter().flatten() {
+        if track.scale.contains(offset) {
+            let title = language.plain("map.reader", &facts! { groups = groups.join(", ") });
+            let triangle = format!(
+                "M{:.1} {:.1}h10l-5 8z",
+                track.x(offset) - 5.0,
+                track.band.y - 3.0
+            );
+            markers.push(path("mark reader", triangle).with_tooltip(title));
+        }
+    }
+    markers
+}
+
+/// Draws a frame around the part of a queue that the step has changed.
+fn changed_range_frame(row: &LaneRow, band: VerticalExtent) -> Option<Element> {
+    let range = row.spot.as_ref()?;
+    let around = VerticalExtent {
+        y: band.y - 1.5,
+        height: band.height + 3.0,
+    };
+    let extent = (NAMES_WIDTH + range.x - 1.0, range.width + 2.0);
+    Some(rect("changed-spot", extent, around))
+}
+
+/// Draws the link that shows or hides the queues for which there is no row.
+fn more_queues_toggle(
+    is_open: bool,
+    hidden_queues: usize,
+    top: f64,
+    language: Language,
+) -> Element {
+    const BASELINE: f64 = 9.0;
+    let label = if is_open {
+        language.text("map.less-queues").to_owned()
+    } else {
+        language.plain("map.more-queues", &facts! { n = hidden_queues })
+    };
+    group("link", [text("", INDENT, top + BASELINE, label)])
+        .with_attribute("id", "more-queues")
+        .with_attribute("aria-expanded", is_open)
+        .on_activate(DiagramClickAction::Toggle(CollapsibleRowGroup::More))
 }
 
 /// Draws the name of a queue. In an interactive diagram, the name is a button that pins the queue
 /// to the top.
 fn queue_name(
     row: &LaneRow,
-    choice: Option<&QueueRowFilter>,
+    filter: Option<&QueueRowFilter>,
     band: VerticalExtent,
     language: Language,
 ) -> Element {
-    let is_pinned = choice.is_some_and(|choice| choice.is_pinned(&row.name));
-    let name = format!("{}{}", if is_pinned { "● " } else { "" }, row.name);
-    let name = text(
-        "lane",
-        INDENT,
-        band.baseline(),
-        shorten_to_width(&name, NAMES_WIDTH - 2.0 * INDENT),
-    );
-    if choice.is_none() {
-        return name.with_tooltip(&row.name);
+    let is_pinned = filter.is_some_and(|filter| filter.is_pinned(&row.name));
+    let pin_mark = if is_pinned { "● " } else { "" };
+    let caption = format!("{pin_mark}{}", row.name);
+    let shortened = shorten_to_width(&caption, NAMES_WIDTH - 2.0 * INDENT);
+    let label = text("lane", INDENT, band.baseline(), shortened);
+    if filter.is_none() {
+        return label.with_tooltip(&row.name);
     }
     let key = if is_pinned {
         "lanes.unpin"
@@ -401,7 +447,7 @@ fn queue_name(
         "lanes.pin"
     };
     let button =
-        group("pin", [name]).with_tooltip(language.plain(key, &facts! { name = &row.name }));
+        group("pin", [label]).with_tooltip(language.plain(key, &facts! { name = &row.name }));
     button
         .with_attribute("aria-pressed", is_pinned)
         .on_activate(DiagramClickAction::Pin(row.name.clone()))

@@ -32,43 +32,49 @@ pub struct Frame {
 /// Returns the frames from the step `selected` to the end of the next row of the list. There are
 /// none after the last step.
 pub fn frames_after(outcome: &Outcome, rows: &[StepRow], selected: u32) -> Vec<Frame> {
-    let row = steps::row_index_of(rows, selected.saturating_add(1)).and_then(|at| rows.get(at));
-    let Some(last) = row.map(StepRow::selected_step) else {
+    let next_row =
+        steps::row_index_of(rows, selected.saturating_add(1)).and_then(|index| rows.get(index));
+    let Some(last_step) = next_row.map(StepRow::selected_step) else {
         return Vec::new();
     };
-    let own = outcome.trace.between(selected, last);
-    let growing: Vec<u32> = (own.iter().filter(|step| grows(outcome, step)))
+    let row_steps = outcome.trace.between(selected, last_step);
+    let growing_steps: Vec<u32> = row_steps
+        .iter()
+        .filter(|step| grows(outcome, step))
         .map(|step| step.number)
         .collect();
-    let count = FRAME_BUDGET
+    let frame_count = FRAME_BUDGET
         .checked_div(rows.len())
         .unwrap_or(0)
         .clamp(1, MAX_FRAMES_PER_ROW);
-    let frame = |number: usize| {
-        let done = number.saturating_mul(growing.len());
-        let share = to_float(long_len(done.checked_rem(count)?)) / to_float(long_len(count));
-        Some(Frame {
-            step: *growing.get(done.checked_div(count)?)?,
-            share: Some(share),
-            duration_ms: GROWTH_MS,
-        })
-    };
-    let has_failure = (own.iter()).any(|step| {
+    let has_failure = row_steps.iter().any(|step| {
         matches!(
             step.kind,
             StepKind::Reject | StepKind::Refuse | StepKind::Hang
         )
     });
-    let end = Frame {
-        step: last,
+    let is_routine = !has_failure && growing_steps.is_empty();
+    let final_frame = Frame {
+        step: last_step,
         share: None,
-        duration_ms: if has_failure || !growing.is_empty() {
-            RESULT_MS
-        } else {
-            ROUTINE_MS
-        },
+        duration_ms: if is_routine { ROUTINE_MS } else { RESULT_MS },
     };
-    (1..count).filter_map(frame).chain([end]).collect()
+    (1..frame_count)
+        .filter_map(|index| growth_frame(&growing_steps, index, frame_count))
+        .chain([final_frame])
+        .collect()
+}
+
+/// Returns frame `index` of `frame_count` frames that are spread evenly over `steps`.
+fn growth_frame(steps: &[u32], index: usize, frame_count: usize) -> Option<Frame> {
+    let progress = index.saturating_mul(steps.len());
+    let step = *steps.get(progress.checked_div(frame_count)?)?;
+    let within_step = progress.checked_rem(frame_count)?;
+    Some(Frame {
+        step,
+        share: Some(to_float(long_len(within_step)) / to_float(long_len(frame_count))),
+        duration_ms: GROWTH_MS,
+    })
 }
 
 /// Returns true if the step scans the log, truncates data in it, or truncates or rebuilds entries.
@@ -105,48 +111,51 @@ pub fn state_during(
     step: u32,
     share: f64,
 ) -> StoreStateAtStep {
-    let between =
+    let mut state = replay.at(&outcome.trace, step.saturating_sub(1));
+    if let Some(step) = steps::step(&outcome.trace, step) {
+        for change in &step.changes {
+            if let Some(partial) = partial_change(outcome, change, share) {
+                state.apply(&partial);
+            }
+        }
+    }
+    state
+}
+
+/// Returns the first `share` of a change, or `None` if the change is not animated.
+fn partial_change(outcome: &Outcome, change: &Change, share: f64) -> Option<Change> {
+    let interpolate =
         |from: i64, to: i64| from.saturating_add(to_int(to_float(to.saturating_sub(from)) * share));
-    let mut now = replay.at(&outcome.trace, step.saturating_sub(1));
-    for change in steps::step(&outcome.trace, step)
-        .iter()
-        .flat_map(|step| &step.changes)
-    {
-        let partial = match *change {
-            Change::Verified { from, to, messages } => Change::Verified {
-                from,
-                to: between(from, to),
-                messages: pos_of(between(0, long_of(messages))),
-            },
-            Change::Lane {
+    match *change {
+        Change::Verified { from, to, messages } => Some(Change::Verified {
+            from,
+            to: interpolate(from, to),
+            messages: pos_of(interpolate(0, long_of(messages))),
+        }),
+        Change::Lane {
+            lane,
+            from,
+            to,
+            how,
+        } if how != LaneMove::Read => {
+            let to = LaneEnd {
+                entries: interpolate(from.entries, to.entries),
+                log_offset: interpolate(from.log_offset, to.log_offset),
+            };
+            Some(Change::Lane {
                 lane,
                 from,
                 to,
                 how,
-            } if how != LaneMove::Read => {
-                let to = LaneEnd {
-                    entries: between(from.entries, to.entries),
-                    log_offset: between(from.log_offset, to.log_offset),
-                };
-                Change::Lane {
-                    lane,
-                    from,
-                    to,
-                    how,
-                }
-            }
-            Change::Wrote { file, from, to } => match truncated_data_end(outcome, file, from, to) {
-                Some(end) => {
-                    let to = pos_of(between(long_of(end), long_of(to)));
-                    Change::Wrote { file, from, to }
-                }
-                None => continue,
-            },
-            // The other changes may refer to the rows and files that these add.
-            Change::NewLane { .. } | Change::Created { .. } => change.clone(),
-            _ => continue,
-        };
-        now.apply(&partial);
+            })
+        }
+        Change::Wrote { file, from, to } => {
+            let data_end = truncated_data_end(outcome, file, from, to)?;
+            let to = pos_of(interpolate(long_of(data_end), long_of(to)));
+            Some(Change::Wrote { file, from, to })
+        }
+        // The other changes may refer to the rows and files that these add.
+        Change::NewLane { .. } | Change::Created { .. } => Some(change.clone()),
+        _ => None,
     }
-    now
 }

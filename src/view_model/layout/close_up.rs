@@ -19,27 +19,28 @@ pub fn record_boxes(
     scan_state: &ScanState<'_>,
 ) -> Vec<RecordBox> {
     const MIN_WIDTH: f64 = 2.0;
-    let mut laid_out = Vec::new();
-    for (number, record) in records.iter().enumerate() {
-        let (from, to) = (record.log_offset, record_end(record));
+    let mut boxes = Vec::new();
+    for (index, record) in records.iter().enumerate() {
+        let from = record.log_offset;
+        let to = record_end(record);
         if to <= scale.from || from >= scale.to {
             continue;
         }
         let x = scale.x(from);
-        let right = scale.x(to);
-        if right - x < MIN_WIDTH {
+        let width = scale.x(to) - x;
+        if width < MIN_WIDTH {
             continue;
         }
-        laid_out.push(RecordBox {
-            record: number,
+        boxes.push(RecordBox {
+            record: index,
             x,
-            width: right - x,
+            width,
             tone: magnifier::record_tone(record, scan_state),
             chosen: false,
-            label: magnifier::fitting_label(&record.label, right - x),
+            label: magnifier::fitting_label(&record.label, width),
         });
     }
-    laid_out
+    boxes
 }
 
 fn record_end(record: &LogRecordSpan) -> i64 {

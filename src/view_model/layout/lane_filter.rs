@@ -2,8 +2,9 @@
 //! line, so that they fit in a URL: `Order sort:name pin:TopicA/0`. Plain words filter by name. A
 //! pinned queue is always shown, at the top.
 
-use crate::recovery::replay::map::StoreStateAtStep;
-use crate::recovery::replay::trace::LaneMove;
+use super::lanes::name_sort_key;
+use crate::recovery::replay::map::{LaneState, StoreStateAtStep};
+use crate::recovery::replay::trace::{LaneEnd, LaneMove};
 use std::cmp::Reverse;
 use std::fmt;
 
@@ -101,34 +102,42 @@ impl QueueRowFilter {
         queues: &[(usize, String)],
         last: &StoreStateAtStep,
     ) -> Vec<(usize, String)> {
-        let mut chosen: Vec<(usize, String)> = queues
+        let mut rows: Vec<(usize, String)> = queues
             .iter()
             .filter(|(_, name)| self.is_pinned(name) || self.matches_name(name))
             .cloned()
             .collect();
-        let lane = |at: usize| last.lanes.get(at);
+        let state_of = |index: &usize| last.lanes.get(*index);
         match self.sort {
             QueueSortOrder::Most => {}
             QueueSortOrder::Name => {
-                chosen.sort_by(|(_, a), (_, b)| {
-                    super::lanes::name_sort_key(a).cmp(&super::lanes::name_sort_key(b))
-                });
+                rows.sort_by(|(_, a), (_, b)| name_sort_key(a).cmp(&name_sort_key(b)))
             }
             QueueSortOrder::Cut => {
-                chosen.sort_by_key(|(at, _)| Reverse(lane(*at).map_or(0, |lane| lane.cut)))
+                rows.sort_by_key(|(index, _)| Reverse(state_of(index).map_or(0, |queue| queue.cut)))
             }
-            QueueSortOrder::Rebuilt => {
-                chosen.sort_by_key(|(at, _)| Reverse(lane(*at).map_or(0, |lane| lane.rebuilt)));
-            }
-            QueueSortOrder::Lagging => chosen.sort_by_key(|(at, _)| {
-                let mut ranges = lane(*at).into_iter().flat_map(|lane| &lane.stretches);
-                let read = ranges.find(|range| range.how == LaneMove::Read);
-                read.map_or(-1, |read| read.to)
+            QueueSortOrder::Rebuilt => rows.sort_by_key(|(index, _)| {
+                Reverse(state_of(index).map_or(0, |queue| queue.rebuilt))
+            }),
+            QueueSortOrder::Lagging => rows.sort_by_key(|(index, _)| {
+                state_of(index)
+                    .and_then(stored_log_offset)
+                    .unwrap_or(LaneEnd::EMPTY.log_offset)
             }),
         }
-        chosen.sort_by_key(|(_, name)| !self.is_pinned(name));
-        chosen
+        // The sort is stable, so pinned queues move to the top and keep their order.
+        rows.sort_by_key(|(_, name)| !self.is_pinned(name));
+        rows
     }
+}
+
+/// Returns the log offset that a queue's entries on disk reach, if recovery has read the queue.
+fn stored_log_offset(queue: &LaneState) -> Option<i64> {
+    let stored = queue
+        .stretches
+        .iter()
+        .find(|range| range.how == LaneMove::Read)?;
+    Some(stored.to)
 }
 
 impl fmt::Display for QueueRowFilter {

@@ -113,42 +113,44 @@ pub fn index_bars(
 /// on a long axis.
 const MIN_BAR_WIDTH: f64 = 3.0;
 
+/// Lays out the read, truncated and rebuilt entries of a queue or an index. Bars of one colour that
+/// touch are merged.
 fn queue_or_index_bars(
     lane: &LaneState,
     log_end: i64,
     scale: &Scale,
     title: &impl Fn(&LaneState, Tone, i64) -> String,
 ) -> Vec<Bar> {
-    let mut merged: Vec<Bar> = Vec::new();
-    for range in lane
-        .stretches
-        .iter()
-        .filter(|range| range.to >= 0 && range.entries > 0)
-    {
-        let (tone, least, from) = match range.how {
-            LaneMove::Read => (Tone::Trusted, 1.0, range.from),
-            LaneMove::Destroyed => (Tone::Lost, MIN_BAR_WIDTH, lane.lane.log_start.max(0)),
-            LaneMove::Cut => {
-                let from = range.from.max(log_end).min(range.to);
-                (Tone::Lost, MIN_BAR_WIDTH, from)
-            }
-            LaneMove::Rebuilt => (Tone::Rebuilt, MIN_BAR_WIDTH, range.from),
-        };
-        match range.how {
-            // When recovery deletes or rereads a queue or an index, the new bar replaces all its
-            // earlier bars.
-            LaneMove::Read | LaneMove::Destroyed => merged.clear(),
-            LaneMove::Cut | LaneMove::Rebuilt => {}
+    const MAX_MERGED_GAP: f64 = 0.5;
+    let mut bars: Vec<Bar> = Vec::new();
+    let ranges = lane.stretches.iter();
+    for range in ranges.filter(|range| range.to >= 0 && range.entries > 0) {
+        // When recovery deletes or rereads a queue or an index, the new bar replaces all its
+        // earlier bars.
+        if matches!(range.how, LaneMove::Read | LaneMove::Destroyed) {
+            bars.clear();
         }
+        let (tone, from) = match range.how {
+            LaneMove::Read => (Tone::Trusted, range.from),
+            LaneMove::Destroyed => (Tone::Lost, lane.lane.log_start.max(0)),
+            LaneMove::Cut => (Tone::Lost, range.from.max(log_end).min(range.to)),
+            LaneMove::Rebuilt => (Tone::Rebuilt, range.from),
+        };
         if !scale.overlaps(from, range.to) {
             continue;
         }
-        let (x, width) = scale.pixel_extent(from, range.to, least);
-        match merged.last_mut() {
-            Some(last) if last.tone == tone && x <= last.x + last.width + 0.5 && x >= last.x => {
+        let min_width = if range.how == LaneMove::Read {
+            1.0
+        } else {
+            MIN_BAR_WIDTH
+        };
+        let (x, width) = scale.pixel_extent(from, range.to, min_width);
+        let touches = |bar: &Bar| (bar.x..=bar.x + bar.width + MAX_MERGED_GAP).contains(&x);
+        match bars.last_mut() {
+            Some(last) if last.tone == tone && touches(last) => {
                 last.width = last.width.max(x + width - last.x);
             }
-            _ => merged.push(Bar {
+            _ => bars.push(Bar {
                 x,
                 width,
                 tone,
@@ -156,7 +158,7 @@ fn queue_or_index_bars(
             }),
         }
     }
-    merged
+    bars
 }
 
 #[doc(hidden)]

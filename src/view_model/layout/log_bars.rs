@@ -66,32 +66,35 @@ impl<'m> ScanCoverage<'m> {
 /// truncated data. Everything else after the write position is drawn as unused. The write position
 /// of a deleted file is its start.
 pub fn file_regions(
-    now: &FileState,
-    read: &ScanCoverage<'_>,
+    file: &FileState,
+    coverage: &ScanCoverage<'_>,
     truncated: &[(i64, i64)],
 ) -> Vec<LogRegion> {
-    let start = now.file.start;
-    let end = start.saturating_add(long_of(now.file.size));
-    let wrote = write_position(now);
-    let mut output = Vec::new();
-    let mut at = start;
-    for region in read.regions_within(start, wrote) {
-        push_region(&mut output, at, region.from, Tone::Trusted);
-        push_region(&mut output, region.from, region.to, region.tone);
-        at = region.to;
+    let start = file.file.start;
+    let end = start.saturating_add(long_of(file.file.size));
+    let written_to = write_position(file);
+    let mut regions = Vec::new();
+    let mut covered_to = start;
+    for region in coverage.regions_within(start, written_to) {
+        push_region(&mut regions, covered_to, region.from, Tone::Trusted);
+        push_region(&mut regions, region.from, region.to, region.tone);
+        covered_to = region.to;
     }
-    let scan_position = read.scan_position.clamp(at, wrote.max(at));
-    push_region(&mut output, at, scan_position, Tone::Trusted);
-    push_region(&mut output, scan_position, wrote, Tone::Unread);
-    at = wrote;
-    for (from, to) in overlapping_ranges(truncated, wrote, end) {
-        push_region(&mut output, at, from, Tone::Blank);
+    // Unread data counts as skipped only if the scan has already passed it.
+    let scan_position = coverage
+        .scan_position
+        .clamp(covered_to, written_to.max(covered_to));
+    push_region(&mut regions, covered_to, scan_position, Tone::Trusted);
+    push_region(&mut regions, scan_position, written_to, Tone::Unread);
+    covered_to = written_to;
+    for (from, to) in overlapping_ranges(truncated, written_to, end) {
+        push_region(&mut regions, covered_to, from, Tone::Blank);
         let to = to.min(end);
-        push_region(&mut output, from.max(at), to, Tone::Lost);
-        at = at.max(to);
+        push_region(&mut regions, from.max(covered_to), to, Tone::Lost);
+        covered_to = covered_to.max(to);
     }
-    push_region(&mut output, at, end, Tone::Blank);
-    output
+    push_region(&mut regions, covered_to, end, Tone::Blank);
+    regions
 }
 
 fn push_region(pieces: &mut Vec<LogRegion>, from: i64, to: i64, tone: Tone) {
@@ -146,6 +149,48 @@ pub struct FileBox {
     pub deleted: bool,
     pub created: bool,
     pub bars: Vec<Bar>,
+}
+
+impl FileBox {
+    /// Creates the box of `count` files, the first of which is `file` at `index`. A wide box leaves
+    /// a gap before the next one.
+    fn new(
+        index: usize,
+        count: usize,
+        file: &FileState,
+        (x, width): (f64, f64),
+        bars: Vec<Bar>,
+    ) -> Self {
+        let width = if width < MIN_BOX_WIDTH {
+            width
+        } else {
+            width - GAP
+        };
+        Self {
+            file: index,
+            count,
+            x,
+            width,
+            label: (width >= MIN_LABEL_WIDTH).then(|| short_name(file.file.path.name())),
+            deleted: file.deleted,
+            created: file.created,
+            bars: clip_bars(bars, x + width),
+        }
+    }
+
+    /// Returns true if this box holds narrow files, and the files at `x` are narrow and adjoin it.
+    fn can_absorb(&self, x: f64, width: f64) -> bool {
+        let holds_narrow_files = self.count > 1 || self.width < MIN_BOX_WIDTH;
+        let is_adjacent = x - (self.x + self.width) < 1.0;
+        width < MIN_BOX_WIDTH && holds_narrow_files && is_adjacent
+    }
+
+    /// Widens this box to include `count` more files.
+    fn absorb(&mut self, count: usize, x: f64, width: f64) {
+        self.count = self.count.saturating_add(count);
+        self.width = self.width.max(x + width - self.x);
+        self.label = None;
+    }
 }
 
 /// Files that are narrower than this many pixels share a box.
@@ -261,91 +306,92 @@ fn group_narrow_files<'f>(
 /// width in pixels, not on the file count.
 pub fn file_boxes(
     log: &LogLayout,
-    map: &StoreStateAtStep,
+    state: &StoreStateAtStep,
     scale: &Scale,
     title: &impl Fn(&FileState, LogRegion) -> String,
 ) -> Vec<FileBox> {
-    let read = ScanCoverage::new(map);
-    let mut output: Vec<FileBox> = Vec::new();
+    let coverage = ScanCoverage::new(state);
+    let mut boxes: Vec<FileBox> = Vec::new();
     for group in group_narrow_files(log.between(scale.from, scale.to), scale) {
-        let Some((first, end)) = group.first().zip(group.last().map(|last| last.to)) else {
+        let (Some(first), Some(last)) = (group.first(), group.last()) else {
             continue;
         };
-        let Some(now) = map.files.get(first.file) else {
+        let Some(file) = state.files.get(first.file) else {
             continue;
         };
-        let (x, width) = scale.pixel_extent(first.from, end, 1.0);
-        let pieces = match group {
-            [_] => file_regions(now, &read, &log.dropped),
-            _ => Vec::from_iter(log.single_region_for_narrow_files(map, &read, first.from, end)),
-        };
-        let title = |region| match group {
-            [_] => title(now, region),
-            _ => String::new(),
-        };
-        if width < MIN_BOX_WIDTH
-            && let Some(last) = output.last_mut()
-            && (last.count > 1 || last.width < MIN_BOX_WIDTH)
-            && x - (last.x + last.width) < 1.0
-        {
-            last.count = last.count.saturating_add(group.len());
-            last.width = last.width.max(x + width - last.x);
-            last.label = None;
-            for (region, bar) in region_bars(&pieces, scale) {
-                merge_bar(&mut last.bars, bar, || title(region));
-            }
-            continue;
-        }
-        let box_width = if width < MIN_BOX_WIDTH {
-            width
+        let is_single = group.len() == 1;
+        let regions = if is_single {
+            file_regions(file, &coverage, &log.dropped)
         } else {
-            width - GAP
+            Vec::from_iter(
+                log.single_region_for_narrow_files(state, &coverage, first.from, last.to),
+            )
         };
-        let with_title = |(region, bar)| Bar {
-            title: title(region),
-            ..bar
+        let tooltip = |region| {
+            if is_single {
+                title(file, region)
+            } else {
+                String::new()
+            }
         };
-        let bars = region_bars(&pieces, scale).map(with_title).collect();
-        output.push(FileBox {
-            file: first.file,
-            count: group.len(),
-            x,
-            width: box_width,
-            label: (box_width >= MIN_LABEL_WIDTH).then(|| short_name(now.file.path.name())),
-            deleted: now.deleted,
-            created: now.created,
-            bars: clip_bars(bars, x + box_width),
-        });
+        let (x, width) = scale.pixel_extent(first.from, last.to, 1.0);
+        match boxes.last_mut() {
+            Some(previous) if previous.can_absorb(x, width) => {
+                previous.absorb(group.len(), x, width);
+                for (region, bar) in region_bars(&regions, scale) {
+                    merge_bar(&mut previous.bars, bar, || tooltip(region));
+                }
+            }
+            _ => {
+                let bars = region_bars(&regions, scale)
+                    .map(|(region, bar)| Bar {
+                        title: tooltip(region),
+                        ..bar
+                    })
+                    .collect();
+                boxes.push(FileBox::new(
+                    first.file,
+                    group.len(),
+                    file,
+                    (x, width),
+                    bars,
+                ));
+            }
+        }
     }
-    output
+    boxes
 }
 
 /// Converts ranges to bars. Tooltips are added later, because with thousands of narrow files most
 /// bars are merged and need no tooltip.
-fn region_bars(pieces: &[LogRegion], scale: &Scale) -> impl Iterator<Item = (LogRegion, Bar)> {
+fn region_bars(regions: &[LogRegion], scale: &Scale) -> impl Iterator<Item = (LogRegion, Bar)> {
+    const MIN_VISIBLE_WIDTH: f64 = 0.05;
     // Lost and verified ranges may be tiny, so they are drawn last, over their wider neighbours.
-    let small = |region: &&LogRegion| region.tone == Tone::Lost || region.tone == Tone::Verified;
-    let wide = pieces.iter().filter(move |region| !small(region));
-    wide.chain(pieces.iter().filter(small))
-        .filter_map(move |region| {
-            let least = if small(&region) { MIN_BAR_WIDTH } else { 0.0 };
-            let (x, width) = scale.pixel_extent(region.from, region.to, least);
-            // Drop bars that are too narrow to see, unless the bar is the file's only one. Many
-            // such tiny files together can fill a pixel.
-            let counts = width > 0.05 || pieces.len() == 1;
-            let is_seen = region.from < scale.to && region.to > scale.from && counts;
-            let tone = region.tone;
-            let title = String::new();
-            is_seen.then_some((
-                *region,
-                Bar {
-                    x,
-                    width,
-                    tone,
-                    title,
-                },
-            ))
-        })
+    let is_on_top = |region: &LogRegion| matches!(region.tone, Tone::Lost | Tone::Verified);
+    let background = regions
+        .iter()
+        .copied()
+        .filter(move |region| !is_on_top(region));
+    let foreground = regions.iter().copied().filter(is_on_top);
+    background.chain(foreground).filter_map(move |region| {
+        let min_width = if is_on_top(&region) {
+            MIN_BAR_WIDTH
+        } else {
+            0.0
+        };
+        let (x, width) = scale.pixel_extent(region.from, region.to, min_width);
+        // Drop bars that are too narrow to see, unless the bar is the file's only one. Many such
+        // tiny files together can fill a pixel.
+        let is_wide_enough = width > MIN_VISIBLE_WIDTH || regions.len() == 1;
+        let is_in_view = region.from < scale.to && region.to > scale.from;
+        let bar = Bar {
+            x,
+            width,
+            tone: region.tone,
+            title: String::new(),
+        };
+        (is_in_view && is_wide_enough).then_some((region, bar))
+    })
 }
 
 fn merge_bar(bars: &mut Vec<Bar>, bar: Bar, title: impl FnOnce() -> String) {

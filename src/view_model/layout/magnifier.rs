@@ -64,54 +64,62 @@ pub fn lay_out_magnified_records(
     scan_state: &ScanState<'_>,
     width: f64,
 ) -> Vec<RecordBox> {
-    let holds = |record: &LogRecordSpan| {
-        let end = record
-            .log_offset
-            .saturating_add(long_of(record.place.length).max(1));
-        record.log_offset <= focus_offset && focus_offset < end
-    };
-    let chosen = records.iter().position(holds);
-    let middle = chosen.or_else(|| records.len().checked_sub(1)).unwrap_or(0);
-    let first = middle.saturating_sub(NEIGHBOURS_PER_SIDE);
+    const MAX_RECORDS: usize = 2 * NEIGHBOURS_PER_SIDE + 1;
+    let focused = records
+        .iter()
+        .position(|record| contains_offset(record, focus_offset));
+    let centre = focused.unwrap_or(records.len().saturating_sub(1));
+    let first = centre.saturating_sub(NEIGHBOURS_PER_SIDE);
     let shown: Vec<(usize, &LogRecordSpan)> = records
         .iter()
         .enumerate()
         .skip(first)
-        .take(NEIGHBOURS_PER_SIDE.saturating_mul(2).saturating_add(1))
+        .take(MAX_RECORDS)
         .collect();
-    let weights: Vec<f64> = shown
-        .iter()
-        .map(|(_, record)| relative_width(record))
-        .collect();
-    let gaps = GAP * to_float(long_len(shown.len().saturating_sub(1)));
-    let available = (width - gaps).max(1.0);
-    let even = available / to_float(long_len(shown.len().max(1)));
-    let least = |number: usize| {
-        if Some(number) == chosen {
-            MIN_SELECTED_WIDTH.min(even)
-        } else {
-            MIN_BOX_WIDTH.min(even)
-        }
-    };
-    let min_widths: Vec<f64> = shown.iter().map(|(number, _)| least(*number)).collect();
+    let widths = box_widths(&shown, focused, width);
     let mut x = 0.0;
-    let mut laid_out = Vec::with_capacity(shown.len());
-    for ((number, record), width) in
-        shown
-            .into_iter()
-            .zip(distribute_width(&weights, &min_widths, available))
-    {
-        laid_out.push(RecordBox {
-            record: number,
+    let mut boxes = Vec::with_capacity(shown.len());
+    for ((index, record), width) in shown.into_iter().zip(widths) {
+        boxes.push(RecordBox {
+            record: index,
             x,
             width,
             tone: record_tone(record, scan_state),
-            chosen: Some(number) == chosen,
+            chosen: Some(index) == focused,
             label: fitting_label(&record.label, width),
         });
         x += width + GAP;
     }
-    laid_out
+    boxes
+}
+
+/// Returns true if a record contains a log offset. An empty record counts as one byte.
+fn contains_offset(record: &LogRecordSpan, offset: i64) -> bool {
+    let length = long_of(record.place.length).max(1);
+    (record.log_offset..record.log_offset.saturating_add(length)).contains(&offset)
+}
+
+/// Divides `total_width` among indexed records, and leaves a gap between neighbours.
+fn box_widths(
+    records: &[(usize, &LogRecordSpan)],
+    focused: Option<usize>,
+    total_width: f64,
+) -> Vec<f64> {
+    let gaps = GAP * to_float(long_len(records.len().saturating_sub(1)));
+    let available = (total_width - gaps).max(1.0);
+    let equal_share = available / to_float(long_len(records.len().max(1)));
+    let mut weights = Vec::new();
+    let mut min_widths = Vec::new();
+    for &(index, record) in records {
+        let min_width = if Some(index) == focused {
+            MIN_SELECTED_WIDTH
+        } else {
+            MIN_BOX_WIDTH
+        };
+        weights.push(relative_width(record));
+        min_widths.push(min_width.min(equal_share));
+    }
+    distribute_width(&weights, &min_widths, available)
 }
 
 /// Returns the relative width of a record. Zeros and end-of-file padding hold no data, so they get

@@ -63,58 +63,58 @@ pub fn table(
     now: &StoreStateAtStep,
     max_rows: usize,
 ) -> MapTable {
-    let lane_name = |lane: usize| {
-        now.lanes
-            .get(lane)
-            .map_or_else(String::new, |lane| lane.lane.name.clone())
-    };
-    let lanes = now.lanes.iter().enumerate();
+    let marks = now.marks.iter().map(|(mark, value)| MarkLine {
+        changed: before.marks.get(mark) != Some(value),
+        name: mark.0.to_string(),
+        value: *value,
+    });
     MapTable {
         all_files: now.files.len(),
         // `lanes` has one item for the log besides the queues and indexes. Do not count that item,
         // because the table lists the log as files.
         all_lanes: now.lanes.len().saturating_sub(1),
-        files: now
-            .files
-            .iter()
-            .enumerate()
-            .take(max_rows)
-            .map(|(number, at)| FileLine {
-                changed: before.files.get(number) != Some(at),
-                lane: lane_name(at.file.lane),
-                path: at.file.path.as_str().to_owned(),
-                start: at.file.start,
-                size: at.file.size,
-                wrote: at.wrote,
-                deleted: at.deleted,
-                created: at.created,
-                fate: layout.fates.get(number).copied().flatten(),
-            })
-            .collect(),
-        lanes: lanes
-            .filter(|(_, at)| at.lane.kind != LaneKind::Log)
-            .take(max_rows)
-            .map(|(number, at)| LaneLine {
-                changed: step_changes::changed_range(before, now, number).is_some(),
-                kind: at.lane.kind,
-                name: at.lane.name.clone(),
-                known: at.known,
-                entries: at.end.entries,
-                log_offset: at.end.log_offset,
-                rebuilt: at.rebuilt,
-                cut: at.cut,
-            })
-            .collect(),
-        marks: now
-            .marks
-            .iter()
-            .map(|(mark, value)| MarkLine {
-                changed: before.marks.get(mark) != Some(value),
-                name: mark.0.to_string(),
-                value: *value,
-            })
-            .collect(),
+        files: file_lines(layout, before, now).take(max_rows).collect(),
+        lanes: lane_lines(before, now).take(max_rows).collect(),
+        marks: marks.collect(),
     }
+}
+
+fn file_lines(
+    layout: &TimelineLayout,
+    before: &StoreStateAtStep,
+    now: &StoreStateAtStep,
+) -> impl Iterator<Item = FileLine> {
+    now.files.iter().enumerate().map(|(index, state)| {
+        let lane = now.lanes.get(state.file.lane);
+        FileLine {
+            changed: before.files.get(index) != Some(state),
+            lane: lane.map_or_else(String::new, |lane| lane.lane.name.clone()),
+            path: state.file.path.as_str().to_owned(),
+            start: state.file.start,
+            size: state.file.size,
+            wrote: state.wrote,
+            deleted: state.deleted,
+            created: state.created,
+            fate: layout.fates.get(index).copied().flatten(),
+        }
+    })
+}
+
+fn lane_lines(before: &StoreStateAtStep, now: &StoreStateAtStep) -> impl Iterator<Item = LaneLine> {
+    now.lanes
+        .iter()
+        .enumerate()
+        .filter(|(_, state)| state.lane.kind != LaneKind::Log)
+        .map(|(index, state)| LaneLine {
+            changed: step_changes::changed_range(before, now, index).is_some(),
+            kind: state.lane.kind,
+            name: state.lane.name.clone(),
+            known: state.known,
+            entries: state.end.entries,
+            log_offset: state.end.log_offset,
+            rebuilt: state.rebuilt,
+            cut: state.cut,
+        })
 }
 
 /// Returns the ID for what recovery does to a file. It is used in tests and in text keys such as

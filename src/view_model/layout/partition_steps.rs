@@ -42,34 +42,47 @@ fn partition_groups(outcome: &Outcome, deciding: u32) -> Vec<StepGroup> {
     if outcome.partitions.len() < MIN_PARTITIONS_TO_FOLD {
         return Vec::new();
     }
-    let foldable = |(rank, partition): (usize, &PartitionFate)| {
-        let (first, last) = partition.steps?;
-        let is_notable = match partition.verdict {
-            PartitionVerdict::Cut | PartitionVerdict::Rebuilt => rank == 0,
-            PartitionVerdict::Kept | PartitionVerdict::NotRead | PartitionVerdict::ToDelete => {
-                false
-            }
-            PartitionVerdict::Fails | PartitionVerdict::Offline | PartitionVerdict::NotLoaded => {
-                true
-            }
-        };
-        let kind = (partition.verdict, is_internal_topic(&partition.name));
-        (!is_notable && !(first..=last).contains(&deciding)).then_some((first, last, kind))
-    };
-    let ranked = outcome.partitions.iter().enumerate();
-    let mut spans: Vec<_> = ranked.filter_map(foldable).collect();
-    spans.sort_unstable();
-    spans.dedup_by(|(first, last, kind), (_, end, earlier_kind)| {
-        let is_joined = *first <= *end || (kind == earlier_kind && *first == end.saturating_add(1));
-        if is_joined {
-            *end = (*end).max(*last);
+    let mut runs = Vec::new();
+    for (rank, partition) in outcome.partitions.iter().enumerate() {
+        if let Some((first, last)) = partition.steps
+            && !is_notable(partition, rank)
+            && !(first..=last).contains(&deciding)
+        {
+            let kind = (partition.verdict, is_internal_topic(&partition.name));
+            runs.push(PartitionRun { first, last, kind });
         }
-        is_joined
+    }
+    runs.sort_unstable();
+    runs.dedup_by(|next, run| {
+        let overlaps = next.first <= run.last;
+        let continues = next.kind == run.kind && next.first == run.last.saturating_add(1);
+        if overlaps || continues {
+            run.last = run.last.max(next.last);
+        }
+        overlaps || continues
     });
-    let spans = spans.into_iter().filter(|(first, last, _)| first < last);
-    spans
-        .map(|(first, last, _)| mixed_group(first, last))
+    runs.into_iter()
+        .filter(|run| run.first < run.last)
+        .map(|run| mixed_group(run.first, run.last))
         .collect()
+}
+
+/// The steps that load one partition, or several consecutive ones of the same kind.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct PartitionRun {
+    first: u32,
+    last: u32,
+    /// The verdict, and whether the topic is internal.
+    kind: (PartitionVerdict, bool),
+}
+
+/// Returns true if a partition keeps its own steps. `rank` is 0 for the most affected partition.
+fn is_notable(partition: &PartitionFate, rank: usize) -> bool {
+    match partition.verdict {
+        PartitionVerdict::Cut | PartitionVerdict::Rebuilt => rank == 0,
+        PartitionVerdict::Kept | PartitionVerdict::NotRead | PartitionVerdict::ToDelete => false,
+        PartitionVerdict::Fails | PartitionVerdict::Offline | PartitionVerdict::NotLoaded => true,
+    }
 }
 
 fn mixed_group(first: u32, last: u32) -> StepGroup {
@@ -140,28 +153,39 @@ pub fn group_sentence(outcome: &Outcome, group: &StepGroup, language: Language) 
 /// Returns the phases of the startup as a whole. All partitions together are one phase, which only
 /// the worst truncations interrupt.
 pub fn startup_phases(outcome: &Outcome) -> Vec<PhaseSection> {
-    let all = &outcome.partitions;
-    let mut spans: Vec<(u32, u32)> = all.iter().filter_map(|one| one.steps).collect();
-    spans.sort_unstable();
-    let truncation = |partition: &PartitionFate| {
-        Some(partitions::deciding_step(outcome, partition)?..=partition.steps?.1)
+    let fates = &outcome.partitions;
+    let mut step_ranges: Vec<(u32, u32)> = fates.iter().filter_map(|fate| fate.steps).collect();
+    step_ranges.sort_unstable();
+    let loads_partition = |number: u32| {
+        let begun = step_ranges.partition_point(|(first, _)| *first <= number);
+        let latest = begun
+            .checked_sub(1)
+            .and_then(|index| step_ranges.get(index));
+        latest.is_some_and(|(_, last)| number <= *last)
     };
-    let truncated = all
+    let truncation_steps = |fate: &PartitionFate| {
+        let (_, last) = fate.steps?;
+        Some(partitions::deciding_step(outcome, fate)?..=last)
+    };
+    let truncations: Vec<_> = fates
         .iter()
-        .filter(|one| one.verdict == PartitionVerdict::Cut);
-    let truncations: Vec<_> = truncated
+        .filter(|fate| fate.verdict == PartitionVerdict::Cut)
         .take(MAX_TRUNCATION_SECTIONS)
-        .filter_map(truncation)
+        .filter_map(truncation_steps)
         .collect();
-    let is_scanned = all.iter().any(|one| one.walked_bytes > 0);
+    let is_scanned = fates.iter().any(|fate| fate.walked_bytes > 0);
+    let partition_phase = if is_scanned {
+        Phase::Check
+    } else {
+        Phase::Load
+    };
     phase_strip::phases_by(&outcome.trace, |step| {
-        let begun = spans.partition_point(|(first, _)| *first <= step.number);
-        let latest = begun.checked_sub(1).and_then(|at| spans.get(at));
-        match latest {
-            _ if truncations.iter().any(|steps| steps.contains(&step.number)) => Phase::Truncate,
-            Some((_, last)) if step.number <= *last && is_scanned => Phase::Check,
-            Some((_, last)) if step.number <= *last => Phase::Load,
-            _ => step.phase,
+        if truncations.iter().any(|steps| steps.contains(&step.number)) {
+            Phase::Truncate
+        } else if loads_partition(step.number) {
+            partition_phase
+        } else {
+            step.phase
         }
     })
 }

@@ -52,40 +52,49 @@ pub fn describe_row(row: Option<&MessageRow>, language: Language) -> Vec<String>
     let Some(row) = row else {
         return vec![language.text("readout.nothing").to_owned()];
     };
-    let (name, key, time) = match &row.what {
-        RowContent::Message(message) => (
-            format!(
+    let (title, time_ms) = match &row.what {
+        RowContent::Message(message) => {
+            let name = format!(
                 "{}/{} #{}",
                 message.topic, message.queue, message.queue_offset
-            ),
-            message.keys.as_deref(),
-            Some(message.store_ms),
-        ),
-        RowContent::Record(record) => (
-            format!("{} #{}", row.place.file.parent(), record.offset),
-            (record.key.as_ref())
-                .filter(|_| record.means.is_none())
-                .map(|key| key.text.as_str()),
-            record.time_ms,
-        ),
-        RowContent::End(why) => return vec![describe_gap(why, row, language)],
+            );
+            (
+                name_with_key(name, message.keys.as_deref(), language),
+                Some(message.store_ms),
+            )
+        }
+        RowContent::Record(record) => {
+            let name = format!("{} #{}", row.place.file.parent(), record.offset);
+            let key = match &record.key {
+                Some(key) if record.means.is_none() => Some(key.text.as_str()),
+                _ => None,
+            };
+            (name_with_key(name, key, language), record.time_ms)
+        }
+        RowContent::End(reason) => return vec![describe_gap(reason, row, language)],
     };
-    let name = match key {
+    let is_damaged = !row.wrong.is_empty();
+    let fate_key = match row.fate {
+        RowFate::Kept if is_damaged => "readout.kept-damaged",
+        RowFate::Kept => "readout.kept",
+        RowFate::Cut if is_damaged => "readout.truncated-damaged",
+        RowFate::Cut => "readout.truncated",
+        RowFate::Unknown => "readout.undecided",
+    };
+    let mut lines = vec![title];
+    lines.extend(time_ms.map(numbers::time));
+    lines.push(language.text(fate_key).to_owned());
+    lines
+}
+
+fn name_with_key(name: String, key: Option<&str>, language: Language) -> String {
+    match key {
         Some(key) => language.plain(
             "readout.keyed",
             &facts! { name = name, key = key.to_owned() },
         ),
         None => name,
-    };
-    let fate = match (row.fate, row.wrong.is_empty()) {
-        (RowFate::Kept, true) => "readout.kept",
-        (RowFate::Kept, false) => "readout.kept-damaged",
-        (RowFate::Cut, true) => "readout.truncated",
-        (RowFate::Cut, false) => "readout.truncated-damaged",
-        (RowFate::Unknown, _) => "readout.undecided",
-    };
-    let lines = [name].into_iter().chain(time.map(numbers::time));
-    lines.chain([language.text(fate).to_owned()]).collect()
+    }
 }
 
 /// Describes a row that is not a message. `why` is the ID in [`RowContent::End`].

@@ -35,29 +35,30 @@ impl ReplayCache {
     /// Replays the steps that were added since the last call. The web worker sends an outcome in
     /// chunks: first the initial state of the files and queues, then the steps.
     pub fn replay_new_steps(&mut self, outcome: &Outcome) {
-        let known = self.last.files.len();
+        let indexed_files = self.last.files.len();
         if self.replayed_to == 0 {
             self.last.complete(&outcome.map);
             self.cached_states.insert(0, self.last.clone());
             // Reserve space for the files that the steps will create, because growing a large hash
             // table is slow.
             self.file_indices
-                .reserve(outcome.files.len().saturating_sub(known));
+                .reserve(outcome.files.len().saturating_sub(indexed_files));
         }
         let trace = &outcome.trace;
-        let portions =
+        let chunks =
             Trace::split_into_chunks(trace.between(self.replayed_to, u32::MAX), CACHE_INTERVAL);
-        for step in portions.filter_map(<[_]>::last) {
+        // Cache the state after the last step of each chunk.
+        for step in chunks.filter_map(|chunk| chunk.last()) {
             self.last.replay(trace, self.replayed_to, step.number);
             self.replayed_to = step.number;
             self.cached_states
                 .insert(self.replayed_to, self.last.clone());
         }
-        for number in known..self.last.files.len() {
-            if let Some(now) = self.last.files.get(number) {
+        for index in indexed_files..self.last.files.len() {
+            if let Some(state) = self.last.files.get(index) {
                 self.file_indices
-                    .entry(now.file.path.clone())
-                    .or_insert(number);
+                    .entry(state.file.path.clone())
+                    .or_insert(index);
             }
         }
     }

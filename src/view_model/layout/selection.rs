@@ -15,38 +15,41 @@ use crate::view_model::common::steps::{self, StepRow};
 /// does. If the log is damaged, this is the step that stops the scan or truncates the worst
 /// partition. If the log is healthy, this is the end of the scan or the decision not to scan.
 pub fn deciding_step(outcome: &Outcome) -> u32 {
-    let all = &outcome.trace.steps;
+    let steps = &outcome.trace.steps;
     if outcome.end.kind != EndKind::Started
         && let Some(rule) = &outcome.end.rule
-        && let Some(step) = all.iter().rev().find(|step| step.rule == *rule)
+        && let Some(step) = steps.iter().rfind(|step| step.rule == *rule)
     {
         return step.number;
     }
-    let is_reject = |step: &&Step| step.phase == Phase::Scan && step.kind == StepKind::Reject;
-    let Some(stop) = all.iter().rev().find(is_reject) else {
-        let choice =
-            |phase| move |step: &&Step| step.phase == phase && step.kind == StepKind::Choice;
-        let healthy = || {
-            let end = all.iter().rfind(choice(Phase::Scan));
-            let step = end.or_else(|| all.iter().find(choice(Phase::Load)));
-            step.or(all.last()).map_or(0, |step| step.number)
-        };
-        let worst = outcome.partitions.first();
-        let worst = worst.filter(|worst| worst.verdict == PartitionVerdict::Cut);
-        return worst
-            .and_then(|worst| partitions::deciding_step(outcome, worst))
-            .unwrap_or_else(healthy);
-    };
-    // A failed check comes before the step that stops the scan, so take the first of the
-    // consecutive rejections.
-    let before = all
+    if let Some(step) = rejection_that_stops_scan(steps) {
+        return step.number;
+    }
+    if let Some(worst) = outcome.partitions.first()
+        && worst.verdict == PartitionVerdict::Cut
+        && let Some(number) = partitions::deciding_step(outcome, worst)
+    {
+        return number;
+    }
+    let is_choice_in = |step: &Step, phase| step.phase == phase && step.kind == StepKind::Choice;
+    steps
+        .iter()
+        .rfind(|step| is_choice_in(step, Phase::Scan))
+        .or_else(|| steps.iter().find(|step| is_choice_in(step, Phase::Load)))
+        .or(steps.last())
+        .map_or(0, |step| step.number)
+}
+
+/// Returns the first of the scan's last consecutive rejections, because a failed check comes before
+/// the step that stops the scan.
+fn rejection_that_stops_scan(steps: &[Step]) -> Option<&Step> {
+    let is_rejection = |step: &&Step| step.phase == Phase::Scan && step.kind == StepKind::Reject;
+    steps
         .iter()
         .rev()
-        .skip_while(|step| step.number > stop.number);
-    before
-        .take_while(is_reject)
+        .skip_while(|step| !is_rejection(step))
+        .take_while(is_rejection)
         .last()
-        .map_or(stop.number, |step| step.number)
 }
 
 /// A keyboard movement through the list of steps.
@@ -66,24 +69,21 @@ pub fn step_after_move(
     trace: &Trace,
     rows: &[StepRow],
     selected: u32,
-    to: StepMove,
+    movement: StepMove,
 ) -> Option<u32> {
-    let at = steps::row_index_of(rows, selected).unwrap_or(0);
+    let current = steps::row_index_of(rows, selected).unwrap_or(0);
+    let mut earlier = rows.iter().take(current);
+    let mut later = rows.iter().skip(current.saturating_add(1));
     // The heading of an expanded group is not a step.
     let is_step = |row: &&StepRow| !matches!(row, StepRow::Group { open: true, .. });
-    let row = match to {
+    let is_decision = |row: &&StepRow| is_step(row) && has_decision(trace, row);
+    let row = match movement {
         StepMove::First => rows.iter().find(is_step),
         StepMove::Last => rows.iter().rfind(is_step),
-        StepMove::Next => rows.get(at.saturating_add(1)..)?.iter().find(is_step),
-        StepMove::Previous => rows.get(..at)?.iter().rfind(is_step),
-        StepMove::NextDecision => {
-            let mut rest = rows.get(at.saturating_add(1)..)?.iter();
-            rest.find(|row| is_step(row) && has_decision(trace, row))
-        }
-        StepMove::PreviousDecision => {
-            let mut rest = rows.get(..at)?.iter();
-            rest.rfind(|row| is_step(row) && has_decision(trace, row))
-        }
+        StepMove::Next => later.find(is_step),
+        StepMove::Previous => earlier.rfind(is_step),
+        StepMove::NextDecision => later.find(is_decision),
+        StepMove::PreviousDecision => earlier.rfind(is_decision),
     };
     row.map(StepRow::selected_step)
 }

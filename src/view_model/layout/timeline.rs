@@ -56,22 +56,17 @@ impl TimelineLayout {
     /// step.
     pub fn new(outcome: &Outcome, last: &StoreStateAtStep) -> Self {
         let log = LogLayout::new(last, &outcome.map.dirty);
-        let mut ends = log.files.iter().map(|span| (span.from, span.to));
-        let (from, to) = match ends.next() {
-            Some(first) => ends.fold(first, |(from, to), (start, end)| {
-                (from.min(start), to.max(end))
-            }),
-            // Without log files, the axis covers the offsets that the queues point to.
-            None => (
-                0,
-                last.lanes
-                    .iter()
-                    .map(|lane| lane.end.log_offset)
-                    .max()
-                    .unwrap_or(0),
-            ),
-        };
+        let from = log.files.iter().map(|file| file.from).min().unwrap_or(0);
+        // Without log files, the axis covers the offsets that the queues point to.
+        let to = log
+            .files
+            .iter()
+            .map(|file| file.to)
+            .max()
+            .or_else(|| last.lanes.iter().map(|lane| lane.end.log_offset).max())
+            .unwrap_or(0);
         let mut rising = outcome.map.clock.clone();
+        // Remove the points at which the store time goes backwards.
         rising.dedup_by(|(_, next), (_, latest)| next < latest);
         let index_lanes = indices_where(&last.lanes, |lane| lane.lane.kind == LaneKind::Index);
         Self {
@@ -84,8 +79,8 @@ impl TimelineLayout {
             cut: process_offset_step(outcome),
             fates: file_fates(outcome, last),
             log,
-            index_files: indices_where(&last.files, |now| {
-                index_lanes.binary_search(&now.file.lane).is_ok()
+            index_files: indices_where(&last.files, |state| {
+                index_lanes.binary_search(&state.file.lane).is_ok()
             }),
             index_lanes,
             rising,
@@ -266,77 +261,89 @@ pub(crate) fn lay_out_store_map(
     let TimelineOptions {
         outcome,
         ground: layout,
+        before,
         now,
         language,
         ..
-    } = options;
-    let language = *language;
-    let seen = layout.log.between(scale.from, scale.to.saturating_add(1));
-    let some = seen
-        .iter()
-        .step_by(seen.len().div_ceil(MAX_TICK_CANDIDATES).max(1));
-    let starts: Vec<i64> = some.map(|span| span.from).chain([layout.to]).collect();
-    let lane = options.chosen.lane;
-    let is_later = |(offset, time): &(i64, i64)| {
-        layout
-            .rising
-            .last()
-            .is_none_or(|last| last.0 < *offset && last.1 <= *time)
+    } = *options;
+    let extension = later.filter(|point| comes_after_clock(&layout.rising, *point));
+    let clock: Vec<_> = outcome.map.clock.iter().copied().chain(extension).collect();
+    let rising: Vec<_> = layout.rising.iter().copied().chain(extension).collect();
+    let file_title = |file: &FileState, region| region_tooltip(outcome, language, file, region);
+    let lane_title =
+        |lane: &LaneState, tone, entries| queue_or_index_tooltip(language, lane, tone, entries);
+    let file_exists = |index: &&usize| now.files.get(**index).is_some_and(|file| !file.deleted);
+    let highlight = |range| visible_highlight(&scale, range);
+    let queues = queue_rows(options, &scale, &lane_title);
+    let current_offset = process_offset(now);
+    let coming = match (current_offset, layout.cut) {
+        (None, Some((offset, step))) => {
+            process_offset_marker(&scale, offset).map(|line| (line, step))
+        }
+        _ => None,
     };
-    let later = later.filter(is_later);
-    let [clock, rising] = [&outcome.map.clock, &layout.rising]
-        .map(|known| known.iter().copied().chain(later).collect::<Vec<_>>());
-    let lane_title = |lane: &LaneState, tone: Tone, entries: i64| {
-        queue_or_index_tooltip(language, lane, tone, entries)
-    };
-    let shown = shown_queues(options.queues, options.queue_rows, lane);
-    let spot_of = |(from, to): (i64, i64)| {
-        let (x, width) = scale.pixel_extent(from, to, 4.0);
-        scale.overlaps(from, to).then_some(Highlight { x, width })
-    };
-    let queues: Vec<LaneRow> = shown
-        .iter()
-        .map(|(lane, name)| {
-            let mut row = lanes::queue_row(now, *lane, name, &scale, &lane_title);
-            let changed = step_changes::changed_range(options.before, now, *lane);
-            row.changed = changed.is_some();
-            row.spot = changed.and_then(spot_of);
-            row
-        })
-        .collect();
     Timeline {
-        ticks: scale::ticks(&scale, &starts),
-        files: log_bars::file_boxes(&layout.log, now, &scale, &|file: &FileState, region| {
-            region_tooltip(outcome, language, file, region)
-        }),
-        more: options.queues.len().saturating_sub(shown.len()),
+        ticks: scale::ticks(&scale, &tick_candidates(layout, &scale)),
+        files: log_bars::file_boxes(&layout.log, now, &scale, &file_title),
+        more: options.queues.len().saturating_sub(queues.len()),
         queues,
         index: lanes::index_bars(now, &layout.index_lanes, &scale, &lane_title),
-        index_files: layout
-            .index_files
-            .iter()
-            .filter(|file| now.files.get(**file).is_some_and(|file| !file.deleted))
-            .count(),
-        coming: layout
-            .cut
-            .filter(|(offset, _)| process_offset(now).is_none() && scale.contains(*offset))
-            .map(|(offset, step)| {
-                (
-                    marker_line(&scale, offset, PROCESS_OFFSET, numbers::offset(offset)),
-                    step,
-                )
-            }),
-        process_offset: process_offset(now)
-            .filter(|offset| scale.contains(*offset))
-            .map(|offset| marker_line(&scale, offset, PROCESS_OFFSET, numbers::offset(offset))),
+        index_files: layout.index_files.iter().filter(file_exists).count(),
+        coming,
+        process_offset: current_offset.and_then(|offset| process_offset_marker(&scale, offset)),
         times: checkpoint_markers(&rising, now, &scale),
-        spot: options.chosen.in_log.and_then(spot_of),
-        lane,
-        changed: merge_highlights(now.log.since(&options.before.log).filter_map(spot_of)),
+        spot: options.chosen.in_log.and_then(highlight),
+        lane: options.chosen.lane,
+        changed: merge_highlights(now.log.since(&before.log).filter_map(highlight)),
         clock: clock_ticks(&clock, &rising, &scale),
         words: RowLabels::new(outcome, language),
         scale,
     }
+}
+
+/// Returns true if a log offset and its store time can be appended to `clock` and keep it sorted.
+fn comes_after_clock(clock: &[(i64, i64)], (offset, time): (i64, i64)) -> bool {
+    clock
+        .last()
+        .is_none_or(|&(last_offset, last_time)| last_offset < offset && last_time <= time)
+}
+
+/// Returns an even sample of the start offsets of the visible files, and the end of the log.
+fn tick_candidates(layout: &TimelineLayout, scale: &Scale) -> Vec<i64> {
+    let files = layout.log.between(scale.from, scale.to.saturating_add(1));
+    let stride = files.len().div_ceil(MAX_TICK_CANDIDATES).max(1);
+    let starts = files.iter().step_by(stride).map(|file| file.from);
+    starts.chain([layout.to]).collect()
+}
+
+/// Lays out the queues that get a row, and marks what the step has changed in them.
+fn queue_rows(
+    options: &TimelineOptions<'_>,
+    scale: &Scale,
+    title: &impl Fn(&LaneState, Tone, i64) -> String,
+) -> Vec<LaneRow> {
+    let mut rows = Vec::new();
+    for (lane, name) in shown_queues(options.queues, options.queue_rows, options.chosen.lane) {
+        let changed = step_changes::changed_range(options.before, options.now, *lane);
+        rows.push(LaneRow {
+            changed: changed.is_some(),
+            spot: changed.and_then(|range| visible_highlight(scale, range)),
+            ..lanes::queue_row(options.now, *lane, name, scale, title)
+        });
+    }
+    rows
+}
+
+fn visible_highlight(scale: &Scale, (from, to): (i64, i64)) -> Option<Highlight> {
+    const MIN_WIDTH: f64 = 4.0;
+    let (x, width) = scale.pixel_extent(from, to, MIN_WIDTH);
+    scale.overlaps(from, to).then_some(Highlight { x, width })
+}
+
+fn process_offset_marker(scale: &Scale, offset: i64) -> Option<MarkerLine> {
+    scale
+        .contains(offset)
+        .then(|| marker_line(scale, offset, PROCESS_OFFSET, numbers::offset(offset)))
 }
 
 /// Merges highlights that touch.
@@ -431,47 +438,54 @@ fn offset_at_time(clock: &[(i64, i64)], time: i64) -> Option<i64> {
     Some(offset.saturating_add(way))
 }
 
-/// Returns ticks for round times, each at the offset that was being written at that time.
+/// Returns ticks for round times, each at the offset that was being written at that time. `clock`
+/// holds pairs of log offset and store time, and `rising` those at which time does not go back.
 fn clock_ticks(clock: &[(i64, i64)], rising: &[(i64, i64)], scale: &Scale) -> Vec<ClockTick> {
-    let (Some((first, _)), Some((last, _))) = (clock.first(), clock.last()) else {
+    let (Some((first_offset, _)), Some((last_offset, _))) = (clock.first(), clock.last()) else {
         return Vec::new();
     };
-    let (from, to) = (scale.from.max(*first), scale.to.min(*last));
-    let (Some(start), Some(end)) = (time_at_offset(clock, from), time_at_offset(clock, to)) else {
+    let from = scale.from.max(*first_offset);
+    let to = scale.to.min(*last_offset);
+    let (Some(start_ms), Some(end_ms)) = (time_at_offset(clock, from), time_at_offset(clock, to))
+    else {
         return Vec::new();
     };
-    if from > to || start > end {
+    if from > to || start_ms > end_ms {
         return Vec::new();
     }
     let max_ticks = (scale.x(to) - scale.x(from)) / MIN_CLOCK_TICK_SPACING;
-    let step = time_tick_interval(end.saturating_sub(start), max_ticks);
-    let first_round = start.div_euclid(step).saturating_mul(step);
-    let mut output: Vec<ClockTick> = Vec::new();
-    let times = std::iter::successors(Some(first_round), |at| at.checked_add(step));
-    for time_ms in times.take_while(|at| *at <= end).take(200) {
-        if time_ms < start {
-            continue;
-        }
+    let mut ticks: Vec<ClockTick> = Vec::new();
+    for time_ms in round_times(start_ms, end_ms, max_ticks) {
         let Some(offset) = offset_at_time(rising, time_ms) else {
             continue;
         };
         let x = scale.x(offset);
-        if scale.contains(offset)
-            && output
-                .last()
-                .is_none_or(|last| x - last.x >= MIN_CLOCK_TICK_SPACING)
-        {
-            output.push(ClockTick { x, time_ms });
+        let has_room = ticks
+            .last()
+            .is_none_or(|last| x - last.x >= MIN_CLOCK_TICK_SPACING);
+        if scale.contains(offset) && has_room {
+            ticks.push(ClockTick { x, time_ms });
         }
     }
-    if output.is_empty() {
+    if ticks.is_empty() {
         // The range contains no round time, so label its start.
-        output.push(ClockTick {
+        ticks.push(ClockTick {
             x: scale.x(from),
-            time_ms: start,
+            time_ms: start_ms,
         });
     }
-    output
+    ticks
+}
+
+/// Returns about `count` evenly spaced round times from `start_ms` to `end_ms`.
+fn round_times(start_ms: i64, end_ms: i64, count: f64) -> impl Iterator<Item = i64> {
+    const MAX_CANDIDATES: usize = 200;
+    let interval = time_tick_interval(end_ms.saturating_sub(start_ms), count);
+    let first = start_ms.div_euclid(interval).saturating_mul(interval);
+    std::iter::successors(Some(first), move |time| time.checked_add(interval))
+        .take_while(move |time| *time <= end_ms)
+        .take(MAX_CANDIDATES)
+        .filter(move |time| *time >= start_ms)
 }
 
 const MIN_CLOCK_TICK_SPACING: f64 = 96.0;
@@ -483,7 +497,7 @@ fn time_tick_interval(length_ms: i64, steps: f64) -> i64 {
     const MINUTE: i64 = 60 * SECOND;
     const HOUR: i64 = 60 * MINUTE;
     const DAY: i64 = 24 * HOUR;
-    let round = [
+    let round_intervals = [
         SECOND,
         2 * SECOND,
         5 * SECOND,
@@ -500,17 +514,14 @@ fn time_tick_interval(length_ms: i64, steps: f64) -> i64 {
         12 * HOUR,
         DAY,
     ];
-    let least = scale::to_float(length_ms) / steps.max(1.0);
-    let output = round
-        .into_iter()
-        .find(|step| scale::to_float(*step) >= least);
-    if least < scale::to_float(SECOND) {
+    let min_interval = scale::to_float(length_ms) / steps.max(1.0);
+    if min_interval < scale::to_float(SECOND) {
         return scale::round_step(length_ms, steps).min(SECOND);
     }
-    output.unwrap_or_else(|| {
-        let days = length_ms.checked_div(DAY).unwrap_or(0);
-        scale::round_step(days, steps).saturating_mul(DAY)
-    })
+    round_intervals
+        .into_iter()
+        .find(|interval| scale::to_float(*interval) >= min_interval)
+        .unwrap_or_else(|| scale::round_step(length_ms / DAY, steps).saturating_mul(DAY))
 }
 
 /// Estimates the store time at a log offset by interpolating between the two nearest known

@@ -91,34 +91,39 @@ pub struct Combination {
 /// Combines a drop with the open input. `store` is the path of the open store within that input.
 pub fn combine(open: Listing<'_>, store: &str, dropped: Listing<'_>) -> Combination {
     let keeps_folder = open.folder.is_some() && open.is_store() && !dropped.is_store();
-    let prefixes = match (keeps_folder, store) {
-        (true, "" | ".") => (String::new(), dropped.prefix()),
-        (true, store) => (String::new(), format!("{store}/{}", dropped.prefix())),
+    let (open_prefix, drop_prefix) = match store {
+        "" | "." if keeps_folder => (String::new(), dropped.prefix()),
+        _ if keeps_folder => (String::new(), format!("{store}/{}", dropped.prefix())),
         // The stores of two nodes usually have the same name.
-        (false, _) if dropped.is_store() && open.folder == dropped.folder => {
+        _ if dropped.is_store() && open.folder == dropped.folder => {
             (open.prefix(), dropped.prefix().replace('/', " (2)/"))
         }
-        (false, _) => (open.prefix(), dropped.prefix()),
+        _ => (open.prefix(), dropped.prefix()),
     };
     let with_prefix = |prefix: &str, files: &[String]| -> Vec<String> {
         files.iter().map(|path| format!("{prefix}{path}")).collect()
     };
-    let earlier = with_prefix(&prefixes.0, open.files);
-    let mut taken: HashSet<String> = earlier.iter().cloned().collect();
-    let mut added = with_prefix(&prefixes.1, dropped.files);
-    for path in added.iter_mut().filter(|path| is_ambiguous(path)) {
+    let open_paths = with_prefix(&open_prefix, open.files);
+    let mut added_paths = with_prefix(&drop_prefix, dropped.files);
+    number_ambiguous_paths(&mut added_paths, &open_paths);
+    let replaced: HashSet<&String> = added_paths.iter().collect();
+    let unless_replaced = |path: String| (!replaced.contains(&path)).then_some(path);
+    Combination {
+        keeps_folder,
+        prefixes: (open_prefix, drop_prefix),
+        open: open_paths.into_iter().map(unless_replaced).collect(),
+        dropped: added_paths,
+    }
+}
+
+/// Appends a number such as ` (1)` to each ambiguous path that is already in use.
+fn number_ambiguous_paths(paths: &mut [String], existing: &[String]) {
+    let mut taken: HashSet<String> = existing.iter().cloned().collect();
+    for path in paths.iter_mut().filter(|path| is_ambiguous(path)) {
         let copies = (1..=u32::MAX).map(|number| format!("{path} ({number})"));
         let mut names = std::iter::once(path.clone()).chain(copies);
         *path = names.find(|name| !taken.contains(name)).unwrap_or_default();
         taken.insert(path.clone());
-    }
-    let replacing: HashSet<&String> = added.iter().collect();
-    let kept = |path: String| (!replacing.contains(&path)).then_some(path);
-    Combination {
-        keeps_folder,
-        prefixes,
-        open: earlier.into_iter().map(kept).collect(),
-        dropped: added,
     }
 }
 

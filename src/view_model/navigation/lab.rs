@@ -99,72 +99,50 @@ pub fn describe_lab_action(
     action: &SimulatedWriteOrFault,
     language: Language,
 ) -> Sentence {
-    let Some(file) = action.file() else {
-        return describe_simulated_writes(outcome, action, language);
-    };
-    let at = |at: &u64| long_of(*at);
-    let (key, facts) = match action {
-        SimulatedWriteOrFault::Cut { at: byte, .. } => {
-            ("lab.did.cut", facts! { path = file, at = at(byte) })
-        }
-        SimulatedWriteOrFault::Flip { at: byte, bit, .. } => (
-            "lab.did.flip",
-            facts! { path = file, at = at(byte), bit = i64::from(*bit) },
-        ),
-        SimulatedWriteOrFault::Zero {
-            at: byte,
-            length: None,
-            ..
-        } => ("lab.did.unwritten", facts! { path = file, at = at(byte) }),
-        SimulatedWriteOrFault::Zero {
-            at: byte,
-            length: Some(length),
-            ..
-        } => (
-            "lab.did.zero",
-            facts! { path = file, at = at(byte), n = at(length) },
-        ),
-        SimulatedWriteOrFault::Garbage {
-            at: byte,
-            length,
-            seed,
-            ..
-        } => (
-            "lab.did.garbage",
-            facts! { path = file, at = at(byte), n = at(length), seed = i64::from(*seed) },
-        ),
-        SimulatedWriteOrFault::Delete { .. } => ("lab.did.delete", facts! { path = file }),
-        SimulatedWriteOrFault::Create { .. } => ("lab.did.create", facts! { path = file }),
-        SimulatedWriteOrFault::Swap { with, .. } => {
-            ("lab.did.swap", facts! { path = file, with = with })
-        }
-        SimulatedWriteOrFault::Set { field, value, .. } => (
-            "lab.did.set",
-            facts! { path = file, field = Fact::text(field.clone()), value = value },
-        ),
-        SimulatedWriteOrFault::Checksum { at: byte, .. } => {
-            ("lab.did.checksum", facts! { path = file, at = at(byte) })
-        }
-        SimulatedWriteOrFault::PowerLoss {
-            at: byte,
-            kept: SurvivingPages::Some { seed },
-            ..
-        } => (
-            "lab.did.power-some",
-            facts! { path = file, at = at(byte), seed = i64::from(*seed) },
-        ),
-        SimulatedWriteOrFault::Empty | SimulatedWriteOrFault::Live { .. } => {
+    use SimulatedWriteOrFault as Action;
+    let (key, mut facts) = match action {
+        Action::Empty | Action::Live { .. } => {
             return describe_simulated_writes(outcome, action, language);
         }
-        SimulatedWriteOrFault::PowerLoss { at: byte, kept, .. } => {
-            let key = match kept {
-                SurvivingPages::Nothing | SurvivingPages::Some { .. } => "lab.did.power-nothing",
-                SurvivingPages::Log => "lab.did.power-log",
-                SurvivingPages::Queues => "lab.did.power-queues",
-            };
-            (key, facts! { path = file, at = at(byte) })
-        }
+        Action::Cut { at, .. } => ("lab.did.cut", facts! { at = long_of(*at) }),
+        Action::Flip { at, bit, .. } => (
+            "lab.did.flip",
+            facts! { at = long_of(*at), bit = i64::from(*bit) },
+        ),
+        Action::Zero { at, length, .. } => match length {
+            None => ("lab.did.unwritten", facts! { at = long_of(*at) }),
+            Some(length) => (
+                "lab.did.zero",
+                facts! { at = long_of(*at), n = long_of(*length) },
+            ),
+        },
+        Action::Garbage {
+            at, length, seed, ..
+        } => (
+            "lab.did.garbage",
+            facts! { at = long_of(*at), n = long_of(*length), seed = i64::from(*seed) },
+        ),
+        Action::Delete { .. } => ("lab.did.delete", facts! {}),
+        Action::Create { .. } => ("lab.did.create", facts! {}),
+        Action::Swap { with, .. } => ("lab.did.swap", facts! { with = with }),
+        Action::Set { field, value, .. } => (
+            "lab.did.set",
+            facts! { field = Fact::text(field.clone()), value = value },
+        ),
+        Action::Checksum { at, .. } => ("lab.did.checksum", facts! { at = long_of(*at) }),
+        Action::PowerLoss { at, kept, .. } => match kept {
+            SurvivingPages::Nothing => ("lab.did.power-nothing", facts! { at = long_of(*at) }),
+            SurvivingPages::Log => ("lab.did.power-log", facts! { at = long_of(*at) }),
+            SurvivingPages::Queues => ("lab.did.power-queues", facts! { at = long_of(*at) }),
+            SurvivingPages::Some { seed } => (
+                "lab.did.power-some",
+                facts! { at = long_of(*at), seed = i64::from(*seed) },
+            ),
+        },
     };
+    if let Some(file) = action.file() {
+        facts.extend(facts! { path = file });
+    }
     language.sentence(key, &facts)
 }
 
@@ -311,86 +289,80 @@ pub struct SuggestedLabAction {
 /// fields of the record there, if they are known.
 pub fn lab_actions_at_location(
     outcome: &Outcome,
-    place: &Location,
+    location: &Location,
     fields: Option<&FieldTree>,
 ) -> Vec<SuggestedLabAction> {
-    let file = || place.file.clone();
-    let at = place.offset;
-    let mut files = outcome.files.iter();
-    let listed = files.find(|listed| listed.path == place.file);
-    let Some(size) = listed.and_then(|listed| listed.before) else {
+    let input_file = outcome.files.iter().find(|file| file.path == location.file);
+    let Some(file_size) = input_file.and_then(|file| file.before) else {
         return Vec::new();
     };
-    if at >= size {
-        return vec![SuggestedLabAction {
-            id: "delete",
-            action: SimulatedWriteOrFault::Delete { file: file() },
-        }];
+    let file = || location.file.clone();
+    let at = location.offset;
+    let mut actions = Vec::new();
+    if at < file_size {
+        let is_mismatch = |row: &FieldRow| matches!(row.value, Value::Differs { .. });
+        if fields.is_some_and(|fields| fields.rows.iter().any(is_mismatch)) {
+            actions.push((
+                "checksum",
+                SimulatedWriteOrFault::Checksum { file: file(), at },
+            ));
+        }
+        // If the payload's position is unknown, flip a bit in the middle of the record, which is
+        // normally inside the payload.
+        let record_middle = at
+            .saturating_add(location.length / 2)
+            .min(file_size.saturating_sub(1));
+        let flip_at = fields.and_then(payload_midpoint).unwrap_or(record_middle);
+        actions.extend(damaging_actions(location, flip_at));
     }
-    // If the payload's position is unknown, flip a bit in the middle of the record, which is
-    // normally inside the payload.
-    let inside = at
-        .saturating_add(place.length / 2)
-        .min(size.saturating_sub(1));
-    let page = at.saturating_sub(at % PAGE);
-    let mut offers = vec![
-        SuggestedLabAction {
-            id: "flip",
-            action: SimulatedWriteOrFault::Flip {
-                file: file(),
-                at: fields.and_then(payload_midpoint).unwrap_or(inside),
-                bit: 0,
-            },
-        },
-        SuggestedLabAction {
-            id: if place.length > 1 {
-                "half"
-            } else {
-                "unwritten"
-            },
-            action: SimulatedWriteOrFault::Zero {
-                file: file(),
-                at,
-                length: None,
-            },
-        },
-        SuggestedLabAction {
-            id: "cut",
-            action: SimulatedWriteOrFault::Cut { file: file(), at },
-        },
-        SuggestedLabAction {
-            id: "zero",
-            action: SimulatedWriteOrFault::Zero {
-                file: file(),
-                at: page,
-                length: Some(PAGE),
-            },
-        },
-        SuggestedLabAction {
-            id: "garbage",
-            action: SimulatedWriteOrFault::Garbage {
-                file: file(),
-                at,
-                length: place.length.clamp(16, PAGE),
-                seed: seed_from_offset(at),
-            },
-        },
-    ];
-    let is_wrong = |row: &FieldRow| matches!(row.value, Value::Differs { .. });
-    if fields.is_some_and(|fields| fields.rows.iter().any(is_wrong)) {
-        offers.insert(
-            0,
-            SuggestedLabAction {
-                id: "checksum",
-                action: SimulatedWriteOrFault::Checksum { file: file(), at },
-            },
-        );
-    }
-    offers.push(SuggestedLabAction {
-        id: "delete",
-        action: SimulatedWriteOrFault::Delete { file: file() },
-    });
-    offers
+    actions.push(("delete", SimulatedWriteOrFault::Delete { file: file() }));
+    actions
+        .into_iter()
+        .map(|(id, action)| SuggestedLabAction { id, action })
+        .collect()
+}
+
+/// Returns the faults that damage the bytes at a location, each with the ID of its button.
+fn damaging_actions(
+    location: &Location,
+    flip_at: u64,
+) -> [(&'static str, SimulatedWriteOrFault); 5] {
+    const MIN_GARBAGE_BYTES: u64 = 16;
+    let file = || location.file.clone();
+    let at = location.offset;
+    let flip_bit = SimulatedWriteOrFault::Flip {
+        file: file(),
+        at: flip_at,
+        bit: 0,
+    };
+    let zero_rest = SimulatedWriteOrFault::Zero {
+        file: file(),
+        at,
+        length: None,
+    };
+    let zero_page = SimulatedWriteOrFault::Zero {
+        file: file(),
+        at: at.saturating_sub(at % PAGE),
+        length: Some(PAGE),
+    };
+    let garbage = SimulatedWriteOrFault::Garbage {
+        file: file(),
+        at,
+        length: location.length.clamp(MIN_GARBAGE_BYTES, PAGE),
+        seed: seed_from_offset(at),
+    };
+    let zero_rest_id = if location.length > 1 {
+        "half"
+    } else {
+        "unwritten"
+    };
+    [
+        ("flip", flip_bit),
+        (zero_rest_id, zero_rest),
+        ("cut", SimulatedWriteOrFault::Cut { file: file(), at }),
+        ("zero", zero_page),
+        ("garbage", garbage),
+    ]
 }
 
 /// Derives a random seed from an offset, so that different locations get different garbage.

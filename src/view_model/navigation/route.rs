@@ -254,9 +254,9 @@ impl Route {
     }
 
     /// Returns the route that results from a navigation.
-    pub fn navigate(&self, go: Navigation) -> Self {
+    pub fn navigate(&self, navigation: Navigation) -> Self {
         let mut next = self.clone();
-        match go {
+        match navigation {
             Navigation::To(route) => return *route,
             Navigation::Step(step) => {
                 next.step = Some(step);
@@ -269,7 +269,7 @@ impl Route {
                 next.place = None;
             }
             Navigation::Zoom(window) => next.zoom = window,
-            Navigation::Choose(place) => next.place = place,
+            Navigation::Choose(location) => next.place = location,
             Navigation::Filter(view, text) if text.is_empty() => {
                 next.filters.remove(&view);
             }
@@ -339,82 +339,76 @@ impl Route {
     /// Returns the URL fragment without its `#`. It is empty for the start screen, where no store
     /// is open.
     pub fn fragment(&self) -> String {
-        let mut pairs: Vec<(String, String)> = Vec::new();
-        let mut add = |key: &str, value: String| pairs.push((key.to_owned(), value));
+        let mut fragment = FragmentBuilder::default();
         match &self.source {
-            Some(StoreSource::Sample(name)) => add(SAMPLE, name.clone()),
-            Some(StoreSource::Own(name)) => add(STORE, name.clone()),
-            Some(StoreSource::Capsule(address)) => add(CAPSULE, address.clone()),
+            Some(StoreSource::Sample(name)) => fragment.add(SAMPLE, name),
+            Some(StoreSource::Own(name)) => fragment.add(STORE, name),
+            Some(StoreSource::Capsule(address)) => fragment.add(CAPSULE, address),
             None => {}
         }
-        if let Some(scene) = self.designs {
-            add(DESIGNS, scene.id().to_owned());
-        }
-        if let Some(folder) = &self.asked.store {
-            add(FOLDER, folder.clone());
-        }
-        if let Some(release) = &self.asked.release {
-            add(RELEASE, release.clone());
-        }
-        for (key, value) in &self.asked.settings {
-            add(&format!("{SETTING}{key}"), value.clone());
-        }
-        if let Some(at) = self.asked.at {
-            add(STARTUP_TIME, at.to_string());
-        }
-        if let Some(copies) = self.asked.replicas {
-            add(REPLICAS, copies.to_string());
-        }
-        if let Some(user) = self.asked.user {
-            add(USER, user.to_string());
-        }
-        if let Ok(topics) = serde_json::to_string(&self.asked.topics)
-            && !self.asked.topics.is_empty()
-        {
-            add(TOPICS, topics);
-        }
-        let lists = [
-            (EDITS, serde_json::to_string(&self.asked.edits)),
-            (ACTIONS, serde_json::to_string(&self.asked.actions)),
-            (UNDONE, serde_json::to_string(&self.undone)),
-        ];
-        for (key, list) in lists {
-            if let Ok(list) = list
-                && list != "[]"
-                && list.len() <= MAX_EDITS_BYTES
-            {
-                add(key, list);
-            }
-        }
+        fragment.add_optional(DESIGNS, self.designs.map(FaultScenario::id));
+        fragment.add_recovery_options(&self.asked);
+        fragment.add_list(UNDONE, &self.undone);
         if self.view != View::default() {
-            add(VIEW, self.view.id().to_owned());
+            fragment.add(VIEW, self.view.id());
         }
-        if let Some(step) = self.step {
-            add(STEP, step.to_string());
-        }
-        if let Some(log_offset) = self.inside {
-            add(INSIDE, log_offset.to_string());
-        }
-        if let Some((from, to)) = self.zoom {
-            add(ZOOM, format!("{from},{to}"));
-        }
-        if let Some((from, to)) = self.range {
-            add(RANGE, format!("{from},{to}"));
-        }
-        if let Some(place) = &self.place {
-            add(PLACE, format_location(place));
-        }
+        fragment.add_optional(STEP, self.step);
+        fragment.add_optional(INSIDE, self.inside);
+        fragment.add_optional(ZOOM, self.zoom.map(format_range));
+        fragment.add_optional(RANGE, self.range.map(format_range));
+        fragment.add_optional(PLACE, self.place.as_ref().map(format_location));
         for (view, text) in &self.filters {
-            add(&format!("{FILTER}{}", view.id()), text.clone());
+            fragment.add(&format!("{FILTER}{}", view.id()), text);
         }
-        pairs
-            .into_iter()
-            .map(|(key, value)| {
-                let encoded = |text| utf8_percent_encode(text, ENCODED).to_string();
-                format!("{}={}", encoded(&key), encoded(&value))
-            })
-            .collect::<Vec<_>>()
-            .join("&")
+        fragment.pairs.join("&")
+    }
+}
+
+/// Collects the percent-encoded `key=value` pairs of a URL fragment.
+#[derive(Default)]
+struct FragmentBuilder {
+    pairs: Vec<String>,
+}
+
+impl FragmentBuilder {
+    fn add(&mut self, key: &str, value: &str) {
+        let key = utf8_percent_encode(key, ENCODED);
+        let value = utf8_percent_encode(value, ENCODED);
+        self.pairs.push(format!("{key}={value}"));
+    }
+
+    fn add_optional(&mut self, key: &str, value: Option<impl ToString>) {
+        if let Some(value) = value {
+            self.add(key, &value.to_string());
+        }
+    }
+
+    /// Adds a list as JSON, unless it is empty or too long for a link.
+    fn add_list(&mut self, key: &str, list: &[impl serde::Serialize]) {
+        if !list.is_empty()
+            && let Ok(json) = serde_json::to_string(list)
+            && json.len() <= MAX_EDITS_BYTES
+        {
+            self.add(key, &json);
+        }
+    }
+
+    fn add_recovery_options(&mut self, options: &RecoveryOptions) {
+        self.add_optional(FOLDER, options.store.as_ref());
+        self.add_optional(RELEASE, options.release.as_ref());
+        for (key, value) in &options.settings {
+            self.add(&format!("{SETTING}{key}"), value);
+        }
+        self.add_optional(STARTUP_TIME, options.at);
+        self.add_optional(REPLICAS, options.replicas);
+        self.add_optional(USER, options.user);
+        if !options.topics.is_empty()
+            && let Ok(topics) = serde_json::to_string(&options.topics)
+        {
+            self.add(TOPICS, &topics);
+        }
+        self.add_list(EDITS, &options.edits);
+        self.add_list(ACTIONS, &options.actions);
     }
 }
 
@@ -489,6 +483,10 @@ fn format_location(place: &Location) -> String {
     )
 }
 
+fn format_range((from, to): (i64, i64)) -> String {
+    format!("{from},{to}")
+}
+
 fn parse_range(text: &str) -> Option<(i64, i64)> {
     let (from, to) = text.split_once(',')?;
     Some((from.parse().ok()?, to.parse().ok()?)).filter(|(from, to)| from < to)
@@ -497,12 +495,12 @@ fn parse_range(text: &str) -> Option<(i64, i64)> {
 /// Parses `FILE@OFFSET[~INNER],LENGTH[,SNAPSHOT]`.
 fn parse_location(text: &str) -> Option<Location> {
     // A file name may contain an @, so split at the last one.
-    let (file, place) = text.rsplit_once('@')?;
-    let mut parts = place.split(',');
-    let start = parts.next()?;
-    let (offset, inner) = match start.split_once('~') {
+    let (file, suffix) = text.rsplit_once('@')?;
+    let mut parts = suffix.split(',');
+    let position = parts.next()?;
+    let (offset, inner) = match position.split_once('~') {
         Some((offset, inner)) => (offset, Some(inner.parse().ok()?)),
-        None => (start, None),
+        None => (position, None),
     };
     let offset = offset.parse().ok()?;
     let length = parts.next()?.parse().ok()?;

@@ -29,7 +29,7 @@ pub struct Amounts {
 /// Computes the totals of a recovery. `last` is the state of the store after the last recovery
 /// step.
 pub fn amounts(outcome: &Outcome, last: &StoreStateAtStep) -> Amounts {
-    let read = ScanCoverage::new(last);
+    let coverage = ScanCoverage::new(last);
     let log_files: Vec<&FileState> = last
         .files
         .iter()
@@ -37,24 +37,21 @@ pub fn amounts(outcome: &Outcome, last: &StoreStateAtStep) -> Amounts {
         .collect();
     let readable = outcome.ledger.cut_readable;
     let unreadable = outcome.ledger.cut_unreadable;
+    let readable_messages = readable.messages.unwrap_or(0);
+    let cut_messages = readable_messages.saturating_add(unreadable.messages.unwrap_or(0));
+    let zeros = outcome
+        .partitions
+        .iter()
+        .map(|partition| partition.cut_zeros)
+        .fold(0, u64::saturating_add);
     Amounts {
         verified: last.log.verified,
-        unread: log_bars::unread_bytes(&log_files, &read),
+        unread: log_bars::unread_bytes(&log_files, &coverage),
         dropped: long_of(readable.bytes.saturating_add(unreadable.bytes)),
-        cut_messages: long_of(
-            readable
-                .messages
-                .unwrap_or(0)
-                .saturating_add(unreadable.messages.unwrap_or(0)),
-        ),
-        readable_messages: long_of(readable.messages.unwrap_or(0)),
+        cut_messages: long_of(cut_messages),
+        readable_messages: long_of(readable_messages),
         torn: long_of(unreadable.bytes),
-        zeros: long_of(
-            outcome
-                .partitions
-                .iter()
-                .fold(0, |sum, one| one.cut_zeros.saturating_add(sum)),
-        ),
+        zeros: long_of(zeros),
         total: long_of(outcome.ledger.total.bytes),
         process_offset: timeline::process_offset(last),
     }

@@ -178,39 +178,41 @@ fn group_lines(position: &GroupProgress, language: Language) -> Vec<String> {
 /// Describes the messages that a group receives again or skips, and how long retention keeps its
 /// next message.
 pub fn group_details(group: &GroupProgress, language: Language) -> Vec<Sentence> {
-    let spans = [
-        ("again", group.next.again.as_ref()),
-        ("skipped", group.next.skipped.as_ref()),
-    ];
     let mut details = Vec::new();
-    for (key, span) in spans {
-        let Some(span) = span else { continue };
-        let mut facts = facts! { messages = span.messages, from = span.from_offset };
-        // Messages that no longer exist have no known store time.
-        let times = span.first_time.zip(span.last_time);
-        let key = match times {
-            Some((first, last)) => {
-                let seconds = last.saturating_sub(first).max(0).checked_div(1000);
-                let lasting = Fact::word(numbers::format_duration(seconds.unwrap_or(0)));
-                facts.extend(facts! { first = first, last = last, time = lasting });
-                format!("positions.{key}-times")
-            }
-            None => format!("positions.{key}"),
-        };
-        details.push(language.sentence(&key, &facts));
+    if let Some(span) = &group.next.again {
+        details.push(describe_span("again", span, language));
     }
-    details.extend(group.kept.map(|kept| {
-        let seconds = kept.left.checked_div(1000).unwrap_or(0);
-        let left = Fact::word(numbers::format_duration(seconds));
-        let facts = facts! { left = left, until = kept.until, files = kept.files_before };
-        let key = match (kept.left, kept.files_before) {
-            (..=0, _) => "positions.kept-due",
-            (_, 0) => "positions.kept-first",
-            _ => "positions.kept",
+    if let Some(span) = &group.next.skipped {
+        details.push(describe_span("skipped", span, language));
+    }
+    if let Some(retention) = group.kept {
+        let facts = facts! { left = duration_fact(retention.left), until = retention.until, files = retention.files_before };
+        let key = if retention.left <= 0 {
+            "positions.kept-due"
+        } else if retention.files_before == 0 {
+            "positions.kept-first"
+        } else {
+            "positions.kept"
         };
-        language.sentence(key, &facts)
-    }));
+        details.push(language.sentence(key, &facts));
+    }
     details
+}
+
+/// Describes a span of messages with the text `positions.<kind>`, and adds their store times.
+fn describe_span(kind: &str, span: &MessageSpan, language: Language) -> Sentence {
+    let mut facts = facts! { messages = span.messages, from = span.from_offset };
+    // Messages that no longer exist have no known store time.
+    let (Some(first), Some(last)) = (span.first_time, span.last_time) else {
+        return language.sentence(&format!("positions.{kind}"), &facts);
+    };
+    let duration = duration_fact(last.saturating_sub(first).max(0));
+    facts.extend(facts! { first = first, last = last, time = duration });
+    language.sentence(&format!("positions.{kind}-times"), &facts)
+}
+
+fn duration_fact(ms: i64) -> Fact {
+    Fact::word(numbers::format_duration(ms / 1000))
 }
 
 /// Describes a queue's offsets before recovery, and the high watermark or last stable offset if
@@ -241,12 +243,7 @@ pub fn dispatch_progress(consumer_offsets: &ConsumerOffsets) -> Vec<(&'static st
     let Some((log, dispatch)) = consumer_offsets.commit_log.zip(consumer_offsets.dispatch) else {
         return Vec::new();
     };
-    let length = i128::from(log.max_offset).saturating_sub(i128::from(log.min_offset));
-    let place = |offset: i64| {
-        let from_first = i128::from(offset).saturating_sub(i128::from(log.min_offset));
-        let place = from_first.saturating_mul(1000).checked_div(length.max(1));
-        place.map_or(0, |place| place.clamp(0, 1000))
-    };
+
     let ends = [
         ("positions.log", Some(log.max_offset)),
         ("positions.in-queues", dispatch.queues_to),
@@ -254,7 +251,7 @@ pub fn dispatch_progress(consumer_offsets: &ConsumerOffsets) -> Vec<(&'static st
     ];
     let known = ends.into_iter().filter_map(|(key, end)| Some((key, end?)));
     known
-        .map(|(key, end)| (key, end, i64::try_from(place(end)).unwrap_or(0)))
+        .map(|(key, end)| (key, end, thousandths(end, log.min_offset, log.max_offset)))
         .collect()
 }
 
@@ -314,33 +311,39 @@ pub struct ConsumerOffsetDrawing {
 /// Lays out a group's offsets on its queue. Returns `None` if the store does not contain the queue.
 pub fn ruler(group: &GroupProgress, ends: Option<&QueueEnds>) -> Option<ConsumerOffsetDrawing> {
     let ends = ends?;
-    let reach = |span: &MessageSpan| {
+    let offset_range = |span: &MessageSpan| {
         let end = span.from_offset.saturating_add(long_of(span.messages));
         (span.from_offset, end)
     };
-    let again = group.next.again.as_ref().map(reach);
-    let skipped = group.next.skipped.as_ref().map(reach);
-    let queue = (ends.min_offset, ends.max_offset);
-    let marks = [group.consumer_offset, group.next.offset];
-    let marks = marks.into_iter().flatten();
-    let spans = [Some(queue), again, skipped].into_iter().flatten();
-    let all: Vec<i64> = marks.chain(spans.flat_map(<[i64; 2]>::from)).collect();
-    let (first, last) = (all.iter().min().copied()?, all.iter().max().copied()?);
-    let length = i128::from(last).saturating_sub(i128::from(first)).max(1);
-    let place = |offset: i64| {
-        let from_first = i128::from(offset).saturating_sub(i128::from(first));
-        let place = from_first.saturating_mul(1000).checked_div(length);
-        place
-            .and_then(|place| i64::try_from(place).ok())
-            .unwrap_or(0)
-    };
-    let scale_range = |(from, to)| (place(from), place(to));
+    let again = group.next.again.as_ref().map(offset_range);
+    let skipped = group.next.skipped.as_ref().map(offset_range);
+    let mut offsets = vec![ends.min_offset, ends.max_offset];
+    offsets.extend(group.consumer_offset);
+    offsets.extend(group.next.offset);
+    for (from, to) in again.into_iter().chain(skipped) {
+        offsets.extend([from, to]);
+    }
+    let first = *offsets.iter().min()?;
+    let last = *offsets.iter().max()?;
+    let scale = |offset| thousandths(offset, first, last);
+    let scale_range = |(from, to)| (scale(from), scale(to));
     Some(ConsumerOffsetDrawing {
-        queue: scale_range(queue),
-        position: group.consumer_offset.map(place),
-        next: group.next.offset.map(place),
+        queue: scale_range((ends.min_offset, ends.max_offset)),
+        position: group.consumer_offset.map(scale),
+        next: group.next.offset.map(scale),
         again: again.map(scale_range),
         skipped: skipped.map(scale_range),
+    })
+}
+
+/// Returns where `offset` is between `first` and `last`, from 0 to 1000.
+fn thousandths(offset: i64, first: i64, last: i64) -> i64 {
+    let from_first = |offset: i64| i128::from(offset).saturating_sub(i128::from(first));
+    let scaled = from_first(offset)
+        .saturating_mul(1000)
+        .checked_div(from_first(last).max(1));
+    scaled.map_or(0, |scaled| {
+        i64::try_from(scaled.clamp(0, 1000)).unwrap_or(0)
     })
 }
 

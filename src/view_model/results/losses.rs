@@ -188,42 +188,42 @@ pub fn describe_counts_by_loss_kind(count: &LossCount, language: Language) -> St
 /// Describes the number of lost user messages. Internal and aborted records are mentioned
 /// separately.
 fn describe_user_losses(count: &LossCount, broker: &BrokerUsed, language: Language) -> Sentence {
-    let user = count.lost_user_messages();
+    let user_lost = count.lost_user_messages();
     let readable = count.intact_lost_user_messages();
-    let others = count.lost().saturating_sub(user);
+    let others_lost = count.lost().saturating_sub(user_lost);
     let facts = facts! {
-        lost = user,
+        lost = user_lost,
         how = describe_counts_by_loss_kind(count, language),
         readable = readable,
-        others = others,
+        others = others_lost,
         consumed = count.consumed,
         refetched = count.refetched_user_messages(),
         rest = count.permanently_lost_user_messages(),
     };
-    let intact = match readable {
+    let describe =
+        |key| language.sentence(&broker_terms::key_for_broker(broker, key, language), &facts);
+    let refetched = count.refetched_user_messages();
+    if user_lost > 0 && refetched == user_lost {
+        return describe("losses.all-refetched");
+    }
+    let intact_key = match readable {
         0 => "losses.readable-none",
-        all if all == user => "losses.readable-all",
+        _ if readable == user_lost => "losses.readable-all",
         _ => "losses.readable",
     };
-    let is_refetched = user > 0 && count.refetched_user_messages() == user;
     let parts = [
-        ("losses.all-refetched", is_refetched),
-        ("losses.lost", !is_refetched && others == 0),
-        ("losses.user", !is_refetched && others > 0 && user > 0),
-        ("losses.no-user", user == 0),
-        (intact, !is_refetched && user > 0),
-        (
-            "losses.some-refetched",
-            !is_refetched && count.refetched_user_messages() > 0,
-        ),
-        ("losses.consumed", !is_refetched && count.consumed > 0),
-        ("losses.others", !is_refetched && others > 0),
+        ("losses.lost", others_lost == 0),
+        ("losses.user", others_lost > 0 && user_lost > 0),
+        ("losses.no-user", user_lost == 0),
+        (intact_key, user_lost > 0),
+        ("losses.some-refetched", refetched > 0),
+        ("losses.consumed", count.consumed > 0),
+        ("losses.others", others_lost > 0),
     ];
-    let keys = parts
+    parts
         .into_iter()
         .filter(|(_, applies)| *applies)
-        .map(|(key, _)| broker_terms::key_for_broker(broker, key, language));
-    keys.map(|key| language.sentence(&key, &facts))
+        .map(|(key, _)| describe(key))
         .fold(Sentence::default(), Sentence::then)
 }
 

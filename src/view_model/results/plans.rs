@@ -91,22 +91,63 @@ pub fn describe_settings(plan: &Plan, language: Language) -> Vec<Sentence> {
 /// Describes the result of a plan, compared with starting the store as it is.
 pub fn describe_result(
     plan: &Plan,
-    as_it_is: &ExpectedPlanResult,
+    unrepaired: &ExpectedPlanResult,
     language: Language,
 ) -> Vec<Sentence> {
     let expect = &plan.expect;
-    let count = expect.losses.unwrap_or_default();
-    let saved = messages_saved_by(expect, as_it_is);
-    let facts = facts! { lost = expect.user_lost().unwrap_or(0), saved = saved, refetched = count.refetched_user_messages() };
-    let key = match (expect.starts, expect.user_lost()) {
-        (false, _) => "plan.why.no-start",
-        (true, None) => "plan.why.restore",
-        (true, Some(0)) if count.refetched_user_messages() > 0 => "plan.why.refetched",
-        (true, Some(0)) => "plan.why.none-lost",
-        (true, Some(_)) if saved > 0 => "plan.why.saves",
-        (true, Some(_)) => "plan.why.lost",
+    let mut sentences = vec![describe_user_result(expect, unrepaired, language)];
+    sentences.extend(describe_other_losses(expect, language));
+    for (release, lost) in &plan.elsewhere {
+        sentences.push(match lost {
+            Some(lost) => {
+                let facts = facts! { release = release, lost = *lost };
+                language.sentence("plan.why.elsewhere", &facts)
+            }
+            None => language.sentence("plan.why.elsewhere.no-start", &facts! { release = release }),
+        });
+    }
+    if expect.starts
+        && let Some(lacks) = &plan.lacks
+    {
+        sentences.push(language.sentence(&format!("lacks.{lacks}"), &facts! {}));
+    }
+    sentences.extend(describe_consumer_problems(plan, language));
+    let saved_entries = unrepaired.index_lost.saturating_sub(expect.index_lost);
+    if saved_entries > 0 && expect.losses.is_some() {
+        sentences.push(language.sentence("plan.why.keeps-index", &facts! { n = saved_entries }));
+    }
+    if expect.lost_by_crash > 0 {
+        let facts = facts! { lost = expect.lost_by_crash };
+        sentences.push(language.sentence("plan.why.crash", &facts));
+    }
+    sentences
+}
+
+/// Says whether the broker starts with a plan, and how many user messages it loses or saves.
+fn describe_user_result(
+    expect: &ExpectedPlanResult,
+    unrepaired: &ExpectedPlanResult,
+    language: Language,
+) -> Sentence {
+    let refetched = expect.losses.unwrap_or_default().refetched_user_messages();
+    let saved = messages_saved_by(expect, unrepaired);
+    let key = match expect.user_lost() {
+        _ if !expect.starts => "plan.why.no-start",
+        None => "plan.why.restore",
+        Some(0) if refetched > 0 => "plan.why.refetched",
+        Some(0) => "plan.why.none-lost",
+        Some(_) if saved > 0 => "plan.why.saves",
+        Some(_) => "plan.why.lost",
     };
-    let mut sentences = vec![language.sentence(key, &facts)];
+    let lost = expect.user_lost().unwrap_or(0);
+    let facts = facts! { lost = lost, saved = saved, refetched = refetched };
+    language.sentence(key, &facts)
+}
+
+/// Describes a plan's lost internal records, its torn tail, and the messages that are destroyed.
+fn describe_other_losses(expect: &ExpectedPlanResult, language: Language) -> Vec<Sentence> {
+    let count = expect.losses.unwrap_or_default();
+    let mut sentences = Vec::new();
     let others = count
         .lost()
         .saturating_sub(count.lost_user_messages())
@@ -118,31 +159,12 @@ pub fn describe_result(
         sentences.push(losses::describe_torn_tail(&count, language));
     }
     if expect.destroyed > 0 {
-        let facts = facts! { n = expect.destroyed };
-        let key = match expect.permanently_lost() == Some(expect.destroyed) {
-            true => "plan.why.destroyed-all",
-            false => "plan.why.destroyed",
+        let key = if expect.permanently_lost() == Some(expect.destroyed) {
+            "plan.why.destroyed-all"
+        } else {
+            "plan.why.destroyed"
         };
-        sentences.push(language.sentence(key, &facts));
-    }
-    sentences.extend(plan.elsewhere.iter().map(|(release, lost)| match lost {
-        Some(lost) => {
-            let facts = facts! { release = release, lost = *lost };
-            language.sentence("plan.why.elsewhere", &facts)
-        }
-        None => language.sentence("plan.why.elsewhere.no-start", &facts! { release = release }),
-    }));
-    if let Some(lacks) = plan.lacks.as_ref().filter(|_| expect.starts) {
-        sentences.push(language.sentence(&format!("lacks.{lacks}"), &facts! {}));
-    }
-    sentences.extend(describe_consumer_problems(plan, language));
-    let kept = as_it_is.index_lost.saturating_sub(expect.index_lost);
-    if kept > 0 && expect.losses.is_some() {
-        sentences.push(language.sentence("plan.why.keeps-index", &facts! { n = kept }));
-    }
-    if expect.lost_by_crash > 0 {
-        let facts = facts! { lost = expect.lost_by_crash };
-        sentences.push(language.sentence("plan.why.crash", &facts));
+        sentences.push(language.sentence(key, &facts! { n = expect.destroyed }));
     }
     sentences
 }

@@ -3,6 +3,7 @@
 
 pub use super::amounts::{Amounts, amounts};
 use super::losses;
+use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{Language, Sentence, numbers};
 use crate::recovery::replay::map::StoreStateAtStep;
@@ -10,7 +11,7 @@ use crate::recovery::replay::rule::Phase;
 use crate::recovery::result::outcome::{EndKind, EntryCounts};
 use crate::recovery::result::partial_log;
 use crate::recovery::versions::release::VersionSource;
-use crate::recovery::{Fact, Facts, Finding, Outcome, Severity};
+use crate::recovery::{Fact, Facts, Finding, Outcome, Severity, Step, ids};
 use crate::view_model::Tone;
 use crate::view_model::common::broker_terms::{broker_specific_text_key, broker_text};
 use crate::view_model::common::steps;
@@ -156,28 +157,58 @@ fn has_lost_entries(counts: &EntryCounts) -> bool {
 
 /// Says whether the broker starts, and what recovery truncates or loses.
 pub fn headline(outcome: &Outcome, amounts: &Amounts, language: Language) -> Sentence {
-    let none = Facts::new();
-    if outcome.end.kind == EndKind::Unreadable && outcome.end.rule.is_none() {
-        return language.sentence("verdict.unreadable", &none);
+    let end = &outcome.end;
+    if end.kind == EndKind::Unreadable && end.rule.is_none() {
+        return language.sentence("verdict.unreadable", &Facts::new());
     }
-    if let Some(rule) = outcome.end.rule.as_ref()
-        && !outcome.end.beside
+    if let Some(rule) = &end.rule
+        && !end.beside
     {
-        let own = format!("end.{rule}");
-        let key = match outcome.end.kind {
-            _ if language.find(&own).is_some() => own.as_str(),
+        let rule_key = format!("end.{rule}");
+        let key = match end.kind {
+            _ if language.find(&rule_key).is_some() => rule_key.as_str(),
             EndKind::Hangs => "verdict.hangs",
             _ => "verdict.refused",
         };
-        return language.sentence(key, &outcome.end.facts);
+        return language.sentence(key, &end.facts);
     }
-    let cut = facts! {
-        messages = amounts.cut_messages,
-        bytes = amounts.dropped,
-        at = amounts.process_offset.unwrap_or(-1),
-        unread = amounts.unread,
-        zeros = amounts.zeros,
+    describe_whether_broker_starts(outcome, language)
+        .then(describe_log_result(outcome, amounts, language))
+        .then(describe_unreported_risks(outcome, language))
+        .then(describe_unchecked_parts(outcome, language))
+}
+
+/// Says that the broker starts, unless something other than the log prevents that, such as one of
+/// two input folders of the same broker. In that case, reports the obstacle and also what startup
+/// would do once the obstacle is removed.
+fn describe_whether_broker_starts(outcome: &Outcome, language: Language) -> Sentence {
+    let mut obstacles = outcome.hazards().filter(|hazard| hazard.blocks_startup());
+    let Some(obstacle) = obstacles.next() else {
+        return language.sentence("verdict.starts", &Facts::new());
     };
+    let obstacle_key = format!("starts.{}", obstacle.id);
+    let once_removed = if outcome.end.beside && obstacles.next().is_some() {
+        "verdict.more-in-the-way"
+    } else if language.find(&obstacle_key).is_some() {
+        &obstacle_key
+    } else {
+        "verdict.starts-alone"
+    };
+    language
+        .sentence(&format!("headline.{}", obstacle.id), &obstacle.facts)
+        .then(language.sentence(once_removed, &Facts::new()))
+}
+
+/// Says which messages are lost. If that is not known, says how much recovery truncates and skips.
+fn describe_log_result(outcome: &Outcome, amounts: &Amounts, language: Language) -> Sentence {
+    // If files are missing, their contents are unknown, so the headline must not say that nothing
+    // is lost.
+    let is_complete = amounts.total > 0 && restore_advice(outcome, language).is_none();
+    if let Some(count) = &outcome.losses
+        && (count.lost() > 0 || is_complete)
+    {
+        return losses::headline(count, amounts, &outcome.broker, language);
+    }
     let key = match (amounts.dropped, amounts.cut_messages, amounts.unread) {
         _ if amounts.total == 0 => "verdict.no-log",
         (0, _, 0) if amounts.zeros > 0 => "verdict.cut-zeros.all-read",
@@ -189,40 +220,14 @@ pub fn headline(outcome: &Outcome, amounts: &Amounts, language: Language) -> Sen
         (_, _, 0) => "verdict.cut.all-read",
         (_, _, _) => "verdict.cut.unread",
     };
-    // If files are missing, their contents are unknown, so the headline must not say that nothing
-    // is lost.
-    let is_complete = amounts.total > 0 && restore_advice(outcome, language).is_none();
-    let log = match &outcome.losses {
-        Some(count) if count.lost() > 0 || is_complete => {
-            losses::headline(count, amounts, &outcome.broker, language)
-        }
-        _ => language.sentence(&broker_specific_text_key(outcome, key, language), &cut),
+    let facts = facts! {
+        messages = amounts.cut_messages,
+        bytes = amounts.dropped,
+        at = amounts.process_offset.unwrap_or(-1),
+        unread = amounts.unread,
+        zeros = amounts.zeros,
     };
-    // Something other than the log can prevent startup, such as one of two input folders of the
-    // same broker. In that case, report the obstacle and also what startup would do once the
-    // obstacle is removed.
-    let starts = match outcome.hazards().find(|hazard| hazard.blocks_startup()) {
-        Some(refused) => {
-            let own = format!("starts.{}", refused.id);
-            let in_the_way = outcome
-                .hazards()
-                .filter(|hazard| hazard.blocks_startup())
-                .count();
-            let otherwise = match language.find(&own) {
-                _ if outcome.end.beside && in_the_way > 1 => "verdict.more-in-the-way",
-                Some(_) => own.as_str(),
-                None => "verdict.starts-alone",
-            };
-            language
-                .sentence(&format!("headline.{}", refused.id), &refused.facts)
-                .then(language.sentence(otherwise, &none))
-        }
-        None => language.sentence("verdict.starts", &none),
-    };
-    starts
-        .then(log)
-        .then(describe_unreported_risks(outcome, language))
-        .then(describe_unchecked_parts(outcome, language))
+    language.sentence(&broker_specific_text_key(outcome, key, language), &facts)
 }
 
 /// Describes the first two hazards. A hazard is a harmful effect of startup that the broker itself
@@ -240,45 +245,25 @@ fn describe_unreported_risks(outcome: &Outcome, language: Language) -> Sentence 
         .fold(Sentence::default(), |all, one| all.then(one))
 }
 
-fn verdict_reasons(outcome: &Outcome, basis: &VerdictData, language: Language) -> Vec<Sentence> {
-    let amounts = &basis.amounts;
-    let mut output = Vec::new();
+/// Returns the reasons for the verdict and its consequences, the most important first.
+fn verdict_reasons(outcome: &Outcome, data: &VerdictData, language: Language) -> Vec<Sentence> {
+    const MAX_FINDINGS: usize = 3;
+    let amounts = &data.amounts;
     if outcome.end.kind == EndKind::Unreadable {
-        let explains = |finding: &&Finding| match outcome.end.rule {
-            Some(_) => finding.limits,
-            None => finding.severity == Severity::Error,
-        };
-        let relevant = outcome.findings.iter().filter(explains);
-        output.extend(relevant.map(|finding| language.finding(finding)));
-        if let (Some(error), true) = (&outcome.end.unread, output.is_empty()) {
-            let facts = facts! {
-                file = Fact::path(error.file.as_str()), offset = error.offset, length = error.len, why = error.why.clone(),
-            };
-            output.push(language.sentence("verdict.read-error", &facts));
-        }
-        return output;
+        return reasons_for_no_result(outcome, language);
     }
     if !outcome.end.is_loaded() {
-        let key = match (amounts.dropped, amounts.verified) {
-            (1.., _) => "verdict.ended-after-cut",
-            (_, 0) if outcome.counts.queue_entries_cut > 0 => "verdict.ended-after-queues",
-            (_, 0) => "verdict.nothing-checked",
-            _ => "verdict.ended-after",
-        };
-        let facts = facts! { bytes = amounts.verified, cut = amounts.dropped };
-        output.push(language.sentence(key, &facts));
-        let ended_by = outcome.end.rule.as_ref();
-        output.extend(ended_by.and_then(|rule| steps::describe_known_bug(outcome, rule, language)));
-        return output;
+        return reasons_for_failed_startup(outcome, amounts, language);
     }
+    let mut reasons = Vec::new();
     if amounts.dropped > 0
-        && let Some(step) = steps::step(&outcome.trace, basis.deciding)
+        && let Some(step) = steps::step(&outcome.trace, data.deciding)
     {
-        output.push(steps::sentence(step, language).ended(language.text("verdict.full-stop")));
+        reasons.push(steps::sentence(step, language).ended(language.text("verdict.full-stop")));
     }
     if amounts.cut_messages > 0 && amounts.torn > 0 {
         let key = broker_specific_text_key(outcome, "verdict.torn-too", language);
-        output.push(language.sentence(&key, &facts! { bytes = amounts.torn }));
+        reasons.push(language.sentence(&key, &facts! { bytes = amounts.torn }));
     }
     // Findings about what was not simulated come before the other findings.
     let (limits, others): (Vec<_>, Vec<_>) = outcome
@@ -286,30 +271,88 @@ fn verdict_reasons(outcome: &Outcome, basis: &VerdictData, language: Language) -
         .iter()
         .filter(|finding| finding.severity != Severity::Info)
         .partition(|finding| finding.limits);
-    for finding in limits.into_iter().chain(others).take(3) {
-        output.push(language.finding(finding));
+    for finding in limits.into_iter().chain(others).take(MAX_FINDINGS) {
+        reasons.push(language.finding(finding));
     }
-    let counts = &outcome.counts;
-    let mut add = |key: &str, n: u64| {
-        if n > 0 {
-            output.push(language.sentence(key, &facts! { n = n }));
-        }
+    reasons.extend(describe_entry_changes(&outcome.counts, amounts, language));
+    if reasons.is_empty() && !outcome.is_limited() {
+        let key = if amounts.verified == 0 && amounts.unread > 0 {
+            "verdict.none-read".to_owned()
+        } else {
+            broker_specific_text_key(outcome, "verdict.all-there", language)
+        };
+        reasons.push(language.sentence(&key, &Facts::new()));
+    }
+    reasons
+}
+
+/// Explains why recovery could not be simulated: by the findings, or else by the failed read.
+fn reasons_for_no_result(outcome: &Outcome, language: Language) -> Vec<Sentence> {
+    let is_reason = |finding: &&Finding| match outcome.end.rule {
+        Some(_) => finding.limits,
+        None => finding.severity == Severity::Error,
     };
+    let mut reasons: Vec<Sentence> = outcome
+        .findings
+        .iter()
+        .filter(is_reason)
+        .map(|finding| language.finding(finding))
+        .collect();
+    if reasons.is_empty()
+        && let Some(error) = &outcome.end.unread
+    {
+        let facts = facts! {
+            file = Fact::path(error.file.as_str()),
+            offset = error.offset,
+            length = error.len,
+            why = error.why.clone(),
+        };
+        reasons.push(language.sentence("verdict.read-error", &facts));
+    }
+    reasons
+}
+
+/// Says how far a failed startup gets, and names the broker's bug if that is known.
+fn reasons_for_failed_startup(
+    outcome: &Outcome,
+    amounts: &Amounts,
+    language: Language,
+) -> Vec<Sentence> {
+    let key = match (amounts.dropped, amounts.verified) {
+        (1.., _) => "verdict.ended-after-cut",
+        (_, 0) if outcome.counts.queue_entries_cut > 0 => "verdict.ended-after-queues",
+        (_, 0) => "verdict.nothing-checked",
+        _ => "verdict.ended-after",
+    };
+    let facts = facts! { bytes = amounts.verified, cut = amounts.dropped };
+    let mut reasons = vec![language.sentence(key, &facts)];
+    if let Some(rule) = &outcome.end.rule {
+        reasons.extend(steps::describe_known_bug(outcome, rule, language));
+    }
+    reasons
+}
+
+fn describe_entry_changes(
+    counts: &EntryCounts,
+    amounts: &Amounts,
+    language: Language,
+) -> impl Iterator<Item = Sentence> {
     // The text `verdict.queue-cut` says that the queues were ahead of the log. Skip it if there is
     // no log, because recovery then removes all queues for a different reason.
-    if amounts.total > 0 {
-        add("verdict.queue-cut", counts.queue_entries_cut);
-    }
-    add("verdict.queue-rebuilt", counts.queue_entries_rebuilt);
-    add("verdict.index-rebuilt", counts.index_entries_rebuilt);
-    if output.is_empty() && !outcome.is_limited() {
-        let key = match (amounts.verified, amounts.unread) {
-            (0, 1..) => "verdict.none-read".to_owned(),
-            _ => broker_specific_text_key(outcome, "verdict.all-there", language),
-        };
-        output.push(language.sentence(&key, &Facts::new()));
-    }
-    output
+    let ahead_of_log = if amounts.total > 0 {
+        counts.queue_entries_cut
+    } else {
+        0
+    };
+    let changes = [
+        ("verdict.queue-cut", ahead_of_log),
+        ("verdict.queue-rebuilt", counts.queue_entries_rebuilt),
+        ("verdict.index-rebuilt", counts.index_entries_rebuilt),
+    ];
+    changes
+        .into_iter()
+        .filter(|(_, count)| *count > 0)
+        .map(move |(key, count)| language.sentence(key, &facts! { n = count }))
 }
 
 /// Says which missing part of the store to restore before startup, if any.
@@ -337,18 +380,22 @@ pub fn discards_intact_messages(outcome: &Outcome) -> bool {
 /// Says what to do when there is no repair plan to follow. The text never advises starting the
 /// broker, because that is only known to be safe after the repair plans have been assessed.
 pub(crate) fn advice_without_plans(outcome: &Outcome, language: Language) -> Sentence {
-    let mut findings = outcome.findings.iter();
-    if findings.any(|finding| finding.id == crate::recovery::ids::ONLY_A_LOG) {
+    let is_only_a_log = outcome
+        .findings
+        .iter()
+        .any(|finding| finding.id == ids::ONLY_A_LOG);
+    if is_only_a_log {
         return language.sentence("next.only-a-log", &Facts::new());
     }
-    let missing = restore_advice(outcome, language);
-    if let (Some(restore), EndKind::Started | EndKind::Hangs) = (missing, outcome.end.kind) {
+    if matches!(outcome.end.kind, EndKind::Started | EndKind::Hangs)
+        && let Some(restore) = restore_advice(outcome, language)
+    {
         return restore;
     }
     if let Some(rule) = &outcome.end.rule {
-        let own = format!("next.{rule}");
-        if language.find(&own).is_some() {
-            return language.sentence(&own, &outcome.end.facts);
+        let rule_key = format!("next.{rule}");
+        if language.find(&rule_key).is_some() {
+            return language.sentence(&rule_key, &outcome.end.facts);
         }
     }
     let key = match outcome.end.kind {
@@ -367,19 +414,19 @@ pub(crate) fn advice_without_plans(outcome: &Outcome, language: Language) -> Sen
 /// for parts that were not simulated, and for harmful effects of startup (hazards). The rest are in
 /// step order: one for each recovery rule that has a short text, and one for the step that ends the
 /// scan or the startup.
-fn reason_chips(outcome: &Outcome, basis: &VerdictData, language: Language) -> Vec<ReasonChip> {
-    let mut output = Vec::new();
+fn reason_chips(outcome: &Outcome, data: &VerdictData, language: Language) -> Vec<ReasonChip> {
+    let mut chips = Vec::new();
     if outcome.broker.version_source() != VersionSource::Given {
         let broker = &outcome.broker;
         let facts = facts! { family = broker.family.clone(), release = broker.release.clone() };
-        output.push(ReasonChip {
+        chips.push(ReasonChip {
             text: language.sentence("chip.release-assumed", &facts),
             tone: Tone::Plain,
             step: None,
         });
     }
     for finding in outcome.limits() {
-        output.push(ReasonChip {
+        chips.push(ReasonChip {
             text: language.sentence(&format!("chip.{}", finding.id), &finding.facts),
             tone: if finding.severity < Severity::Info {
                 Tone::Warn
@@ -390,40 +437,65 @@ fn reason_chips(outcome: &Outcome, basis: &VerdictData, language: Language) -> V
         });
     }
     for hazard in outcome.hazards() {
-        output.push(ReasonChip {
+        chips.push(ReasonChip {
             text: language.sentence(&format!("chip.{}", hazard.id), &hazard.facts),
             tone: Tone::Warn,
-            step: hazard.depends_on.as_ref().map(|on| on.step),
+            step: hazard.depends_on.as_ref().map(|dependency| dependency.step),
         });
     }
-    let notable = basis.notable.iter();
-    for step in notable.filter_map(|number| steps::step(&outcome.trace, *number)) {
-        let decides = step.number == basis.deciding;
-        let key = format!("chip.{}", step.rule);
-        let tone = if decides {
-            steps::tone(outcome, step)
-        } else {
-            Tone::Plain
-        };
-        // The scan of a healthy log also has a last step. That step gets a label with the end
-        // offset, but is not coloured as damage.
-        let is_end = decides && tone == Tone::Plain && step.phase == Phase::Scan;
-        let text = match (language.find(&key), basis.amounts.process_offset) {
-            (_, Some(offset)) if is_end => {
-                language.sentence("chip.end", &facts! { offset = offset })
-            }
-            (Some(_), _) => language.sentence(&key, &step.facts),
-            (None, _) if tone == Tone::Lost => steps::sentence(step, language),
-            (None, _) => continue,
-        };
-        output.push(ReasonChip {
-            text,
-            tone,
-            step: Some(step.number),
-        });
-    }
-    output
+    let notable_steps = data
+        .notable
+        .iter()
+        .filter_map(|number| steps::step(&outcome.trace, *number));
+    chips.extend(notable_steps.filter_map(|step| step_chip(outcome, data, step, language)));
+    chips
 }
+
+/// Returns the chip of a step, or `None` if its rule has no short text and it decides nothing.
+fn step_chip(
+    outcome: &Outcome,
+    data: &VerdictData,
+    step: &Step,
+    language: Language,
+) -> Option<ReasonChip> {
+    let decides = step.number == data.deciding;
+    let key = format!("chip.{}", step.rule);
+    let tone = if decides {
+        steps::tone(outcome, step)
+    } else {
+        Tone::Plain
+    };
+    // The scan of a healthy log also has a last step. That step gets a label with the end offset,
+    // but is not coloured as damage.
+    let ends_healthy_scan = decides && tone == Tone::Plain && step.phase == Phase::Scan;
+    let text = if ends_healthy_scan && let Some(offset) = data.amounts.process_offset {
+        language.sentence("chip.end", &facts! { offset = offset })
+    } else if language.find(&key).is_some() {
+        language.sentence(&key, &step.facts)
+    } else if tone == Tone::Lost {
+        steps::sentence(step, language)
+    } else {
+        return None;
+    };
+    Some(ReasonChip {
+        text,
+        tone,
+        step: Some(step.number),
+    })
+}
+
+/// A tile's ID, the text key of its label, and its colour if its value is not zero.
+type TileKind = (&'static str, &'static str, Tone);
+
+const LOST: TileKind = ("lost", "tile.lost", Tone::Lost);
+const REFETCHED: TileKind = ("refetched", "tile.refetched", Tone::Warn);
+const VERIFIED: TileKind = ("verified", "tile.verified", Tone::Verified);
+const UNREAD: TileKind = ("unread", "tile.unread", Tone::Trusted);
+const TRUNCATED: TileKind = ("dropped", "tile.dropped", Tone::Lost);
+const QUEUE_TRUNCATED: TileKind = ("queue-cut", "tile.queue-cut", Tone::Lost);
+const QUEUE_REBUILT: TileKind = ("queue-rebuilt", "tile.queue-rebuilt", Tone::Rebuilt);
+const INDEX_REBUILT: TileKind = ("index-rebuilt", "tile.index-rebuilt", Tone::Rebuilt);
+const INDEX_LOST: TileKind = ("index-lost", "tile.index-lost", Tone::Lost);
 
 /// Returns the labelled numbers that are shown next to the verdict. There are none if recovery
 /// could not be simulated, because zeros would look like a result.
@@ -431,79 +503,47 @@ fn stat_tiles(outcome: &Outcome, amounts: &Amounts, language: Language) -> Vec<S
     if outcome.end.kind == EndKind::Unreadable && outcome.end.rule.is_some() {
         return Vec::new();
     }
-    let long = crate::decode::num::long_of;
-    let counts = &outcome.counts;
-    let tile = |id, key, value: i64, shown: String, tone| {
-        let exact = numbers::grouped(value);
-        StatTile {
-            id,
-            label: broker_text(outcome, key, language),
-            value,
-            shown,
-            exact,
-            tone: if value == 0 { Tone::Plain } else { tone },
-        }
+    let tile = |(id, key, tone): TileKind, value: i64, shown: String| StatTile {
+        id,
+        label: broker_text(outcome, key, language),
+        value,
+        shown,
+        exact: numbers::grouped(value),
+        tone: if value == 0 { Tone::Plain } else { tone },
     };
-    let bytes = |id, key, value: i64, tone| tile(id, key, value, numbers::bytes(value), tone);
-    let entries =
-        |id, key, value: u64, tone| tile(id, key, long(value), numbers::grouped(long(value)), tone);
+    let byte_tile = |kind, bytes: i64| tile(kind, bytes, numbers::bytes(bytes));
+    let count_tile =
+        |kind, count: u64| tile(kind, long_of(count), numbers::grouped(long_of(count)));
     let mut tiles = Vec::new();
     if let Some(losses) = outcome.losses {
-        let lost = losses.permanently_lost_user_messages();
-        tiles.push(entries("lost", "tile.lost", lost, Tone::Lost));
+        tiles.push(count_tile(LOST, losses.permanently_lost_user_messages()));
         let refetched = losses.refetched_user_messages();
         if refetched > 0 {
-            tiles.push(entries(
-                "refetched",
-                "tile.refetched",
-                refetched,
-                Tone::Warn,
-            ));
+            tiles.push(count_tile(REFETCHED, refetched));
         }
     }
+    let counts = &outcome.counts;
     tiles.extend([
-        bytes(
-            "verified",
-            "tile.verified",
-            amounts.verified,
-            Tone::Verified,
-        ),
-        bytes("unread", "tile.unread", amounts.unread, Tone::Trusted),
-        bytes("dropped", "tile.dropped", amounts.dropped, Tone::Lost),
-        entries(
-            "queue-cut",
-            "tile.queue-cut",
-            counts.queue_entries_cut,
-            Tone::Lost,
-        ),
-        entries(
-            "queue-rebuilt",
-            "tile.queue-rebuilt",
-            counts.queue_entries_rebuilt,
-            Tone::Rebuilt,
-        ),
-        entries(
-            "index-rebuilt",
-            "tile.index-rebuilt",
-            counts.index_entries_rebuilt,
-            Tone::Rebuilt,
-        ),
-        entries(
-            "index-lost",
-            "tile.index-lost",
-            counts.index_entries_lost,
-            Tone::Lost,
-        ),
+        byte_tile(VERIFIED, amounts.verified),
+        byte_tile(UNREAD, amounts.unread),
+        byte_tile(TRUNCATED, amounts.dropped),
+        count_tile(QUEUE_TRUNCATED, counts.queue_entries_cut),
+        count_tile(QUEUE_REBUILT, counts.queue_entries_rebuilt),
+        count_tile(INDEX_REBUILT, counts.index_entries_rebuilt),
+        count_tile(INDEX_LOST, counts.index_entries_lost),
     ]);
     // Leave out the numbers about consume queues if the store has none.
-    let has_queues = outcome.files.iter().any(|file| file.role == "consumeQueue");
-    let of_queues = ["queue-cut", "queue-rebuilt", "index-lost"];
-    if !has_queues
-        && tiles
+    let is_about_queues = |tile: &StatTile| {
+        [QUEUE_TRUNCATED, QUEUE_REBUILT, INDEX_LOST]
             .iter()
-            .all(|tile| tile.value == 0 || !of_queues.contains(&tile.id))
-    {
-        tiles.retain(|tile| !of_queues.contains(&tile.id));
+            .any(|(id, ..)| *id == tile.id)
+    };
+    let has_queues = outcome.files.iter().any(|file| file.role == "consumeQueue");
+    let has_queue_counts = tiles
+        .iter()
+        .any(|tile| is_about_queues(tile) && tile.value != 0);
+    if !has_queues && !has_queue_counts {
+        tiles.retain(|tile| !is_about_queues(tile));
     }
     tiles
 }

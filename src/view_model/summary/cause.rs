@@ -125,27 +125,18 @@ fn explain_no_result(context: &SummaryContext<'_>) -> Option<ProblemExplanation>
 /// Explains why the broker does not become ready.
 fn explain_failure(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
     let outcome = context.outcome;
-    let language = context.language;
     let rule = outcome.end.rule.as_ref()?;
     if let Some(cause) = explain_offline_directory(context) {
         return Some(cause);
     }
-    let step = steps::step(&outcome.trace, selection::deciding_step(outcome));
-    let step = step.filter(|step| step.rule == *rule);
-    let mut keys = ["problem", "end", "headline"].into_iter();
-    let template = keys.find_map(|prefix| language.find(&format!("{prefix}.{rule}")));
-    let mut sentence = match template {
-        Some(template) => capitalized(sentence::fill(
-            text_after_colon(template),
-            &outcome.end.facts,
-            language,
-        )),
-        None => steps::sentence(step?, language).ended(language.text("verdict.full-stop")),
-    };
-    if let Some(place) = step.and_then(|step| step.place.as_ref())
-        && !sentence.to_string().contains(place.file.as_str())
+    let step = steps::step(&outcome.trace, selection::deciding_step(outcome))
+        .filter(|step| step.rule == *rule);
+    let location = step.and_then(|step| step.place.as_ref());
+    let mut sentence = describe_failed_rule(context, rule, step)?;
+    if let Some(location) = location
+        && !sentence.to_string().contains(location.file.as_str())
     {
-        sentence = sentence.then(context.sentence("cause.see", &facts! { path = &place.file }));
+        sentence = sentence.then(context.sentence("cause.see", &facts! { path = &location.file }));
     }
     // These findings only repeat that a file prevents startup. List them as covered by the cause,
     // so that they do not become warnings.
@@ -156,13 +147,31 @@ fn explain_failure(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
         sentence,
         findings: repeats.map(|finding| finding.id.clone()).collect(),
     };
-    let has_file = step.is_some_and(|step| step.place.is_some());
-    Some(
-        match explain_losses(context).filter(|_| outcome.end.beside || !has_file) {
-            Some(loss) => cause.then(loss),
-            None => cause,
-        },
-    )
+    let mentions_losses = outcome.end.beside || location.is_none();
+    if mentions_losses && let Some(losses) = explain_losses(context) {
+        return Some(cause.then(losses));
+    }
+    Some(cause)
+}
+
+/// Describes the rule that ends startup with the rule's own text, or else with that of its step.
+fn describe_failed_rule(
+    context: &SummaryContext<'_>,
+    rule: &str,
+    step: Option<&Step>,
+) -> Option<Sentence> {
+    let language = context.language;
+    let template = ["problem", "end", "headline"]
+        .into_iter()
+        .find_map(|prefix| language.find(&format!("{prefix}.{rule}")));
+    Some(match template {
+        Some(template) => capitalized(sentence::fill(
+            text_after_colon(template),
+            &context.outcome.end.facts,
+            language,
+        )),
+        None => steps::sentence(step?, language).ended(language.text("verdict.full-stop")),
+    })
 }
 
 /// Explains a Kafka startup that fails in an intact partition, by the damaged file that took the
@@ -208,28 +217,26 @@ fn capitalized(mut sentence: Sentence) -> Sentence {
 /// most frequent fate. If no cause is known, it names the gap in the queue.
 fn explain_losses(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
     let first_losses = &context.unrepaired?.first_losses;
-    first_losses.first()?;
-    let weight = |loss: &&Loss| {
-        (
+    let mut ranked: Vec<&Loss> = first_losses.iter().collect();
+    ranked.sort_by_key(|loss| {
+        Reverse((
             loss.is_user_message(),
             context.losses.count_for_fate(loss.fate),
-        )
-    };
-    let mut losses: Vec<&Loss> = first_losses.iter().collect();
-    losses.sort_by_key(|loss| Reverse(weight(loss)));
-    let mut causes = losses
+        ))
+    });
+    let worst = ranked.first()?;
+    ranked
         .iter()
-        .filter_map(|loss| explain_lost_message(context, loss, first_losses));
-    causes
-        .next()
+        .find_map(|loss| explain_lost_message(context, loss, first_losses))
         .or_else(|| infer_damage_from_repair(context))
-        .or_else(|| {
-            let loss = losses.first()?;
-            let path = format!("consumequeue/{}/{}", loss.topic, loss.slot.queue_number());
-            let facts =
-                facts! { path = Fact::path(path), offset = ungrouped_offset_text(loss.slot.offset()) };
-            Some(context.sentence("cause.queue-gap", &facts).into())
-        })
+        .or_else(|| Some(explain_queue_gap(context, worst)))
+}
+
+fn explain_queue_gap(context: &SummaryContext<'_>, loss: &Loss) -> ProblemExplanation {
+    let path = format!("consumequeue/{}/{}", loss.topic, loss.slot.queue_number());
+    let offset = ungrouped_offset_text(loss.slot.offset());
+    let facts = facts! { path = Fact::path(path), offset = offset };
+    context.sentence("cause.queue-gap", &facts).into()
 }
 
 /// Explains why one message is lost. Returns `None` if it is not known which file held the message.
@@ -238,35 +245,45 @@ fn explain_lost_message(
     loss: &Loss,
     first_losses: &[Loss],
 ) -> Option<ProblemExplanation> {
-    let position = loss_location_facts(context.outcome, loss);
-    let at_loss = |key| {
+    let location = loss_location_facts(context.outcome, loss);
+    let with_location = |key| {
         Some(ProblemExplanation::from(
-            context.sentence(key, position.as_ref()?),
+            context.sentence(key, location.as_ref()?),
         ))
     };
-    let at_damage = |key| Some(name_damage(context, loss.place.as_ref()).then(at_loss(key)?));
+    let with_damage =
+        |key| Some(name_damage(context, loss.place.as_ref()).then(with_location(key)?));
     match loss.fate {
-        LossFate::Cut => explain_truncated_message(context, loss).or_else(|| at_loss("cause.cut")),
+        LossFate::Cut => {
+            explain_truncated_message(context, loss).or_else(|| with_location("cause.cut"))
+        }
         LossFate::Gone => {
-            explain_missing_message(context, loss).or_else(|| at_damage("cause.gone"))
+            explain_missing_message(context, loss).or_else(|| with_damage("cause.gone"))
         }
         LossFate::Damaged => {
-            explain_missing_file(context, loss).or_else(|| at_damage("cause.damaged"))
+            explain_missing_file(context, loss).or_else(|| with_damage("cause.damaged"))
         }
-        LossFate::Undelivered => at_loss("cause.undelivered"),
+        LossFate::Undelivered => with_location("cause.undelivered"),
         LossFate::Cleaned => None,
-        LossFate::Unreachable => {
-            // A Kafka consumer cannot read past a damaged batch.
-            let blocks = |other: &&Loss| {
-                !other.readable
-                    && partition_folder(other).is_some()
-                    && partition_folder(other) == partition_folder(loss)
-            };
-            explain_unreachable(context, position.as_ref()?)
-                .or_else(|| explain_lost_message(context, first_losses.iter().find(blocks)?, &[]))
-                .or_else(|| at_loss("cause.unreachable"))
-        }
+        LossFate::Unreachable => explain_unreachable(context, location.as_ref()?)
+            .or_else(|| explain_blocking_batch(context, loss, first_losses))
+            .or_else(|| with_location("cause.unreachable")),
     }
+}
+
+/// Explains an unreachable Kafka record by a damaged batch in its partition, because a consumer
+/// cannot read past such a batch.
+fn explain_blocking_batch(
+    context: &SummaryContext<'_>,
+    loss: &Loss,
+    first_losses: &[Loss],
+) -> Option<ProblemExplanation> {
+    let partition = partition_folder(loss)?;
+    let damaged = first_losses
+        .iter()
+        .find(|other| !other.readable && partition_folder(other).as_ref() == Some(&partition))?;
+    // The empty list keeps the explanation from coming back here.
+    explain_lost_message(context, damaged, &[])
 }
 
 fn explain_unreachable(
@@ -299,56 +316,66 @@ fn explain_missing_message(
     {
         return Some(cause);
     }
-    let dir = partition_folder(loss).filter(|_| loss.place.is_none())?;
-    let base = |file: &FileFate| file.path.name().strip_suffix(".log")?.parse::<i64>().ok();
-    let files = context.outcome.files.iter();
-    let segment = files
-        .filter(|file| file.before.is_some() && file.path.parent().as_str() == dir)
-        .filter(|file| base(file).is_some_and(|base| base <= loss.slot.offset()))
-        .max_by_key(|file| base(file))?;
-    let mut partitions = context.outcome.partitions.iter();
-    let partition = partitions.find(|partition| partition.name == dir);
-    let watermark = partition.and_then(|partition| partition.high_watermark.before);
-    let watermark = watermark.unwrap_or(0);
-    let key = match (segment.before, loss.evidence) {
-        (Some(0), _) => "cause.segment-empty",
-        (_, LossEvidence::Offset) if watermark > loss.slot.offset() => {
-            "cause.segment-below-watermark"
-        }
-        (_, LossEvidence::Offset) => "cause.segment-short",
+    if loss.place.is_some() {
+        return None;
+    }
+    let folder = partition_folder(loss)?;
+    let offset = loss.slot.offset();
+    let segment = segment_for_offset(context.outcome, &folder, offset)?;
+    let watermark = context
+        .outcome
+        .partitions
+        .iter()
+        .find(|partition| partition.name == folder)
+        .and_then(|partition| partition.high_watermark.before)
+        .unwrap_or(0);
+    let key = match loss.evidence {
+        _ if segment.before == Some(0) => "cause.segment-empty",
+        LossEvidence::Offset if watermark > offset => "cause.segment-below-watermark",
+        LossEvidence::Offset => "cause.segment-short",
         _ => "cause.segment-gap",
     };
-    let facts = facts! { path = &segment.path, offset = ungrouped_offset_text(loss.slot.offset()), watermark = watermark };
+    let offset = ungrouped_offset_text(offset);
+    let facts = facts! { path = &segment.path, offset = offset, watermark = watermark };
     Some(context.sentence(key, &facts).into())
+}
+
+/// Returns the input segment in a partition's folder that should contain a record offset.
+fn segment_for_offset<'o>(outcome: &'o Outcome, folder: &str, offset: i64) -> Option<&'o FileFate> {
+    let base_offset = |file: &FileFate| file.path.name().strip_suffix(".log")?.parse::<i64>().ok();
+    outcome
+        .files
+        .iter()
+        .filter(|file| file.before.is_some() && file.path.parent().as_str() == folder)
+        .filter(|file| base_offset(file).is_some_and(|base| base <= offset))
+        .max_by_key(|file| base_offset(file))
 }
 
 /// Explains a lost message whose commit log file does not exist.
 fn explain_missing_file(context: &SummaryContext<'_>, loss: &Loss) -> Option<ProblemExplanation> {
     let outcome = context.outcome;
-    let is_in_a_file = |at| log_file_at(outcome, at).is_some();
-    if partition_folder(loss).is_some() || loss.physical_offset.is_some_and(is_in_a_file) {
+    let is_kafka_record = partition_folder(loss).is_some();
+    let is_in_a_file = |offset| log_file_at(outcome, offset).is_some();
+    if is_kafka_record || loss.physical_offset.is_some_and(is_in_a_file) {
         return None;
     }
     if let Some(hole) = finding_by_id(outcome, ids::LOG_HOLE) {
-        return Some(ProblemExplanation::from_finding(
-            hole,
-            context.sentence("cause.file-missing", &hole.facts),
-        ));
+        let sentence = context.sentence("cause.file-missing", &hole.facts);
+        return Some(ProblemExplanation::from_finding(hole, sentence));
     }
-    let at = loss.physical_offset?;
-    let last = log_files(outcome).filter(|file| file.start <= at).last();
-    Some(match last {
-        Some(last) => {
-            let facts = facts! { path = &last.path, offset = ungrouped_offset_text(at) };
-            context.sentence("cause.after-last-file", &facts).into()
+    let physical_offset = loss.physical_offset?;
+    let previous_file = log_files(outcome)
+        .filter(|file| file.start <= physical_offset)
+        .last();
+    let offset = ungrouped_offset_text(physical_offset);
+    let sentence = match previous_file {
+        Some(file) => {
+            let facts = facts! { path = &file.path, offset = offset };
+            context.sentence("cause.after-last-file", &facts)
         }
-        None => context
-            .sentence(
-                "cause.no-file",
-                &facts! { offset = ungrouped_offset_text(at) },
-            )
-            .into(),
-    })
+        None => context.sentence("cause.no-file", &facts! { offset = offset }),
+    };
+    Some(sentence.into())
 }
 
 /// Explains the truncation that removes a lost message. Returns `None` if no truncation removes it.
@@ -490,28 +517,22 @@ fn explain_other_problem(context: &SummaryContext<'_>) -> Option<ProblemExplanat
     let prerequisite = [context.advised_plan(), context.unrepaired]
         .into_iter()
         .find_map(|plan| Some(&plan?.prerequisite.as_ref()?.finding));
-    let matched = match (context.reason, context.action) {
+    let mut finding = match (context.reason, context.action) {
         (AdviceReason::Limited, _) => outcome.limits().find(is_serious),
         (_, AdvisedAction::Start | AdvisedAction::Unknown) => prerequisite,
         (_, AdvisedAction::Repair) => outcome.hazards().next().or(prerequisite),
         _ => prerequisite.or_else(|| outcome.hazards().next()),
     };
-    let any = || {
-        let mut findings = outcome.findings.iter();
-        findings
-            .find(is_serious)
-            .filter(|_| context.action == AdvisedAction::Repair)
-    };
-    match matched.or_else(any) {
-        Some(matched) => {
-            let own = context.finding_text("problem", matched);
-            Some(ProblemExplanation::from_finding(
-                matched,
-                own.unwrap_or_else(|| context.first_sentence(matched)),
-            ))
-        }
-        None => infer_damage_from_repair(context),
+    if finding.is_none() && context.action == AdvisedAction::Repair {
+        finding = outcome.findings.iter().find(is_serious);
     }
+    let Some(finding) = finding else {
+        return infer_damage_from_repair(context);
+    };
+    let sentence = context
+        .finding_text("problem", finding)
+        .unwrap_or_else(|| context.first_sentence(finding));
+    Some(ProblemExplanation::from_finding(finding, sentence))
 }
 
 /// Names the damaged file and offset. Both are inferred from the first edit of the advised repair.

@@ -40,16 +40,7 @@ pub(super) fn describe_fix(context: &SummaryContext<'_>) -> Option<Sentence> {
         }
         AdviceReason::NotAssessed if outcome.end.gets_ready() => Some(context.text("fix.assess")),
         AdviceReason::NotAssessed => Some(advice_without_plans(outcome, language)),
-        AdviceReason::Limited => {
-            let limits = outcome.limits();
-            let serious = limits.filter(|finding| finding.severity < Severity::Info);
-            join_sentences(serious.filter_map(|finding| {
-                context
-                    .finding_text("fix", finding)
-                    .or_else(|| context.finding_text("restore", finding))
-            }))
-            .or_else(|| Some(context.text("fix.limited")))
-        }
+        AdviceReason::Limited => Some(advise_on_limits(context)),
         AdviceReason::Follow(plan) if plan.needs_a_backup() => {
             join_sentences(plans::instructions(plan, language))
         }
@@ -58,6 +49,20 @@ pub(super) fn describe_fix(context: &SummaryContext<'_>) -> Option<Sentence> {
         }
         AdviceReason::Follow(plan) => join_sentences(advise_repair(context, plan)),
     }
+}
+
+/// Says how to obtain a complete result when parts of the store were not simulated.
+fn advise_on_limits(context: &SummaryContext<'_>) -> Sentence {
+    let advice = context
+        .outcome
+        .limits()
+        .filter(|finding| finding.severity < Severity::Info)
+        .filter_map(|finding| {
+            context
+                .finding_text("fix", finding)
+                .or_else(|| context.finding_text("restore", finding))
+        });
+    join_sentences(advice).unwrap_or_else(|| context.text("fix.limited"))
 }
 
 fn advise_without_repair(context: &SummaryContext<'_>, plan: &Plan) -> Vec<Sentence> {
@@ -79,8 +84,9 @@ fn advise_without_repair(context: &SummaryContext<'_>, plan: &Plan) -> Vec<Sente
         .collect()
 }
 
+/// Says to repair or configure the store, and how many messages that saves and still loses.
 fn advise_repair(context: &SummaryContext<'_>, plan: &Plan) -> Vec<Sentence> {
-    let mut parts = match context.action {
+    let mut sentences = match context.action {
         AdvisedAction::Configure => plans::describe_settings(plan, context.language),
         _ => vec![context.text("fix.repair")],
     };
@@ -101,8 +107,8 @@ fn advise_repair(context: &SummaryContext<'_>, plan: &Plan) -> Vec<Sentence> {
         (0, 0) => "fix.loses-none",
         (0, _) => "fix.loses",
     };
-    parts.push(context.sentence(key, &facts! { saved = saved, lost = lost }));
-    parts
+    sentences.push(context.sentence(key, &facts! { saved = saved, lost = lost }));
+    sentences
 }
 
 /// Returns the conditions and caveats of the advice.

@@ -55,9 +55,8 @@ fn shutdown(outcome: &Outcome, language: Language) -> Option<Sentence> {
 
 /// Returns what recovery will scan, truncate and rebuild.
 pub fn recovery_work(outcome: &Outcome, language: Language) -> Sentence {
-    let none = Facts::new();
     if !outcome.end.is_loaded() {
-        return language.sentence("happened.unfinished", &none);
+        return language.sentence("happened.unfinished", &Facts::new());
     }
     let counts = outcome.counts;
     let changes = [
@@ -66,18 +65,19 @@ pub fn recovery_work(outcome: &Outcome, language: Language) -> Sentence {
         ("happened.index-rebuilt", counts.index_entries_rebuilt),
         ("happened.index-lost", counts.index_entries_lost),
     ];
-    let changes = changes.into_iter().filter(|(_, n)| *n > 0);
-    let mut changes: Vec<String> = changes
-        .map(|(key, n)| language.plain(key, &facts! { n = n }))
-        .collect();
-    if changes.is_empty() {
-        changes.push(language.text("happened.no-entries").to_owned());
+    let mut phrases = scan_and_log_end(outcome, language);
+    for (key, count) in changes {
+        if count > 0 {
+            phrases.push(language.plain(key, &facts! { n = count }));
+        }
     }
-    let mut parts = scan_and_log_end(outcome, language);
-    parts.extend(changes);
-    let last = parts.pop().unwrap_or_default();
-    let first = parts.join(language.text("happened.comma"));
-    let facts = facts! { first = Fact::word(first), last = Fact::word(last) };
+    if changes.iter().all(|(_, count)| *count == 0) {
+        phrases.push(language.text("happened.no-entries").to_owned());
+    }
+    // The template puts a conjunction before the last phrase.
+    let last = phrases.pop().unwrap_or_default();
+    let leading = phrases.join(language.text("happened.comma"));
+    let facts = facts! { first = Fact::word(leading), last = Fact::word(last) };
     language.sentence("happened.work", &facts)
 }
 
@@ -93,18 +93,26 @@ fn scan_and_log_end(outcome: &Outcome, language: Language) -> Vec<String> {
         0 => language.text("happened.no-scan").to_owned(),
         _ => language.plain("happened.scan", &facts! { bytes = bytes }),
     };
-    let partitions = outcome.partitions.iter();
-    let truncated: Vec<_> = partitions.filter(|one| one.cut_bytes() > 0).collect();
+    let mut phrases = vec![scan];
+    phrases.extend(partition_log_end(outcome, language));
+    phrases
+}
+
+/// Says where the worst truncated partition, or the only partition, ends after recovery.
+fn partition_log_end(outcome: &Outcome, language: Language) -> Option<String> {
+    let truncated: Vec<_> = outcome
+        .partitions
+        .iter()
+        .filter(|partition| partition.cut_bytes() > 0)
+        .collect();
     let (key, partition) = match (truncated.as_slice(), outcome.partitions.as_slice()) {
-        ([only], _) => ("happened.truncated", Some(*only)),
-        ([worst, ..], _) => ("happened.truncated-several", Some(*worst)),
-        ([], [only]) => ("happened.ends", Some(only)),
-        ([], []) => return vec![scan],
-        ([], _) => return vec![scan, language.text("happened.not-truncated").to_owned()],
+        ([only], _) => ("happened.truncated", *only),
+        ([worst, ..], _) => ("happened.truncated-several", *worst),
+        ([], [only]) => ("happened.ends", only),
+        ([], []) => return None,
+        ([], _) => return Some(language.text("happened.not-truncated").to_owned()),
     };
-    let log_end = partition.and_then(|partition| {
-        let facts = facts! { name = &partition.name, offset = partition.log_end.after?, n = truncated.len() };
-        Some(language.plain(key, &facts))
-    });
-    std::iter::once(scan).chain(log_end).collect()
+    let log_end = partition.log_end.after?;
+    let facts = facts! { name = &partition.name, offset = log_end, n = truncated.len() };
+    Some(language.plain(key, &facts))
 }

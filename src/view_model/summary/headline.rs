@@ -59,17 +59,19 @@ fn can_start_headline(context: &SummaryContext<'_>, plan: &Plan) -> (Tone, Sente
             expect.permanently_lost().unwrap_or(0),
         ),
     ];
-    if let Some((key, n)) = consequences.into_iter().find(|(_, n)| *n > 0) {
-        return (Tone::Warn, context.count_sentence(key, n));
+    if let Some((key, count)) = consequences.into_iter().find(|(_, count)| *count > 0) {
+        return (Tone::Warn, context.count_sentence(key, count));
     }
     if losses.torn_bytes > 0 {
         let facts = facts! { bytes = losses.torn_bytes };
         return (Tone::Warn, context.sentence("summary.start.torn", &facts));
     }
-    match (plan.notes.is_empty(), &plan.prerequisite) {
-        (false, _) => (Tone::Warn, context.text("summary.start.condition")),
-        (true, Some(_)) => (Tone::Trusted, context.text("summary.start.precaution")),
-        (true, None) => (Tone::Verified, context.text("summary.start")),
+    if !plan.notes.is_empty() {
+        (Tone::Warn, context.text("summary.start.condition"))
+    } else if plan.prerequisite.is_some() {
+        (Tone::Trusted, context.text("summary.start.precaution"))
+    } else {
+        (Tone::Verified, context.text("summary.start"))
     }
 }
 
@@ -81,63 +83,67 @@ fn do_not_start_headline(context: &SummaryContext<'_>) -> Sentence {
         EndKind::Hangs => return context.text("summary.wait.hangs"),
         EndKind::Started | EndKind::Unreadable => {}
     }
+    let unrepaired = context
+        .unrepaired
+        .map(|plan| plan.expect)
+        .unwrap_or_default();
+    if let Some((key, count)) = worst_consequence(context, &unrepaired) {
+        return context.count_sentence(key, count);
+    }
+    let copies_from_replica = context
+        .advised_plan()
+        .is_some_and(Plan::copies_from_replica);
+    match context.action {
+        AdvisedAction::Restore => context.text("summary.wait.restore"),
+        AdvisedAction::Configure => context.text("summary.wait.configure"),
+        _ if copies_from_replica => context.text("summary.wait.from-replica"),
+        _ if unrepaired.index_lost > 0 => {
+            context.count_sentence("summary.wait.index", unrepaired.index_lost)
+        }
+        _ => context.text("summary.wait.side-effects"),
+    }
+}
+
+/// Returns the text key and the count of the worst consequence of starting the store unchanged.
+fn worst_consequence(
+    context: &SummaryContext<'_>,
+    unrepaired: &ExpectedPlanResult,
+) -> Option<(&'static str, u64)> {
     let losses = context.losses;
-    let expect = context.unrepaired.map(|plan| plan.expect);
-    let expect = expect.unwrap_or_default();
-    let effects = expect.effects.unwrap_or_default();
-    let lost = if losses.readable == 0 && effects.committed_hidden == 0 {
+    let effects = unrepaired.effects.unwrap_or_default();
+    let lost = context.lost_user_message_count();
+    let loss_key = if losses.readable == 0 && effects.committed_hidden == 0 {
         "summary.wait.missing"
     } else if losses.cut > losses.lost() / 2 {
         "summary.wait.discards"
     } else {
         "summary.wait.loses"
     };
+    // The headline names lost messages before other problems only if the advised repair or restore
+    // would save some of those messages.
+    let can_save_messages =
+        context.action == AdvisedAction::Restore || plans::messages_saved(context.plans).is_some();
+    if can_save_messages && lost > 0 {
+        return Some((loss_key, lost));
+    }
     let deleted = match context.action {
         AdvisedAction::Configure => effects.deleted_by_retention,
         _ => 0,
     };
-    let internal = match context.lost_user_message_count() {
-        0 => expect.permanently_lost().unwrap_or(0),
+    let internal = match lost {
+        0 => unrepaired.permanently_lost().unwrap_or(0),
         _ => 0,
     };
-    // The headline names lost messages before other problems only if the advised repair or restore
-    // would save some of those messages.
-    let is_reason =
-        context.action == AdvisedAction::Restore || plans::messages_saved(context.plans).is_some();
     let consequences = [
-        (
-            lost,
-            if is_reason {
-                context.lost_user_message_count()
-            } else {
-                0
-            },
-        ),
         ("summary.wait.metadata", effects.metadata_lost),
-        ("summary.wait.stuck", count_consumer_blockers(&expect)),
+        ("summary.wait.stuck", count_consumer_blockers(unrepaired)),
         ("summary.wait.aborted", effects.aborted_delivered),
         ("summary.wait.retention", deleted),
-        ("summary.wait.next-crash", expect.lost_by_crash),
+        ("summary.wait.next-crash", unrepaired.lost_by_crash),
         ("summary.wait.internal", internal),
         ("summary.wait.early", effects.delivered_early),
         ("summary.wait.shifts", effects.offsets_shifted),
-        (lost, context.lost_user_message_count()),
+        (loss_key, lost),
     ];
-    if let Some((key, n)) = consequences.into_iter().find(|(_, n)| *n > 0) {
-        return context.count_sentence(key, n);
-    }
-    match context.action {
-        AdvisedAction::Restore => context.text("summary.wait.restore"),
-        AdvisedAction::Configure => context.text("summary.wait.configure"),
-        _ if context
-            .advised_plan()
-            .is_some_and(Plan::copies_from_replica) =>
-        {
-            context.text("summary.wait.from-replica")
-        }
-        _ if expect.index_lost > 0 => {
-            context.count_sentence("summary.wait.index", expect.index_lost)
-        }
-        _ => context.text("summary.wait.side-effects"),
-    }
+    consequences.into_iter().find(|(_, count)| *count > 0)
 }

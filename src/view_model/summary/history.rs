@@ -27,22 +27,20 @@ pub(super) fn summarize_earlier_truncation<'r>(
     let AdviceReason::Follow(plan) = context.reason else {
         return None;
     };
-    let finding = history::main_earlier_truncation_finding(
-        context
-            .outcome
-            .findings
-            .iter()
-            .chain(context.earlier_truncations()),
-    )?;
+    let findings = context.outcome.findings.iter();
+    let finding =
+        history::main_earlier_truncation_finding(findings.chain(context.earlier_truncations()))?;
     let cause = context
         .finding_text("problem", finding)
         .unwrap_or_else(|| context.first_sentence(finding));
-    if let intact @ 1.. = history::intact_truncated_message_count(finding) {
-        let in_place = plans::messages_saved(context.plans)
-            .filter(|_| context.action == AdvisedAction::Repair);
-        let fix = [context.text("fix.export")]
-            .into_iter()
-            .chain(in_place.map(|saved| context.count_sentence("fix.or-repair", saved)));
+    let intact = history::intact_truncated_message_count(finding);
+    if intact > 0 {
+        let mut fix = vec![context.text("fix.export")];
+        if context.action == AdvisedAction::Repair
+            && let Some(saved) = plans::messages_saved(context.plans)
+        {
+            fix.push(context.count_sentence("fix.or-repair", saved));
+        }
         let headline = context.count_sentence("summary.copy-now", intact);
         return Some(EarlierTruncationSummary {
             finding,

@@ -127,24 +127,18 @@ pub fn summary(
         .is_some_and(|earlier| earlier.tone == Tone::Lost);
     if is_fix_export {
         conditions.clear();
-        options
-            .iter_mut()
-            .for_each(|option| option.is_advised = false);
+        for option in &mut options {
+            option.is_advised = false;
+        }
     }
-    let ((tone, headline), cause, fix) = match earlier {
-        Some(earlier) => (
-            (earlier.tone, earlier.headline),
-            Some(cause::ProblemExplanation::from_finding(
-                earlier.finding,
-                earlier.cause,
-            )),
-            earlier.fix,
-        ),
-        None => (
-            headline::headline(&context),
-            cause::find_cause(&context),
-            fix::describe_fix(&context),
-        ),
+    let Assessment {
+        tone,
+        headline,
+        cause,
+        fix,
+    } = match earlier {
+        Some(earlier) => Assessment::of_earlier_truncation(earlier),
+        None => Assessment::of_next_startup(&context),
     };
     let explained = cause.as_ref().map_or(&[][..], |cause| &cause.findings);
     let branches = basis::branches(&context);
@@ -165,6 +159,36 @@ pub fn summary(
         numbers: options::impact_counts(&context),
         warnings: warnings::warnings(&context, hazards, explained),
         cause: cause.map(|cause| cause.sentence),
+    }
+}
+
+/// The parts of a summary that describe either the next startup or an earlier truncation.
+struct Assessment {
+    tone: Tone,
+    headline: Sentence,
+    cause: Option<cause::ProblemExplanation>,
+    fix: Option<Sentence>,
+}
+
+impl Assessment {
+    fn of_next_startup(context: &SummaryContext<'_>) -> Self {
+        let (tone, headline) = headline::headline(context);
+        Self {
+            tone,
+            headline,
+            cause: cause::find_cause(context),
+            fix: fix::describe_fix(context),
+        }
+    }
+
+    fn of_earlier_truncation(earlier: history::EarlierTruncationSummary<'_>) -> Self {
+        let cause = cause::ProblemExplanation::from_finding(earlier.finding, earlier.cause);
+        Self {
+            tone: earlier.tone,
+            headline: earlier.headline,
+            cause: Some(cause),
+            fix: earlier.fix,
+        }
     }
 }
 

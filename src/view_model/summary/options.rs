@@ -8,41 +8,55 @@ use crate::language::Sentence;
 use crate::recovery::edit::Edit;
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::plan::Plan;
+use crate::view_model::results::plans::describe_faster_startup;
 
 /// Returns one row for each plan, or none if there is only one plan.
 pub(super) fn plan_comparison_rows(context: &SummaryContext<'_>) -> Vec<PlanComparisonRow> {
     if context.plans.len() < 2 {
         return Vec::new();
     }
-    let mut keys: Vec<&str> = Vec::new();
-    let row = |(index, plan): (usize, &Plan)| {
+    let mut label_keys = Vec::new();
+    let mut rows = Vec::new();
+    for (index, plan) in context.plans.iter().enumerate() {
         let key = label_key(context, plan);
-        keys.push(key);
-        let number = keys.iter().filter(|known| **known == key).count();
+        label_keys.push(key);
+        // Plans of the same kind are numbered from the second one on.
+        let ordinal = label_keys.iter().filter(|other| **other == key).count();
         let mut label = context.text(key);
-        if number > 1 {
-            label = label.then(context.sentence("option.number", &facts! { n = number }));
+        if ordinal > 1 {
+            label = label.then(context.sentence("option.number", &facts! { n = ordinal }));
         }
-        PlanComparisonRow {
+        // The first plan is the best one. If it is to start the store unchanged, mark it as advised
+        // only if the advice really is to start. The advice may instead be to restore a file or
+        // change a setting first.
+        let matches_action = !plan.is_unrepaired() || context.action == AdvisedAction::Start;
+        let (lost, redelivered) = if plan.is_served() {
+            (plan.expect.user_lost(), plan.expect.delivered_twice)
+        } else {
+            (None, None)
+        };
+        rows.push(PlanComparisonRow {
             plan: index,
             label,
-            lost: plan.expect.user_lost().filter(|_| plan.is_served()),
-            redelivered: plan.expect.delivered_twice.filter(|_| plan.is_served()),
-            // The first plan is the best one. If it is to start the store unchanged, mark it as
-            // advised only if the advice really is to start. The advice may instead be to restore a
-            // file or change a setting first.
-            is_advised: index == 0
-                && context.advised_plan().is_some()
-                && (!plan.is_unrepaired() || context.action == AdvisedAction::Start),
+            lost,
+            redelivered,
+            is_advised: index == 0 && context.advised_plan().is_some() && matches_action,
             drawback: drawback(context, plan),
-        }
-    };
-    context.plans.iter().enumerate().map(row).collect()
+        });
+    }
+    rows
 }
 
 /// Returns the text key of the short label that says what kind of plan this is.
 fn label_key(context: &SummaryContext<'_>, plan: &Plan) -> &'static str {
-    let mut remedies = plan.remedies.iter();
+    let refetches = plan
+        .remedies
+        .iter()
+        .any(|remedy| remedy.id.starts_with("refetch"));
+    let is_only_faster = || {
+        context.plans.first().is_some_and(Plan::is_unrepaired)
+            && describe_faster_startup(plan, context.plans, context.language).is_some()
+    };
     if plan.is_unrepaired() {
         "option.as-it-is"
     } else if plan.needs_a_backup() {
@@ -51,16 +65,9 @@ fn label_key(context: &SummaryContext<'_>, plan: &Plan) -> &'static str {
         "option.configure"
     } else if plan.copies_from_replica() {
         "option.from-replica"
-    } else if remedies.any(|remedy| remedy.id.starts_with("refetch")) {
+    } else if refetches {
         "option.refetch"
-    } else if context.plans.first().is_some_and(Plan::is_unrepaired)
-        && crate::view_model::results::plans::describe_faster_startup(
-            plan,
-            context.plans,
-            context.language,
-        )
-        .is_some()
-    {
+    } else if is_only_faster() {
         "option.faster"
     } else {
         "option.repair"
@@ -72,8 +79,9 @@ pub(super) fn impact_counts(context: &SummaryContext<'_>) -> Vec<(Sentence, u64)
     let losses = context.losses;
     let effects = context.unrepaired.and_then(|plan| plan.expect.effects);
     let effects = effects.unwrap_or_default();
-    let is_lossy = losses.lost_user_messages() > losses.refetched_user_messages();
-    let if_lossy = |count| if is_lossy { count } else { 0 };
+    let loses_user_messages = losses.lost_user_messages() > losses.refetched_user_messages();
+    // The breakdown of the losses is left out if all lost user messages are fetched again.
+    let if_lossy = |count| if loses_user_messages { count } else { 0 };
     // The headline also counts messages that the list of losses cannot show, so name both parts.
     let listed = match effects.unlisted_losses() {
         0 => 0,

@@ -13,31 +13,31 @@ pub(super) fn warnings(
 ) -> Vec<Warning> {
     // Include the finding that the plan lists as its prerequisite, which can warn about retention.
     // The outcome itself has no retention finding unless a startup time was given.
-    let prerequisite = context.advised_plan().or(context.unrepaired).into_iter();
-    let prerequisite = prerequisite.filter_map(|plan| Some(&plan.prerequisite.as_ref()?.finding));
+    let plan = context.advised_plan().or(context.unrepaired);
+    let prerequisite = plan.and_then(|plan| plan.prerequisite.as_ref());
     let findings = context
         .outcome
         .findings
         .iter()
         .chain(context.earlier_truncations())
-        .chain(hazards);
-    let findings = findings
-        .chain(prerequisite)
+        .chain(hazards)
+        .chain(prerequisite.map(|prerequisite| &prerequisite.finding))
         .filter(|finding| finding.severity < Severity::Info && !explained.contains(&finding.id));
-    let mut texts = BTreeSet::new();
-    let mut kinds = BTreeSet::new();
+    let mut seen_texts = BTreeSet::new();
+    let mut seen_ids = BTreeSet::new();
     let mut ranked = Vec::new();
     for finding in findings {
         let short = context
             .finding_text("warning", finding)
             .or_else(|| context.finding_text("headline", finding))
             .unwrap_or_else(|| context.first_sentence(finding));
-        if texts.insert(short.to_string()) {
-            let is_repeated = !kinds.insert(&finding.id);
+        if seen_texts.insert(short.to_string()) {
+            let is_repeated = !seen_ids.insert(&finding.id);
             let finding = finding.clone();
             ranked.push(((is_repeated, finding.severity), Warning { short, finding }));
         }
     }
+    // The first warning of each kind comes before all repetitions.
     ranked.sort_by_key(|(rank, _)| *rank);
     ranked.into_iter().map(|(_, warning)| warning).collect()
 }
