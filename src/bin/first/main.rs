@@ -58,6 +58,18 @@ struct LandingPage {
     _listeners: Vec<EventListener>,
 }
 
+impl LandingPage {
+    /// Puts a sample into the URL, from where the full application opens it once it has loaded.
+    /// Returns true on success.
+    fn put_sample_in_url(&self, id: &str) -> bool {
+        let Some(sample) = self.samples.iter().find(|sample| sample.id == id) else {
+            return false;
+        };
+        web_sys::window()
+            .is_some_and(|window| window.location().set_hash(&sample.url_fragment()).is_ok())
+    }
+}
+
 impl Component for LandingPage {
     type Message = Msg;
     type Properties = RootProps;
@@ -87,26 +99,19 @@ impl Component for LandingPage {
         }
     }
 
+    /// Applies a message, and returns true if the page must be rendered again.
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         match msg {
             Msg::Samples(samples) => self.samples = samples,
-            Msg::Dragged(DropEvent::Over) => return !std::mem::replace(&mut self.dragging, true),
+            Msg::Dragged(DropEvent::Over) if self.dragging => return false,
+            Msg::Dragged(DropEvent::Over) => self.dragging = true,
             Msg::Dragged(DropEvent::Left) => self.dragging = false,
             Msg::Dragged(DropEvent::Dropped(entries)) | Msg::FilesPicked(entries) => {
                 self.dragging = false;
                 self.opening = true;
                 queue_files_for_main_app(&entries);
             }
-            Msg::OpenSample(id) => {
-                // Put the sample into the URL. The full application opens it from there once it has
-                // loaded.
-                let location = web_sys::window().map(|window| window.location());
-                let sample = self.samples.iter().find(|sample| sample.id == id);
-                let set = location
-                    .zip(sample)
-                    .map(|(location, sample)| location.set_hash(&sample.url_fragment()));
-                self.opening = matches!(set, Some(Ok(())));
-            }
+            Msg::OpenSample(id) => self.opening = self.put_sample_in_url(&id),
             Msg::SetLanguage(language) => {
                 ctx.link().send_future(async move {
                     Msg::LanguageLoaded(load_language_or_english(language).await)
@@ -126,24 +131,38 @@ impl Component for LandingPage {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let (link, language) = (ctx.link(), self.language);
-        let (on_files, on_sample) = (
-            link.callback(Msg::FilesPicked),
-            link.callback(Msg::OpenSample),
-        );
+        let link = ctx.link();
+        let language = self.language;
+        let on_files = link.callback(Msg::FilesPicked);
+        let on_sample = link.callback(Msg::OpenSample);
         html! {
             <div class="app" aria-busy={self.opening.to_string()}>
                 <header class="bar">
                     <span class="logo">{ icons::logo() }{ "storescope" }</span>
                     <div class="grow"></div>
-                    { landing::render_language_and_theme_buttons(language, self.theme, &link.callback(Msg::SetLanguage), &link.callback(Msg::SetTheme)) }
+                    { landing::render_language_and_theme_buttons(
+                        language,
+                        self.theme,
+                        &link.callback(Msg::SetLanguage),
+                        &link.callback(Msg::SetTheme),
+                    ) }
                 </header>
                 if self.opening {
                     <main class="alone">
-                        <section class="card work"><progress /><p class="quiet" role="status">{ language.text("work.start") }</p></section>
+                        <section class="card work">
+                            <progress />
+                            <p class="quiet" role="status">{ language.text("work.start") }</p>
+                        </section>
                     </main>
                 } else {
-                    { landing::render_landing_page(&self.samples, None, None, language, &on_files, &on_sample) }
+                    { landing::render_landing_page(
+                        &self.samples,
+                        None,
+                        None,
+                        language,
+                        &on_files,
+                        &on_sample,
+                    ) }
                 }
                 if self.dragging { { landing::render_drop_overlay(language) } }
             </div>

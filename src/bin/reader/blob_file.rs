@@ -52,8 +52,9 @@ impl BlobFile {
     fn read_cached(&self, offset: u64, buf: &mut [u8]) -> Result<(), String> {
         if BlockCache::should_cache(buf.len()) {
             let block = |start, len| Ok(self.read_from_browser(start, len)?.to_vec());
-            let file = (self.cache_id, self.size());
-            return self.cache.read_through_cache(file, offset, buf, block);
+            return self
+                .cache
+                .read_through_cache(self.cache_id, self.size(), offset, buf, block);
         }
         self.read_from_browser(offset, buf.len() as u64)?
             .copy_to(buf);
@@ -62,18 +63,20 @@ impl BlobFile {
 
     fn read_from_browser(&self, offset: u64, len: u64) -> Result<Uint8Array, String> {
         // A browser file has at most 2^53 bytes, so an `f64` represents every offset exactly.
-        let (start, end) = (offset as f64, (offset + len) as f64);
+        let start = offset as f64;
+        let end = (offset + len) as f64;
         let slice = self
             .blob
             .slice_with_f64_and_f64(start, end)
             .map_err(|error| crate::js::error_message(&error))?;
         let bytes = read_blob(&self.reader, &slice)?;
-        match u64::from(bytes.length()) == len {
-            true => Ok(bytes),
-            false => Err(format!(
+        if u64::from(bytes.length()) == len {
+            Ok(bytes)
+        } else {
+            Err(format!(
                 "the browser returned {} of {len} bytes",
                 bytes.length()
-            )),
+            ))
         }
     }
 }
@@ -146,27 +149,26 @@ const BATCH_FILES: usize = 500;
 /// Preloads the small files in batches. If a batch fails, its files are read one by one on demand,
 /// so that the error names the right file.
 pub fn preload_small_files(files: &[Rc<BlobFile>]) {
-    let small = |file: &&Rc<BlobFile>| file.size() <= SMALL_FILE_BYTES && file.size() > 0;
-    let is_preloaded = |file: &&Rc<BlobFile>| file.preloaded.get().is_some();
+    let is_preloaded = |file: &BlobFile| file.preloaded.get().is_some();
+    let preloaded = files.iter().filter(|file| is_preloaded(file));
+    let mut total_bytes: u64 = preloaded.map(|file| file.size()).sum();
     let mut batch: Vec<&BlobFile> = Vec::new();
-    let mut bytes = 0;
-    let preloaded = files.iter().filter(is_preloaded);
-    let mut preloaded: u64 = preloaded.map(|file| file.size()).sum();
-    for file in files
-        .iter()
-        .filter(small)
-        .filter(|file| !is_preloaded(file))
-    {
-        preloaded += file.size();
-        if preloaded > MAX_PRELOADED_BYTES {
+    let mut batch_bytes = 0;
+    for file in files {
+        let is_small = (1..=SMALL_FILE_BYTES).contains(&file.size());
+        if !is_small || is_preloaded(file) {
+            continue;
+        }
+        total_bytes += file.size();
+        if total_bytes > MAX_PRELOADED_BYTES {
             break;
         }
-        if bytes + file.size() > BATCH_BYTES || batch.len() == BATCH_FILES {
+        if batch_bytes + file.size() > BATCH_BYTES || batch.len() == BATCH_FILES {
             preload_batch(&batch);
             batch.clear();
-            bytes = 0;
+            batch_bytes = 0;
         }
-        bytes += file.size();
+        batch_bytes += file.size();
         batch.push(file);
     }
     preload_batch(&batch);

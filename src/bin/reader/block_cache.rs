@@ -56,33 +56,38 @@ impl BlockCache {
     /// missing.
     pub fn read_through_cache(
         &self,
-        (file, size): (u64, u64),
-        offset: u64,
+        file_id: u64,
+        file_size: u64,
+        mut offset: u64,
         mut buf: &mut [u8],
         read: impl Fn(u64, u64) -> Result<Vec<u8>, String>,
     ) -> Result<(), String> {
-        let (mut at, needed_end) = (offset, offset + buf.len() as u64);
-        while at < needed_end {
-            let start = at - at % self.block_size();
-            if !self.blocks.borrow().contains_key(&(file, start)) {
-                let end = self.read_ahead_end((file, start), needed_end).min(size);
-                self.insert_blocks((file, start), &read(start, end.saturating_sub(start))?);
+        let needed_end = offset + buf.len() as u64;
+        while offset < needed_end {
+            let block_start = offset - offset % self.block_size();
+            let key = (file_id, block_start);
+            if !self.blocks.borrow().contains_key(&key) {
+                let read_end = self.read_ahead_end(key, needed_end).min(file_size);
+                let bytes = read(block_start, read_end.saturating_sub(block_start))?;
+                self.insert_blocks(key, &bytes);
             }
             let blocks = self.blocks.borrow();
-            let block = blocks.get(&(file, start));
-            let cached = block.and_then(|block| block.get((at - start) as usize..));
-            let cached = cached.filter(|cached| !cached.is_empty());
-            let cached = cached.ok_or_else(|| format!("the file ends before {at}"))?;
+            let cached = blocks
+                .get(&key)
+                .and_then(|block| block.get((offset - block_start) as usize..))
+                .filter(|cached| !cached.is_empty())
+                .ok_or_else(|| format!("the file ends before {offset}"))?;
             let len = buf.len().min(cached.len());
-            let (now, later) = buf.split_at_mut(len);
-            now.copy_from_slice(&cached[..len]);
-            (at, buf) = (at + len as u64, later);
+            buf[..len].copy_from_slice(&cached[..len]);
+            buf = &mut buf[len..];
+            offset += len as u64;
         }
         Ok(())
     }
 
     fn insert_blocks(&self, (file, start): BlockKey, bytes: &[u8]) {
-        let (mut blocks, mut order) = (self.blocks.borrow_mut(), self.order.borrow_mut());
+        let mut blocks = self.blocks.borrow_mut();
+        let mut order = self.order.borrow_mut();
         let block = self.block_size();
         while order.len() as u64 >= CAPACITY_BYTES / block
             && let Some(oldest) = order.pop_front()

@@ -47,28 +47,30 @@ fn main() {
 /// Answers requests until the page terminates this worker.
 fn serve_requests(scope: DedicatedWorkerGlobalScope) {
     forward_panics_to_page(scope.clone());
-    let worker = Rc::new(BrowserHost {
+    let host = Rc::new(BrowserHost {
         scope: scope.clone(),
         input: RefCell::default(),
     });
-    let reader = Rc::new(RefCell::new(RequestHandler::new(worker.clone())));
+    let handler = Rc::new(RefCell::new(RequestHandler::new(host.clone())));
     let is_verifying = Rc::new(Cell::new(false));
     let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
         let data = event.data();
-        let answered = wire::decode_message(&data).and_then(|request| {
-            worker.receive_files(&request, &data)?;
+        let result = wire::decode_message(&data).and_then(|request| {
+            host.receive_files(&request, &data)?;
             let text = js::get_property(&data, wire::TEXT).and_then(|text| text.as_string());
-            let mut reader = reader.borrow_mut();
-            reader.answer(request, &text.unwrap_or_default())
+            let mut handler = handler.borrow_mut();
+            handler.answer(request, &text.unwrap_or_default())
         });
-        if let Err(why) = answered {
-            worker.post(&Response::Failed { why }, None);
+        if let Err(why) = result {
+            host.post(&Response::Failed { why }, None);
         }
-        if reader.borrow().is_provisional() && !is_verifying.replace(true) {
-            schedule_unused_space_check(reader.clone(), worker.clone(), is_verifying.clone());
+        if handler.borrow().is_provisional() && !is_verifying.get() {
+            is_verifying.set(true);
+            schedule_unused_space_check(handler.clone(), host.clone(), is_verifying.clone());
         }
     });
     scope.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
+    // The callback must live as long as the worker.
     on_message.forget();
     let build = BUILD.to_owned();
     post_response(
@@ -82,17 +84,17 @@ fn serve_requests(scope: DedicatedWorkerGlobalScope) {
 /// Each slice of the check is a separate browser task, so that the worker can answer the page's
 /// queries in between.
 fn schedule_unused_space_check(
-    reader: Rc<RefCell<RequestHandler<BrowserHost>>>,
-    worker: Rc<BrowserHost>,
+    handler: Rc<RefCell<RequestHandler<BrowserHost>>>,
+    host: Rc<BrowserHost>,
     is_verifying: Rc<Cell<bool>>,
 ) {
     let slice = move || {
-        if let Err(why) = reader.borrow_mut().verify_next_trailing_zeros_chunk() {
-            worker.post(&Response::Failed { why }, None);
+        if let Err(why) = handler.borrow_mut().verify_next_trailing_zeros_chunk() {
+            host.post(&Response::Failed { why }, None);
         }
-        is_verifying.set(reader.borrow().is_provisional());
+        is_verifying.set(handler.borrow().is_provisional());
         if is_verifying.get() {
-            schedule_unused_space_check(reader, worker, is_verifying);
+            schedule_unused_space_check(handler, host, is_verifying);
         }
     };
     Timeout::new(0, slice).forget();
@@ -119,8 +121,8 @@ fn post_response(
 ) {
     let posted =
         wire::encode_message(response, attachments).map(|message| scope.post_message(&message));
-    if let Err(why) = posted {
-        web_sys::console::error_1(&why.into());
+    if let Err(error) = posted {
+        web_sys::console::error_1(&error.into());
     }
 }
 
@@ -143,6 +145,31 @@ struct InputFiles {
     ahead: Option<Rc<ReadAhead>>,
 }
 
+impl InputFiles {
+    /// Adds files to the open store. `names` and `handles` are in the same order.
+    fn add_files(&mut self, names: &[String], handles: Vec<JsValue>) -> Result<(), String> {
+        let reader = self.reader.clone().ok_or("no store is open")?;
+        for (name, handle) in names.iter().zip(handles) {
+            if let Some(in_memory) = file_from_preloaded_handle(&handle) {
+                self.in_memory.push((name.clone(), in_memory));
+                continue;
+            }
+            let blob: Blob = handle
+                .dyn_into()
+                .map_err(|_| format!("{name} has no file handle"))?;
+            let file = BlobFile::new(
+                name.clone(),
+                blob,
+                reader.clone(),
+                self.cache.clone(),
+                self.ahead.clone(),
+            );
+            self.files.push((name.clone(), Rc::new(file)));
+        }
+        Ok(())
+    }
+}
+
 impl BrowserHost {
     /// Handles the requests that open a store or add files to it, and ignores all others.
     fn receive_files(&self, request: &Request, data: &JsValue) -> Result<(), String> {
@@ -162,21 +189,7 @@ impl BrowserHost {
                         .map(Rc::new),
                 };
             }
-            Request::Add { files } => {
-                let reader = input.reader.clone().ok_or("no store is open")?;
-                for (name, file) in files.iter().zip(attached_file_handles(data)) {
-                    if let Some(in_memory) = file_from_preloaded_handle(&file) {
-                        input.in_memory.push((name.clone(), in_memory));
-                        continue;
-                    }
-                    let blob: Blob = file
-                        .dyn_into()
-                        .map_err(|_| format!("{name} has no file handle"))?;
-                    let (cache, ahead) = (input.cache.clone(), input.ahead.clone());
-                    let file = BlobFile::new(name.clone(), blob, reader.clone(), cache, ahead);
-                    input.files.push((name.clone(), Rc::new(file)));
-                }
-            }
+            Request::Add { files } => input.add_files(files, attached_file_handles(data))?,
             _ => {}
         }
         Ok(())

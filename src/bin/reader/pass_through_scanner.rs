@@ -12,7 +12,8 @@ impl StripeScanner for PassThroughScanner {
     }
 
     fn note(&self, buffer: ScanBuffer<'_>, notes: &mut Vec<u8>) -> ScanProgress {
-        let (good, needs) = (buffer.bytes.len().min(buffer.until), Some(1));
+        let good = buffer.bytes.len().min(buffer.until);
+        let needs = Some(1);
         notes.extend_from_slice(&buffer.bytes[..good]);
         ScanProgress { good, needs }
     }

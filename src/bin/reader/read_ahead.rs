@@ -89,7 +89,8 @@ impl ReadAhead {
     }
 
     fn start_stream(&self, file: &Blob, start: u64) -> Option<ReadAheadStream> {
-        let (part, look) = (start..file.size() as u64, Arc::new(PassThroughScanner));
+        let part = start..file.size() as u64;
+        let look = Arc::new(PassThroughScanner);
         Some(ReadAheadStream {
             file: file.clone(),
             start,

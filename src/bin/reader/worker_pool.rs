@@ -72,54 +72,69 @@ impl WorkerPool {
         !self.failed.get()
     }
 
-    /// Starts a parallel scan that splits the file into parts of at most `longest` bytes, one part
-    /// per worker at a time. Returns `None` if the file is too small or the pool has failed.
+    /// Starts a parallel scan that splits the file into stripes of at most `max_stripe_bytes`, one
+    /// stripe per worker at a time. Returns `None` if the file is too small or the pool has failed.
     pub fn start_scan(
         self: &Rc<Self>,
         file: &Blob,
         task: &ScanTask,
-        longest: u64,
+        max_stripe_bytes: u64,
     ) -> Option<StripeResults> {
-        let shape = self.config;
-        if !self.is_healthy() || task.size() < shape.least {
+        let config = self.config;
+        if !self.is_healthy() || task.size() < config.least {
             return None;
         }
-        let stripe = task.size().div_ceil(shape.lanes.into());
-        let stripe = stripe.max(2 * shape.least).min(longest);
-        let (start, end) = (task.part.start as f64, task.part.end as f64);
-        let blob = file.slice_with_f64_and_f64(start, end).ok()?;
-        let mut lanes = ParallelScanResults {
+        let bytes_per_lane = task.size().div_ceil(config.lanes.into());
+        let stripe_bytes = bytes_per_lane.max(2 * config.least).min(max_stripe_bytes);
+        let stripe_count = task.size().div_ceil(stripe_bytes) as usize;
+        let blob = file
+            .slice_with_f64_and_f64(task.part.start as f64, task.part.end as f64)
+            .ok()?;
+        let mut results = ParallelScanResults {
             workers: self.clone(),
             pipes: Vec::new(),
             end: Some(task.size()),
         };
-        for lane in (0..shape.lanes).take(task.size().div_ceil(stripe) as usize) {
-            let pool_worker = self.all.get(self.next_worker.get())?;
-            self.next_worker
-                .update(|index| (index + 1) % self.all.len());
+        for lane in (0..config.lanes).take(stripe_count) {
+            let pool_worker = self.next_pool_worker()?;
             let spare_ring = pool_worker.spare_rings.borrow_mut().pop();
-            let ring = spare_ring.or_else(|| new_ring_buffer(shape.pipe))?;
-            let filled = Int32Array::new(&SharedArrayBuffer::new(4));
+            let ring = spare_ring.or_else(|| new_ring_buffer(config.pipe))?;
+            let filled = Int32Array::new(&SharedArrayBuffer::new(size_of::<i32>() as u32));
             let pipe = SharedMemoryPipe::new(ring.clone(), filled.clone());
-            lanes.pipes.push((pipe, pool_worker.clone()));
-            let job = Object::new();
-            for (name, value) in [
+            results.pipes.push((pipe, pool_worker.clone()));
+            // `static/ahead.js` reads these properties.
+            let job = js_object([
                 ("module", wasm_bindgen::module()),
                 ("look", task.look.in_words().into()),
                 ("blob", blob.clone().into()),
-                ("stripe", (stripe as f64).into()),
+                ("stripe", (stripe_bytes as f64).into()),
                 ("first", lane.into()),
-                ("every", shape.lanes.into()),
+                ("every", config.lanes.into()),
                 ("closed", pipe::CLOSED.into()),
                 ("ring", ring.into()),
                 ("filled", filled.into()),
-            ] {
-                Reflect::set(&job, &name.into(), &value).ok()?;
-            }
+            ])?;
             pool_worker.worker.post_message(&job).ok()?;
         }
-        Some(Box::new(lanes))
+        Some(Box::new(results))
     }
+
+    /// Returns the next worker in round-robin order.
+    fn next_pool_worker(&self) -> Option<&Rc<PoolWorker>> {
+        let worker = self.all.get(self.next_worker.get())?;
+        self.next_worker
+            .update(|index| (index + 1) % self.all.len());
+        Some(worker)
+    }
+}
+
+/// Builds a JavaScript object with these properties.
+fn js_object(properties: impl IntoIterator<Item = (&'static str, JsValue)>) -> Option<Object> {
+    let object = Object::new();
+    for (name, value) in properties {
+        Reflect::set(&object, &name.into(), &value).ok()?;
+    }
+    Some(object)
 }
 
 /// Allocates a ring buffer in shared memory. Returns `None` if the browser refuses the allocation.
@@ -182,9 +197,10 @@ impl Lane {
     /// Creates a stream that uses the scanner whose serialized form is `look`. Returns `None` if
     /// that scanner is unknown.
     pub fn open(look: &str, size: f64, ring: Uint8Array, filled: Int32Array) -> Option<Self> {
-        let look = match look == PassThroughScanner.in_words() {
-            true => Arc::new(PassThroughScanner),
-            false => brokers::deserialize_scanner(look)?,
+        let look = if look == PassThroughScanner.in_words() {
+            Arc::new(PassThroughScanner)
+        } else {
+            brokers::deserialize_scanner(look)?
         };
         let part = 0..size as u64;
         Some(Self {

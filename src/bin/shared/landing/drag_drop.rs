@@ -17,12 +17,12 @@ impl DroppedOrPickedFiles {
     /// Captures the contents of a drop event.
     pub fn from_drop(transfer: &DataTransfer) -> Self {
         let items = transfer.items();
-        let entry = |at| items.get(at)?.webkit_get_as_entry().ok().flatten();
+        let entry = |index| items.get(index)?.webkit_get_as_entry().ok().flatten();
         let entries: Array = (0..items.length()).filter_map(entry).collect();
         let plain = transfer.files().map(|files| Array::from(&files));
-        let is_folder = |at: &u32| entry(*at).is_some_and(|entry| entry.is_directory());
+        let is_folder = |index: &u32| entry(*index).is_some_and(|entry| entry.is_directory());
         let folders = (0..items.length()).filter(is_folder);
-        let handles = request_folder_handles(folders.filter_map(|at| items.get(at)));
+        let handles = request_folder_handles(folders.filter_map(|index| items.get(index)));
         Self(Array::of3(&entries, &plain.unwrap_or_default(), &handles))
     }
 
@@ -36,10 +36,10 @@ impl DroppedOrPickedFiles {
 /// handled.
 fn request_folder_handles(folders: impl Iterator<Item = DataTransferItem>) -> Promise {
     let handle = |folder: DataTransferItem| {
-        let ask: Function = js::get_property(&folder, "getAsFileSystemHandle")?
+        let get_handle: Function = js::get_property(&folder, "getAsFileSystemHandle")?
             .dyn_into()
             .ok()?;
-        ask.call0(&folder).ok()
+        get_handle.call0(&folder).ok()
     };
     Promise::all_settled(&folders.filter_map(handle).collect::<Array>())
 }
@@ -59,14 +59,15 @@ pub fn listen_for_drops(root: &Element, on_drag: &Callback<DropEvent>) -> Vec<Ev
         return Vec::new();
     };
     let options = EventListenerOptions::enable_prevent_default();
-    let listen = |name: &'static str, then: fn(&DragEvent) -> Option<DropEvent>| {
-        let (root, on_drag) = (root.clone(), on_drag.clone());
+    let listen = |name: &'static str, to_drop_event: fn(&DragEvent) -> Option<DropEvent>| {
+        let root = root.clone();
+        let on_drag = on_drag.clone();
         EventListener::new_with_options(&window, name, options, move |event| {
             if !root.is_connected() {
                 return;
             }
-            if let Some(drag) = event.dyn_ref().and_then(then) {
-                on_drag.emit(drag);
+            if let Some(drop_event) = event.dyn_ref().and_then(to_drop_event) {
+                on_drag.emit(drop_event);
             }
             event.prevent_default();
             event.stop_immediate_propagation();
@@ -81,11 +82,12 @@ pub fn listen_for_drops(root: &Element, on_drag: &Callback<DropEvent>) -> Vec<Ev
             event.related_target().is_none().then_some(DropEvent::Left)
         }),
         // A view with its own drop zone may already have handled the event.
-        listen("drop", |event| match event.default_prevented() {
-            true => Some(DropEvent::Left),
-            false => Some(DropEvent::Dropped(DroppedOrPickedFiles::from_drop(
-                &event.data_transfer()?,
-            ))),
+        listen("drop", |event| {
+            if event.default_prevented() {
+                return Some(DropEvent::Left);
+            }
+            let files = DroppedOrPickedFiles::from_drop(&event.data_transfer()?);
+            Some(DropEvent::Dropped(files))
         }),
     ]
 }

@@ -17,7 +17,9 @@ pub fn logo() -> Html {
 /// Draws a 16-pixel icon from its SVG path data.
 pub fn icon(path: &'static str) -> Html {
     html! {
-        <svg class="icon" width="16" height="16" viewBox="0 0 16 16" aria-hidden="true"><path d={path} /></svg>
+        <svg class="icon" width="16" height="16" viewBox="0 0 16 16" aria-hidden="true">
+            <path d={path} />
+        </svg>
     }
 }
 

@@ -55,8 +55,8 @@ pub async fn load_language_or_english(language: Language) -> Language {
     if language == Language::English {
         return language;
     }
-    if let Err(why) = fetch::load_localized_texts(language).await {
-        web_sys::console::error_1(&why.into());
+    if let Err(error) = fetch::load_localized_texts(language).await {
+        web_sys::console::error_1(&error.into());
         return Language::English;
     }
     language
@@ -74,44 +74,76 @@ pub fn render_landing_page(
     on_sample: &Callback<String>,
 ) -> Html {
     let text = |key| language.text(key);
-    let stores = samples.iter().filter(|sample| sample.lesson.is_none());
-    let stores: Vec<&Sample> = stores.collect();
-    let (first, more) = stores.split_at(stores.len().min(UNFOLDED_SAMPLES));
-    let card = |sample: &&Sample| render_sample_card(sample, language, on_sample);
-    let empty = || html! { <section class="card picture" aria-hidden="true"></section> };
+    let placeholder = || html! { <section class="card picture" aria-hidden="true"></section> };
     html! {
         <>
-        <main class="first">
-            <div class="hero">
-                <div class="pitch">
-                    <div><h1>{ text("first.head") }</h1><p>{ text("first.lead") }</p></div>
-                    <section id="drop" class="drop" aria-labelledby="drop-head">
-                        <b id="drop-head">{ text("drop.here") }</b>
-                        if let Some(name) = awaited {
-                            <p id="awaited" role="status">{ sentence::render_sentence(&language.sentence("drop.awaited", &facts! { name = name.to_owned() })) }</p>
-                        }
-                        <span class="quiet">{ text("drop.or") }</span>
-                        { picker::render_file_pickers(language, on_files) }
-                        { paste::render_paste_box(language, on_files) }
-                        <span class="quiet">{ text("drop.privacy") }</span>
-                    </section>
+            <main class="first">
+                <div class="hero">
+                    <div class="pitch">
+                        <div><h1>{ text("first.head") }</h1><p>{ text("first.lead") }</p></div>
+                        { render_drop_zone(awaited, language, on_files) }
+                    </div>
+                    { example.unwrap_or_else(placeholder) }
                 </div>
-                { example.unwrap_or_else(empty) }
-            </div>
-            if !samples.is_empty() {
-                { render_course(samples, language, on_sample) }
-                <h2 id="samples-head">{ text("first.samples") }</h2>
-                <ul class="samples" aria-labelledby="samples-head">{ for first.iter().map(card) }</ul>
-                if !more.is_empty() {
-                    <details id="more-samples">
-                        <summary>{ language.plain("first.more-samples", &facts! { n = more.len() }) }</summary>
-                        <ul class="samples">{ for more.iter().map(card) }</ul>
-                    </details>
+                if !samples.is_empty() {
+                    { render_course(samples, language, on_sample) }
+                    { render_sample_stores(samples, language, on_sample) }
+                    <p><a id="to-designs" href="#designs">{ text("first.designs") }</a></p>
                 }
-                <p><a id="to-designs" href="#designs">{ text("first.designs") }</a></p>
+            </main>
+            <footer class="foot"><span>{ text("first.foot") }</span></footer>
+        </>
+    }
+}
+
+/// Renders the ways to provide a store, and asks for the store named `awaited` if there is one.
+fn render_drop_zone(
+    awaited: Option<&str>,
+    language: Language,
+    on_files: &Callback<DroppedOrPickedFiles>,
+) -> Html {
+    let prompt =
+        awaited.map(|name| language.sentence("drop.awaited", &facts! { name = name.to_owned() }));
+    html! {
+        <section id="drop" class="drop" aria-labelledby="drop-head">
+            <b id="drop-head">{ language.text("drop.here") }</b>
+            if let Some(prompt) = prompt {
+                <p id="awaited" role="status">{ sentence::render_sentence(&prompt) }</p>
             }
-        </main>
-        <footer class="foot"><span>{ text("first.foot") }</span></footer>
+            <span class="quiet">{ language.text("drop.or") }</span>
+            { picker::render_file_pickers(language, on_files) }
+            { paste::render_paste_box(language, on_files) }
+            <span class="quiet">{ language.text("drop.privacy") }</span>
+        </section>
+    }
+}
+
+/// Renders the samples that are not lessons. All but the first few are folded away.
+fn render_sample_stores(
+    samples: &[Sample],
+    language: Language,
+    on_sample: &Callback<String>,
+) -> Html {
+    let stores: Vec<&Sample> = samples
+        .iter()
+        .filter(|sample| sample.lesson.is_none())
+        .collect();
+    let (unfolded, folded) = stores.split_at(stores.len().min(UNFOLDED_SAMPLES));
+    let card = |sample: &&Sample| render_sample_card(sample, language, on_sample);
+    html! {
+        <>
+            <h2 id="samples-head">{ language.text("first.samples") }</h2>
+            <ul class="samples" aria-labelledby="samples-head">
+                { for unfolded.iter().map(card) }
+            </ul>
+            if !folded.is_empty() {
+                <details id="more-samples">
+                    <summary>
+                        { language.plain("first.more-samples", &facts! { n = folded.len() }) }
+                    </summary>
+                    <ul class="samples">{ for folded.iter().map(card) }</ul>
+                </details>
+            }
         </>
     }
 }
@@ -122,10 +154,11 @@ fn render_course(samples: &[Sample], language: Language, on_sample: &Callback<St
     let lessons = || samples.iter().filter(|sample| sample.lesson.is_some());
     let is_done = |sample: &&Sample| preferences::is_lesson_answered(&sample.id);
     let progress = facts! { done = lessons().filter(is_done).count(), of = lessons().count() };
-    let next = (1usize..)
+    let first_unanswered = (1usize..)
         .zip(lessons())
         .find(|(_, lesson)| !is_done(lesson));
-    let next = next.map(|(number, lesson)| {
+    let links = lessons().filter_map(|sample| render_lesson_link(sample, language, on_sample));
+    let next_button = first_unanswered.map(|(number, lesson)| {
         let id = lesson.id.clone();
         html! {
             <button id="course-next" class="small" onclick={on_sample.reform(move |_| id.clone())}>
@@ -137,10 +170,12 @@ fn render_course(samples: &[Sample], language: Language, on_sample: &Callback<St
         <section aria-labelledby="lessons-head">
             <div class="course-head">
                 <h2 id="lessons-head">{ language.text("first.lessons") }</h2>
-                <span id="course-progress">{ language.plain("first.lessons.progress", &progress) }</span>
-                { next }
+                <span id="course-progress">
+                    { language.plain("first.lessons.progress", &progress) }
+                </span>
+                { next_button }
             </div>
-            <ol class="lessons">{ for lessons().filter_map(|sample| render_lesson_link(sample, language, on_sample)) }</ol>
+            <ol class="lessons">{ for links }</ol>
         </section>
     }
 }
@@ -154,8 +189,11 @@ fn render_sample_card(sample: &Sample, language: Language, on_sample: &Callback<
     );
     html! {
         <li>
-            <button id={format!("sample-{id}")} class="sample" data-id={id.clone()} onclick={on_sample.reform({ let id = id.clone(); move |_| id.clone() })}>
-                <b>{ sample_text("title").unwrap_or(&id).to_owned() }</b><span>{ sample_text("what") }</span><i>{ size }</i>
+            <button id={format!("sample-{id}")} class="sample" data-id={id.clone()}
+                    onclick={on_sample.reform({ let id = id.clone(); move |_| id.clone() })}>
+                <b>{ sample_text("title").unwrap_or(&id).to_owned() }</b>
+                <span>{ sample_text("what") }</span>
+                <i>{ size }</i>
             </button>
         </li>
     }
@@ -180,7 +218,13 @@ fn render_lesson_link(
     let mark = is_answered
         .then(|| html! { <span aria-label={language.text("first.lesson.taken")}>{ " ✓" }</span> });
     Some(html! {
-        <li><button id={format!("sample-{id}")} class="lesson-link" onclick={on_sample.reform(move |_| id.clone())}>{ title }{ mark }</button></li>
+        <li>
+            <button id={format!("sample-{id}")} class="lesson-link"
+                    onclick={on_sample.reform(move |_| id.clone())}>
+                { title }
+                { mark }
+            </button>
+        </li>
     })
 }
 
@@ -192,7 +236,8 @@ pub fn render_language_and_theme_buttons(
     on_theme: &Callback<Theme>,
 ) -> Html {
     let text = |key| language.text(key);
-    let (other, theme) = (language.other(), theme.opposite());
+    let other = language.other();
+    let theme = theme.opposite();
     let theme_title = text(match theme {
         Theme::Dark => "action.theme.dark",
         Theme::Light => "action.theme.light",
@@ -200,14 +245,20 @@ pub fn render_language_and_theme_buttons(
     html! {
         <>
             <button id="language" onclick={on_language.reform(move |_| other)}
-                title={text("action.language.title")} lang={other.tag()}>{ text("action.language") }</button>
+                    title={text("action.language.title")} lang={other.tag()}>
+                { text("action.language") }
+            </button>
             <button id="theme" class="icon-button" onclick={on_theme.reform(move |_| theme)}
-                aria-label={theme_title} title={theme_title}>{ icons::theme_toggle_icon() }</button>
+                    aria-label={theme_title} title={theme_title}>
+                { icons::theme_toggle_icon() }
+            </button>
         </>
     }
 }
 
 /// Renders the overlay that covers the page while files are dragged over it.
 pub fn render_drop_overlay(language: Language) -> Html {
-    html! { <div class="drop-veil" aria-hidden="true"><b>{ language.text("drop.anywhere") }</b></div> }
+    html! {
+        <div class="drop-veil" aria-hidden="true"><b>{ language.text("drop.anywhere") }</b></div>
+    }
 }

@@ -25,7 +25,10 @@ pub fn render_paste_box(language: Language, on_files: &Callback<DroppedOrPickedF
         }
     };
     let hint = language.text("drop.paste");
-    html! { <textarea id="paste-log" rows="1" spellcheck="false" placeholder={hint} aria-label={hint} {onchange} /> }
+    html! {
+        <textarea id="paste-log" rows="1" spellcheck="false" placeholder={hint} aria-label={hint}
+                  {onchange} />
+    }
 }
 
 /// Accepts a paste anywhere in the window while `root` shows the box for a log.

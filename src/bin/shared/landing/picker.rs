@@ -25,11 +25,13 @@ pub fn render_file_pickers(language: Language, on_files: &Callback<DroppedOrPick
         <div class="pickers">
             <label class="button">
                 { language.text("action.choose-folder") }
-                <input id="pick-folder" class="visually-hidden" type="file" webkitdirectory=true onchange={onchange.clone()} />
+                <input id="pick-folder" class="visually-hidden" type="file" webkitdirectory=true
+                       onchange={onchange.clone()} />
             </label>
             <label class="button">
                 { language.text("action.choose-files") }
-                <input id="pick-files" class="visually-hidden" type="file" multiple=true {onchange} />
+                <input id="pick-files" class="visually-hidden" type="file" multiple=true
+                       {onchange} />
             </label>
         </div>
     }

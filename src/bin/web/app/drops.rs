@@ -28,15 +28,15 @@ impl App {
     /// Returns the user's own files that the page shows or is loading, if files can be added to
     /// them.
     pub(super) fn earlier_input(&self, action: Option<DropAction>) -> Option<EarlierInput> {
-        let store = match (self.work.as_ref().filter(|work| !work.hidden), &self.screen) {
-            (Some(work), _) => {
-                let has_files = !matches!(work.stage, LoadStage::Walking(_));
-                (has_files && matches!(work.source, StoreSource::Own(_))).then(String::new)
+        let store = match (self.load.as_ref().filter(|load| !load.hidden), &self.screen) {
+            (Some(load), _) => {
+                let has_files = !matches!(load.stage, LoadStage::Walking(_));
+                (has_files && matches!(load.source, StoreSource::Own(_))).then(String::new)
             }
             (None, Screen::NoStore(_)) => Some(String::new()),
             (None, Screen::Recovery(loaded)) if loaded.is_users_live_store() => {
-                let chosen = loaded.request.store.as_ref();
-                let store = chosen.or(loaded.opened.stores.first());
+                let chosen = loaded.options.store.as_ref();
+                let store = chosen.or(loaded.summary.stores.first());
                 Some(store.cloned().unwrap_or_default())
             }
             (None, _) => None,
@@ -51,7 +51,7 @@ impl App {
     /// Returns the input to open after a drop: the dropped files alone, or together with the
     /// earlier ones.
     pub(super) fn apply_drop(&mut self, token: u32, dropped: Rc<InputFiles>) -> Rc<InputFiles> {
-        let is_current = self.work.as_ref().is_some_and(|work| work.token == token);
+        let is_current = self.load.as_ref().is_some_and(|load| load.token == token);
         let earlier = self.before_drop.take_if(|_| is_current);
         let Some(earlier) = earlier.filter(|_| !dropped.is_empty()) else {
             return dropped;

@@ -17,7 +17,7 @@ use storescope::language::Language;
 use storescope::protocol::{Request, Response};
 use storescope::recovery::result::preview::StartupPreview;
 use storescope::view_model::navigation::drops::DropAction;
-use storescope::view_model::navigation::route::{Navigation, Route, StoreSource};
+use storescope::view_model::navigation::route::{Route, StoreSource};
 use yew::prelude::*;
 
 impl App {
@@ -33,26 +33,27 @@ impl App {
         self.send_comparison_worker_command(ComparisonWorkerCommand::Stop);
         // Keep the result for the unmodified store. If the next load is an edited copy of that
         // store, the page shows both results.
-        let is_plain = |current: &PtrEqRc<LoadedStore>| current.request.has_no_store_edits();
-        self.unmodified = self
-            .current
-            .take()
-            .filter(is_plain)
-            .or(self.unmodified.take());
+        if let Some(current) = self.current.take()
+            && current.options.has_no_store_edits()
+        {
+            self.unmodified = Some(current);
+        }
         self.query_error = None;
-        (self.before_drop, self.latest_drop) = (None, None);
-        (self.verifying, self.is_revised) = (None, false);
-        (self.dialog, self.is_cancelled) = (None, false);
-        self.last_token = self.last_token.wrapping_add(1);
-        let token = self.last_token;
-        self.work = Some(LoadJob {
+        self.before_drop = None;
+        self.latest_drop = None;
+        self.verifying = None;
+        self.is_revised = false;
+        self.dialog = None;
+        self.is_cancelled = false;
+        let token = self.next_load_token();
+        self.load = Some(LoadJob {
             token,
             name: source.name().to_owned(),
             stage: LoadStage::Walking(FolderWalkProgress::default()),
             visible: false,
             hidden: false,
             source,
-            request: options,
+            options,
             preview: None,
         });
         let link = ctx.link().clone();
@@ -60,6 +61,12 @@ impl App {
             link.send_message(AppMsg::StillWorking(token))
         }));
         token
+    }
+
+    /// Returns a token that no recent load has used.
+    fn next_load_token(&mut self) -> u32 {
+        self.last_token = self.last_token.wrapping_add(1);
+        self.last_token
     }
 
     /// Loads the files and folders that the user dropped or picked. Without an `action`, their
@@ -92,11 +99,12 @@ impl App {
         &mut self,
         ctx: &Context<Self>,
         token: u32,
-        listed: &Rc<InputFiles>,
+        files: &Rc<InputFiles>,
     ) {
         // A preview of files that are added to the open store would describe only a part of it.
-        let is_part = self.before_drop.is_some() && !listed.listing().is_store();
-        if is_part || self.work.as_ref().is_none_or(|work| work.token != token) {
+        let adds_to_open_store = self.before_drop.is_some() && !files.listing().is_store();
+        let is_stale = self.load.as_ref().is_none_or(|load| load.token != token);
+        if adds_to_open_store || is_stale {
             return;
         }
         let link = ctx.link().clone();
@@ -112,26 +120,26 @@ impl App {
                 });
             }
         });
-        let source = StoreSource::Own(listed.names.name.clone());
+        let source = StoreSource::Own(files.names.name.clone());
         let options = self
             .route
             .recovery_options_for_store(&source)
             .cloned()
             .unwrap_or_default();
-        self.preview_worker = WorkerConnection::start("glance", on_event)
-            .ok()
-            .inspect(|worker| {
-                worker.open_store(listed);
-                worker.send(Request::Glance { asked: options });
-            });
+        // The preview is optional, so the load continues if its worker cannot be started.
+        self.preview_worker = WorkerConnection::start("glance", on_event).ok();
+        if let Some(worker) = &self.preview_worker {
+            worker.open_store(files);
+            worker.send(Request::Glance { asked: options });
+        }
     }
 
     /// Stores the preview of the result that was computed from the file listing, unless the
     /// recovery worker has already sent a better one.
     pub(super) fn on_listing_preview(&mut self, token: u32, preview: Option<Box<StartupPreview>>) {
-        if let Some(work) = self.work.as_mut().filter(|work| work.token == token) {
+        if let Some(load) = self.load.as_mut().filter(|load| load.token == token) {
             self.preview_worker = None;
-            work.preview = work.preview.take().or(preview);
+            load.preview = load.preview.take().or(preview);
         }
     }
 
@@ -156,10 +164,10 @@ impl App {
 
     /// Records the progress of the load with this token. Returns true if that progress is visible.
     pub(super) fn set_load_stage(&mut self, token: u32, stage: LoadStage) -> bool {
-        match &mut self.work {
-            Some(work) if work.token == token => {
-                work.stage = stage;
-                work.visible
+        match &mut self.load {
+            Some(load) if load.token == token => {
+                load.stage = stage;
+                load.visible
             }
             _ => false,
         }
@@ -171,38 +179,32 @@ impl App {
         token: u32,
         files: Result<Rc<InputFiles>, FailureCause>,
     ) {
-        let Some(work) = self.work.as_mut().filter(|work| work.token == token) else {
+        let Some(load) = self.load.as_mut().filter(|load| load.token == token) else {
             return;
         };
-        let hidden = work.hidden;
-        let files = match files {
-            Ok(files) if files.is_empty() && files.names.name.is_empty() => {
-                Err(FailureCause::EmptyInput)
-            }
-            other => other,
-        };
-        let files = match files {
+        let files = match files.and_then(reject_empty_input) {
             Ok(files) => files,
-            Err(_) if hidden => {
-                self.work = None;
+            // The user did not ask for the landing page's example, so its failure is not shown.
+            Err(_) if load.hidden => {
+                self.load = None;
                 return;
             }
             Err(error) => return self.fail_load(error),
         };
-        work.name.clone_from(&files.names.name);
-        if let StoreSource::Own(name) = &mut work.source {
+        load.name.clone_from(&files.names.name);
+        if let StoreSource::Own(name) = &mut load.source {
             name.clone_from(&files.names.name);
             self.inputs.insert(name.clone(), files.clone());
         }
-        if let Some(request) = self.route.recovery_options_for_store(&work.source) {
-            work.request.clone_from(request);
+        if let Some(options) = self.route.recovery_options_for_store(&load.source) {
+            load.options.clone_from(options);
         }
-        work.stage = LoadStage::Starting;
+        load.stage = LoadStage::Starting;
         self.preview_worker = None;
         self.files = files;
-        self.opened = None;
+        self.summary = None;
         let opened = self.workers.open_store(&self.files);
-        if let Err(why) = opened.and_then(|()| self.workers.recover(&work.request)) {
+        if let Err(why) = opened.and_then(|()| self.workers.recover(&load.options)) {
             self.fail_load(FailureCause::WorkerCrash(CrashReason::Error(why)));
         }
     }
@@ -210,49 +212,44 @@ impl App {
     /// Ends the current load and shows the failure screen.
     pub(super) fn fail_load(&mut self, error: FailureCause) {
         self.preview_worker = None;
-        let work = self.work.take();
-        let progress = match work.as_ref().map(|work| work.stage) {
+        let load = self.load.take();
+        let progress = match load.as_ref().map(|load| load.stage) {
             Some(LoadStage::Reading { bytes, of }) => Some((bytes, of)),
             _ => None,
         };
         self.screen = Screen::Failed(Rc::new(LoadFailure {
             cause: error,
             progress,
-            retry: work.map(|work| (work.source, work.request)),
+            retry: load.map(|load| (load.source, load.options)),
         }));
     }
 
-    /// Recovers the first small sample in the background, as the example on the landing page.
+    /// Recovers the first small sample in the background, as the example on the landing page. A
+    /// sample that a full broker wrote with its default settings does not count as small.
     pub(super) fn load_landing_example(&mut self, ctx: &Context<Self>) {
-        let Some(first) = self
-            .samples
-            .iter()
-            .flatten()
-            .find(|sample| !sample.default_settings)
-        else {
-            return;
-        };
-        let (sample, request) = (first.id.clone(), Route::parse(&first.url_fragment()).asked);
-        if self.work.is_some() || self.screen != Screen::Landing {
+        if self.load.is_some() || self.screen != Screen::Landing {
             return;
         }
-        self.last_token = self.last_token.wrapping_add(1);
-        let token = self.last_token;
-        self.work = Some(LoadJob {
+        let mut samples = self.samples.iter().flatten();
+        let Some(sample) = samples.find(|sample| !sample.default_settings) else {
+            return;
+        };
+        let id = sample.id.clone();
+        let options = Route::parse(&sample.url_fragment()).asked;
+        let token = self.next_load_token();
+        self.load = Some(LoadJob {
             token,
-            name: sample.clone(),
+            name: id.clone(),
             stage: LoadStage::Starting,
             visible: false,
             hidden: true,
-            source: StoreSource::Sample(sample.clone()),
-            request,
+            source: StoreSource::Sample(id.clone()),
+            options,
             preview: None,
         });
         self.current = None;
         self.await_input_files(ctx, token, async move {
-            input::load_sample(&sample)
-                .await
-                .map_err(FailureCause::Fetch)
+            input::load_sample(&id).await.map_err(FailureCause::Fetch)
         });
     }
 
@@ -264,25 +261,10 @@ impl App {
         source: StoreSource,
         options: RecoveryOptions,
     ) {
-        if let Some(current) = self
-            .current
-            .clone()
-            .filter(|current| current.source == source)
+        if let Some(current) = self.current.clone()
+            && current.source == source
         {
-            if current.request != options {
-                return self.recover_again(ctx, current, options);
-            }
-            let view = current.initial_view();
-            self.screen = Screen::Recovery(current);
-            if !self.route_has_source_and_options(&source, &options) {
-                let route = Route {
-                    view,
-                    asked: options,
-                    ..Route::new(source)
-                };
-                self.navigate(ctx, Navigation::To(Box::new(route)));
-            }
-            return;
+            return self.reopen_current_store(ctx, current, options);
         }
         match &source {
             StoreSource::Sample(id) => {
@@ -313,6 +295,29 @@ impl App {
         }
     }
 
+    /// Shows the store that the workers have open, and recovers it again if the options differ.
+    fn reopen_current_store(
+        &mut self,
+        ctx: &Context<Self>,
+        current: PtrEqRc<LoadedStore>,
+        options: RecoveryOptions,
+    ) {
+        if current.options != options {
+            return self.recover_again(ctx, current, options);
+        }
+        let source = current.source.clone();
+        let view = current.initial_view();
+        self.screen = Screen::Recovery(current);
+        if !self.route_has_source_and_options(&source, &options) {
+            let route = Route {
+                view,
+                asked: options,
+                ..Route::new(source)
+            };
+            self.navigate_to(ctx, route);
+        }
+    }
+
     /// Repeats the recovery with another release, other settings or another store folder. The
     /// workers reuse the files that they have.
     pub(super) fn recover_again(
@@ -329,14 +334,14 @@ impl App {
             // A worker was terminated, so the files must be sent again.
             return self.on_files_ready(token, Ok(files));
         }
-        if let Some(work) = &mut self.work {
-            work.stage = LoadStage::Starting;
+        if let Some(load) = &mut self.load {
+            load.stage = LoadStage::Starting;
         }
         // Start with the summary of the current store. The worker sends a new summary only if it
         // opens a different store.
-        self.opened = Some(current.opened.clone());
-        if let Err(why) = self.workers.recover(&options) {
-            self.fail_load(FailureCause::WorkerCrash(CrashReason::Error(why)));
+        self.summary = Some(current.summary.clone());
+        if let Err(error) = self.workers.recover(&options) {
+            self.fail_load(FailureCause::WorkerCrash(CrashReason::Error(error)));
         }
     }
 
@@ -348,4 +353,12 @@ impl App {
     ) -> bool {
         self.route.recovery_options_for_store(source) == Some(options)
     }
+}
+
+/// Fails if the input has neither files nor a name.
+fn reject_empty_input(files: Rc<InputFiles>) -> Result<Rc<InputFiles>, FailureCause> {
+    if files.is_empty() && files.names.name.is_empty() {
+        return Err(FailureCause::EmptyInput);
+    }
+    Ok(files)
 }

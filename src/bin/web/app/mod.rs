@@ -39,8 +39,11 @@ use storescope::protocol::{Answer, StoreSummary};
 use storescope::recovery::result::preview::StartupPreview;
 use storescope::view_model::navigation::drops::DropAction;
 use storescope::view_model::navigation::route::{Navigation, Route, StoreSource, View};
+use views::lab::designs::BrokerDesignComparisonView;
 use views::shell::inventory::FileActions;
-use views::shell::workbench::Dialog;
+use views::shell::landing_example::LandingPageRecoveryDemo;
+use views::shell::workbench::{Dialog, OpenStoreScreen};
+use views::shell::{explained_log, no_store};
 use wasm_bindgen::prelude::*;
 use worker_link::{WorkerConnection, WorkerEvent};
 use workers::{WorkerRole, Workers};
@@ -106,13 +109,13 @@ struct App {
     language: Language,
     theme: Theme,
     screen: Screen,
-    work: Option<LoadJob>,
+    load: Option<LoadJob>,
     /// The input files that the workers have.
     files: Rc<InputFiles>,
     /// The input that was open before the drop that is being read.
     before_drop: Option<drops::EarlierInput>,
     latest_drop: Option<drops::LatestDrop>,
-    opened: Option<StoreSummary>,
+    summary: Option<StoreSummary>,
     /// `None` until the list of samples has been fetched.
     samples: Option<Vec<Sample>>,
     /// The recovered sample that the landing page shows as an example.
@@ -170,6 +173,8 @@ impl Component for App {
     type Message = AppMsg;
     type Properties = RootProps;
 
+    /// Starts fetching the samples, and opens the store that the URL names or else the first store
+    /// that `storescope open` serves.
     fn create(ctx: &Context<Self>) -> Self {
         let link = ctx.link();
         let partial = Rc::default();
@@ -182,21 +187,21 @@ impl Component for App {
             AppMsg::Samples(samples::fetch_sample_list().await.unwrap_or_default())
         });
         let inputs: Vec<InputFiles> = input::stores_served_by_cli().collect();
-        let first = inputs
+        let first_served = inputs
             .first()
-            .map(|node| StoreSource::Own(node.names.name.clone()));
-        if let Some(source) = route.source.clone().or(first) {
+            .map(|files| StoreSource::Own(files.names.name.clone()));
+        if let Some(source) = route.source.clone().or(first_served) {
             link.send_message(AppMsg::Open(source, route.asked.clone()));
         }
         Self {
             language: ctx.props().language,
             theme: Theme::current(),
             screen: Screen::Landing,
-            work: None,
+            load: None,
             files: Rc::default(),
             before_drop: None,
             latest_drop: None,
-            opened: None,
+            summary: None,
             samples: None,
             example: None,
             current: None,
@@ -205,7 +210,7 @@ impl Component for App {
             unmodified: None,
             inputs: inputs
                 .into_iter()
-                .map(|node| (node.names.name.clone(), node.into()))
+                .map(|files| (files.names.name.clone(), files.into()))
                 .collect(),
             pending: BTreeMap::new(),
             query_error: None,
@@ -217,22 +222,7 @@ impl Component for App {
             last_token: 0,
             route,
             address_bar_timer: None,
-            _listeners: drag_drop::listen_for_drops(
-                &ctx.props().root,
-                &link.callback(AppMsg::Dragged),
-            )
-            .into_iter()
-            .chain(history::on_history_change(
-                link.callback(AppMsg::HistoryChanged),
-            ))
-            .chain(landing::paste::listen_for_pastes(
-                &ctx.props().root,
-                link.callback(AppMsg::FilesPicked),
-            ))
-            .chain(takeover::listen_for_landing_page_files(
-                link.callback(AppMsg::FilesPicked),
-            ))
-            .collect(),
+            _listeners: Self::listen_to_window(ctx),
             timer: None,
             partial,
             on_query: QuerySender(link.callback(AppMsg::Ask)),
@@ -241,11 +231,11 @@ impl Component for App {
         }
     }
 
+    /// Applies a message, and returns true if the page must be rendered again.
     fn update(&mut self, ctx: &Context<Self>, msg: AppMsg) -> bool {
         match msg {
-            AppMsg::Dragged(DropEvent::Over) => {
-                return !std::mem::replace(&mut self.dragging, true);
-            }
+            AppMsg::Dragged(DropEvent::Over) if self.dragging => return false,
+            AppMsg::Dragged(DropEvent::Over) => self.dragging = true,
             AppMsg::Dragged(DropEvent::Left) => self.dragging = false,
             AppMsg::Dragged(DropEvent::Dropped(entries)) | AppMsg::FilesPicked(entries) => {
                 self.dragging = false;
@@ -256,40 +246,11 @@ impl Component for App {
             }
             AppMsg::ReverseDrop => self.reverse_latest_drop(ctx),
             AppMsg::Open(source, options) => self.open_store_source(ctx, source, options),
-            AppMsg::OpenSample(id) => {
-                let sample = self.samples.iter().flatten().find(|sample| sample.id == id);
-                let Some(route) = sample.map(|sample| Route::parse(&sample.url_fragment())) else {
-                    return false;
-                };
-                return self.navigate(ctx, Navigation::To(Box::new(route)));
-            }
-            AppMsg::OpenExample => {
-                if let Some(picture) = &self.example {
-                    self.open_store_source(ctx, picture.source.clone(), picture.request.clone());
-                }
-            }
-            AppMsg::OpenStore(folder) => {
-                let options = RecoveryOptions {
-                    store: Some(folder),
-                    edits: Vec::new(),
-                    ..self.route.asked.clone()
-                };
-                return self.navigate(
-                    ctx,
-                    Navigation::To(Box::new(self.route.with_options(options))),
-                );
-            }
-            AppMsg::OpenRelease(release) => {
-                let options = RecoveryOptions {
-                    release,
-                    ..self.route.asked.clone()
-                };
-                return self.navigate(
-                    ctx,
-                    Navigation::To(Box::new(self.route.with_options(options))),
-                );
-            }
-            AppMsg::Go(go) => return self.navigate(ctx, go),
+            AppMsg::OpenSample(id) => return self.open_sample(ctx, &id),
+            AppMsg::OpenExample => self.open_example(ctx),
+            AppMsg::OpenStore(folder) => return self.switch_store(ctx, folder),
+            AppMsg::OpenRelease(release) => return self.switch_release(ctx, release),
+            AppMsg::Go(navigation) => return self.navigate(ctx, navigation),
             AppMsg::HistoryChanged(route) => self.apply_route(ctx, route),
             AppMsg::ShowRoute => {
                 self.update_address_bar();
@@ -299,13 +260,13 @@ impl Component for App {
             // workers still hold the previous store.
             AppMsg::Cancel if self.workers.has_outcome() || self.screen == Screen::Landing => {
                 self.cancel_recovery();
-                self.work = None;
+                self.load = None;
             }
             AppMsg::Cancel | AppMsg::StartOver => {
                 self.cancel_recovery();
-                self.work = None;
+                self.load = None;
                 self.screen = Screen::Landing;
-                self.navigate(ctx, Navigation::To(Box::default()));
+                self.navigate_to(ctx, Route::default());
             }
             AppMsg::SetLanguage(language) => {
                 ctx.link().send_future(async move {
@@ -321,8 +282,8 @@ impl Component for App {
                 theme.save_and_apply();
             }
             AppMsg::SetDialog(dialog) => self.dialog = dialog,
-            AppMsg::WalkProgress(token, walked) => {
-                return self.set_load_stage(token, LoadStage::Walking(walked));
+            AppMsg::WalkProgress(token, progress) => {
+                return self.set_load_stage(token, LoadStage::Walking(progress));
             }
             AppMsg::Listed(token, files) => self.start_listing_preview(ctx, token, &files),
             AppMsg::PreviewReady(token, preview) => self.on_listing_preview(token, preview),
@@ -330,8 +291,8 @@ impl Component for App {
                 let files = files.map(|files| self.apply_drop(token, files));
                 self.on_files_ready(token, files);
             }
-            AppMsg::StillWorking(token) => match &mut self.work {
-                Some(work) if work.token == token && !work.hidden => work.visible = true,
+            AppMsg::StillWorking(token) => match &mut self.load {
+                Some(load) if load.token == token && !load.hidden => load.visible = true,
                 _ => return false,
             },
             AppMsg::Samples(samples) => {
@@ -340,37 +301,20 @@ impl Component for App {
             }
             AppMsg::Worker(role, event) => return self.on_worker_event(ctx, role, event),
             AppMsg::Draw => {}
-            AppMsg::Ask(ask) => {
-                self.send_query(ctx, ask);
+            AppMsg::Ask(query) => {
+                self.send_query(ctx, query);
                 return self.query_error.is_some();
             }
             AppMsg::QuerySlow(id) => return self.mark_query_slow(id),
-            AppMsg::Compare(compare) => {
-                self.send_comparison_worker_command(compare);
+            AppMsg::Compare(command) => {
+                self.send_comparison_worker_command(command);
                 return false;
             }
             AppMsg::RetryQueries => {
                 self.query_error = None;
                 self.view_generation = self.view_generation.wrapping_add(1);
             }
-            AppMsg::CancelQueries => {
-                self.cancel_slow_queries();
-                self.is_cancelled = !self.workers.is_running(WorkerRole::Recover);
-                // Navigate away from the view that was waiting for the reply, or it would send its
-                // query again.
-                let view = match self.route.view {
-                    View::Recovery => View::Recovery,
-                    _ => View::Result,
-                };
-                self.navigate(
-                    ctx,
-                    Navigation::To(Box::new(Route {
-                        view,
-                        ..self.route.clone()
-                    })),
-                );
-                self.view_generation = self.view_generation.wrapping_add(1);
-            }
+            AppMsg::CancelQueries => self.cancel_queries_and_leave_view(ctx),
             AppMsg::DismissError => self.query_error = None,
         }
         true
@@ -382,22 +326,35 @@ impl Component for App {
             _ => None,
         };
         let class = classes!("app", loaded.is_some().then_some("app-recovery"));
-        let busy = self.work.as_ref().is_some_and(|work| !work.hidden);
+        let busy = self.load.as_ref().is_some_and(|load| !load.hidden);
         html! {
             <div {class} aria-busy={busy.to_string()}>
-                { views::shell::header::render_header(loaded, &self.route, self.theme, self.language, ctx.link()) }
+                { views::shell::header::render_header(
+                    loaded,
+                    &self.route,
+                    self.theme,
+                    self.language,
+                    ctx.link(),
+                ) }
                 { views::widgets::legend::render_pattern_defs() }
                 { self.view_screen(ctx) }
-                if let Some(what) = &self.query_error { { views::widgets::failure::render_query_error(what, self.language, ctx.link()) } }
-                else if let Some(slow_query) = self.visible_slow_query() { { views::shell::progress::render_query_progress(slow_query.progress, self.language, ctx.link()) } }
+                if let Some(what) = &self.query_error {
+                    { views::widgets::failure::render_query_error(what, self.language, ctx.link()) }
+                } else if let Some(slow_query) = self.visible_slow_query() {
+                    { views::shell::progress::render_query_progress(
+                        slow_query.progress,
+                        self.language,
+                        ctx.link(),
+                    ) }
+                }
                 if self.dragging { { landing::render_drop_overlay(self.language) } }
             </div>
         }
     }
 
     fn rendered(&mut self, _: &Context<Self>, _: bool) {
-        let has_something_to_show = match (&self.screen, &self.work) {
-            (Screen::Landing, Some(work)) if !work.hidden => work.visible,
+        let has_something_to_show = match (&self.screen, &self.load) {
+            (Screen::Landing, Some(load)) if !load.hidden => load.visible,
             (Screen::Landing, _) => self.samples.is_some(),
             _ => true,
         };
@@ -408,63 +365,146 @@ impl Component for App {
 }
 
 impl App {
-    fn view_screen(&self, ctx: &Context<Self>) -> Html {
-        let (link, language) = (ctx.link(), self.language);
-        if let Some(work) = self.work.as_ref().filter(|work| work.visible) {
-            return views::shell::progress::render_load_progress(work, language, link);
+    /// Registers the listeners for drops, history changes, pastes, and the files that the landing
+    /// program hands over.
+    fn listen_to_window(ctx: &Context<Self>) -> Vec<EventListener> {
+        let link = ctx.link();
+        let root = &ctx.props().root;
+        let on_files = || link.callback(AppMsg::FilesPicked);
+        let mut listeners = drag_drop::listen_for_drops(root, &link.callback(AppMsg::Dragged));
+        listeners.extend(history::on_history_change(
+            link.callback(AppMsg::HistoryChanged),
+        ));
+        listeners.extend(landing::paste::listen_for_pastes(root, on_files()));
+        listeners.extend(takeover::listen_for_landing_page_files(on_files()));
+        listeners
+    }
+
+    /// Navigates to a sample. Returns true if the route changed.
+    fn open_sample(&mut self, ctx: &Context<Self>, id: &str) -> bool {
+        let Some(sample) = self.samples.iter().flatten().find(|sample| sample.id == id) else {
+            return false;
+        };
+        self.navigate_to(ctx, Route::parse(&sample.url_fragment()))
+    }
+
+    fn open_example(&mut self, ctx: &Context<Self>) {
+        if let Some(example) = &self.example {
+            self.open_store_source(ctx, example.source.clone(), example.options.clone());
         }
-        if let (Screen::Landing, Some(scene)) = (&self.screen, self.route.designs) {
-            let (step, go) = (self.route.step, link.callback(AppMsg::Go));
-            return html! { <views::lab::designs::BrokerDesignComparisonView key={scene.id()} {scene} {step} {language} {go} /> };
+    }
+
+    /// Navigates to another store of the same input. Returns true if the route changed.
+    fn switch_store(&mut self, ctx: &Context<Self>, folder: String) -> bool {
+        let options = RecoveryOptions {
+            store: Some(folder),
+            edits: Vec::new(),
+            ..self.route.asked.clone()
+        };
+        self.navigate_to(ctx, self.route.with_options(options))
+    }
+
+    /// Navigates to the same store with another release. Returns true if the route changed.
+    fn switch_release(&mut self, ctx: &Context<Self>, release: Option<String>) -> bool {
+        let options = RecoveryOptions {
+            release,
+            ..self.route.asked.clone()
+        };
+        self.navigate_to(ctx, self.route.with_options(options))
+    }
+
+    /// Cancels the slow queries, and leaves the view that was waiting for the reply, because it
+    /// would send its query again.
+    fn cancel_queries_and_leave_view(&mut self, ctx: &Context<Self>) {
+        self.cancel_slow_queries();
+        self.is_cancelled = !self.workers.is_running(WorkerRole::Recover);
+        let view = match self.route.view {
+            View::Recovery => View::Recovery,
+            _ => View::Result,
+        };
+        self.navigate_to(
+            ctx,
+            Route {
+                view,
+                ..self.route.clone()
+            },
+        );
+        self.view_generation = self.view_generation.wrapping_add(1);
+    }
+
+    /// Renders the progress of a slow load, or else the current screen.
+    fn view_screen(&self, ctx: &Context<Self>) -> Html {
+        let link = ctx.link();
+        let language = self.language;
+        if let Some(load) = self.load.as_ref().filter(|load| load.visible) {
+            return views::shell::progress::render_load_progress(load, language, link);
         }
         match &self.screen {
-            Screen::Landing => {
-                let awaited = match &self.route.source {
-                    Some(StoreSource::Own(name)) => Some(name.as_str()),
-                    _ => None,
-                };
-                let picture = self.example.clone().map(|loaded| html! {
-                    <views::shell::landing_example::LandingPageRecoveryDemo {loaded} {language} on_open={link.callback(|()| AppMsg::OpenExample)} />
-                });
-                let on_sample = link.callback(AppMsg::OpenSample);
+            Screen::Landing => self.view_landing_screen(ctx),
+            Screen::NoStore(input) => {
                 let samples = self.samples.as_deref().unwrap_or_default();
-                let on_files = link.callback(AppMsg::FilesPicked);
-                landing::render_landing_page(
-                    samples, picture, awaited, language, &on_files, &on_sample,
+                explained_log::render_log_screen(input, samples, language, link).unwrap_or_else(
+                    || {
+                        no_store::render_no_store_screen(
+                            input,
+                            &self.file_actions(ctx),
+                            language,
+                            link,
+                        )
+                    },
                 )
-            }
-            Screen::NoStore(found) => {
-                let samples = self.samples.as_deref().unwrap_or_default();
-                let explained =
-                    views::shell::explained_log::render_log_screen(found, samples, language, link);
-                explained.unwrap_or_else(|| {
-                    views::shell::no_store::render_no_store_screen(
-                        found,
-                        &self.file_actions(ctx),
-                        language,
-                        link,
-                    )
-                })
             }
             Screen::Failed(failure) => {
                 views::widgets::failure::render_failure_screen(failure, language, link)
             }
-            Screen::Recovery(loaded) => {
-                let view = yew::props!(views::ViewProps {
-                    loaded: loaded.clone(),
-                    unmodified: self.unmodified.clone(),
-                    language,
-                    route: self.route.clone(),
-                    ask: QuerySender(link.callback(AppMsg::Ask)),
-                    compare: ComparisonWorkerHandle(link.callback(AppMsg::Compare)),
-                    go: link.callback(AppMsg::Go),
-                    course: self.course_place(&loaded.source),
-                });
-                html! {
-                    <views::shell::workbench::OpenStoreScreen key={format!("{}.{}", loaded.token, self.view_generation)}
-                        {view} files={self.file_actions(ctx)} verifying={self.verifying} is_cancelled={self.is_cancelled} dialog={self.dialog} set_dialog={link.callback(AppMsg::SetDialog)} />
-                }
-            }
+            Screen::Recovery(loaded) => self.view_open_store(loaded, ctx),
+        }
+    }
+
+    /// Renders the landing page, or the comparison of broker designs if the route asks for it.
+    fn view_landing_screen(&self, ctx: &Context<Self>) -> Html {
+        let link = ctx.link();
+        let language = self.language;
+        if let Some(scene) = self.route.designs {
+            let step = self.route.step;
+            let on_navigate = link.callback(AppMsg::Go);
+            return html! {
+                <BrokerDesignComparisonView key={scene.id()} {scene} {step} {language}
+                    {on_navigate} />
+            };
+        }
+        let awaited = match &self.route.source {
+            Some(StoreSource::Own(name)) => Some(name.as_str()),
+            _ => None,
+        };
+        let example = self.example.clone().map(|loaded| {
+            let on_open = link.callback(|()| AppMsg::OpenExample);
+            html! { <LandingPageRecoveryDemo {loaded} {language} {on_open} /> }
+        });
+        let on_sample = link.callback(AppMsg::OpenSample);
+        let samples = self.samples.as_deref().unwrap_or_default();
+        let on_files = link.callback(AppMsg::FilesPicked);
+        landing::render_landing_page(samples, example, awaited, language, &on_files, &on_sample)
+    }
+
+    /// Renders the views of a recovered store.
+    fn view_open_store(&self, loaded: &PtrEqRc<LoadedStore>, ctx: &Context<Self>) -> Html {
+        let link = ctx.link();
+        let view = yew::props!(views::ViewProps {
+            loaded: loaded.clone(),
+            unmodified: self.unmodified.clone(),
+            language: self.language,
+            route: self.route.clone(),
+            queries: QuerySender(link.callback(AppMsg::Ask)),
+            compare: ComparisonWorkerHandle(link.callback(AppMsg::Compare)),
+            on_navigate: link.callback(AppMsg::Go),
+            course: self.course_place(&loaded.source),
+        });
+        html! {
+            <OpenStoreScreen key={format!("{}.{}", loaded.token, self.view_generation)} {view}
+                files={self.file_actions(ctx)} verifying={self.verifying}
+                is_cancelled={self.is_cancelled} dialog={self.dialog}
+                set_dialog={link.callback(AppMsg::SetDialog)} />
         }
     }
 
@@ -491,11 +531,16 @@ impl App {
         }
     }
 
+    /// Navigates to a route as a new history entry. Returns true if the route changed.
+    fn navigate_to(&mut self, ctx: &Context<Self>, route: Route) -> bool {
+        self.navigate(ctx, Navigation::To(Box::new(route)))
+    }
+
     /// Navigates within the application and updates the address bar. Returns true if the route
     /// changed.
-    fn navigate(&mut self, ctx: &Context<Self>, go: Navigation) -> bool {
-        let is_new_history_entry = matches!(go, Navigation::To(_));
-        let next = self.route.navigate(go);
+    fn navigate(&mut self, ctx: &Context<Self>, navigation: Navigation) -> bool {
+        let is_new_history_entry = matches!(navigation, Navigation::To(_));
+        let next = self.route.navigate(navigation);
         if next == self.route {
             return false;
         }
@@ -526,7 +571,7 @@ impl App {
             Some(source) => self.open_store_source(ctx, source, self.route.asked.clone()),
             None => {
                 self.cancel_recovery();
-                self.work = None;
+                self.load = None;
                 self.screen = Screen::Landing;
             }
         }
@@ -540,10 +585,10 @@ impl App {
 
 /// Fetches the outcome's JSON as the command line prints it. It can be a gigabyte long, so it is
 /// built on demand. Returns `None` if the worker ends or another outcome arrives first.
-async fn fetch_outcome_json(ask: QuerySender) -> Option<String> {
+async fn fetch_outcome_json(queries: QuerySender) -> Option<String> {
     let (sender, receiver) = oneshot::channel();
     let sender = Cell::new(Some(sender));
-    ask.send(query::ExportJson, move |json| {
+    queries.send(query::ExportJson, move |json| {
         if let Some(sender) = sender.take() {
             // Sending fails only if the caller has stopped waiting.
             let _ = sender.send(json);
@@ -554,9 +599,9 @@ async fn fetch_outcome_json(ask: QuerySender) -> Option<String> {
 
 /// Defines `window.storescope`, which gives tests and the browser console the outcome's JSON and
 /// the worker's memory use.
-fn expose_outcome_to_js(ask: QuerySender, memory: f64) {
+fn expose_outcome_to_js(queries: QuerySender, memory: f64) {
     let get_json = Closure::<dyn Fn() -> js_sys::Promise>::new(move || {
-        let json = fetch_outcome_json(ask.clone());
+        let json = fetch_outcome_json(queries.clone());
         wasm_bindgen_futures::future_to_promise(async { Ok(json.await.into()) })
     });
     let object = js_sys::Object::new();

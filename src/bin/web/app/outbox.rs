@@ -52,9 +52,9 @@ impl WorkerSendQueue {
                 return;
             };
             let began = Date::now();
-            if let Err(why) = encode().and_then(|message| self.post(&message)) {
+            if let Err(error) = encode().and_then(|message| self.post(&message)) {
                 self.waiting.borrow_mut().clear();
-                return self.failed.emit(why);
+                return self.failed.emit(error);
             }
             self.worked_ms.update(|ms| ms + Date::now() - began);
         }

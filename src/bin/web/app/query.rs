@@ -83,13 +83,13 @@ macro_rules! queries {
 
 queries! {
     // Bytes and records.
-    Inspect { place: Location, from: Option<u64>, length: u64 } = Question::Look { place, from, length }
+    Inspect { location: Location, from: Option<u64>, length: u64 } = Question::Look { place: location, from, length }
         => Answer::Look(Result<InspectedBytes, ReadError>);
     Records { around: i64, bytes: u64 } = Question::Records { around, bytes }
         => Answer::Records(Result<Vec<LogRecordSpan>, ReadError>);
-    AtRisk { place: Location } = Question::AtRisk { place }
+    AtRisk { location: Location } = Question::AtRisk { place: location }
         => Answer::AtRisk(Result<PowerLossRisk, ReadError>);
-    SearchBytes { place: Location, needle: Vec<u8>, budget: u64 } = Question::Seek { place, needle, budget }
+    SearchBytes { location: Location, needle: Vec<u8>, budget: u64 } = Question::Seek { place: location, needle, budget }
         => Answer::Seek(Result<SearchResult, ReadError>);
 
     // Messages.
@@ -97,15 +97,15 @@ queries! {
         => Answer::Find(Result<SearchProgress, ReadError>);
     MessageRows { filter: Box<Filter>, from: u64, count: u64 } = Question::Rows { filter, from, count }
         => Answer::Rows(Result<Vec<MessageRow>, ReadError>);
-    RowOf { filter: Box<Filter>, place: Location } = Question::RowOf { filter, place }
+    RowOf { filter: Box<Filter>, location: Location } = Question::RowOf { filter, place: location }
         => Answer::RowOf(Result<Option<u64>, ReadError>);
-    OpenMessage { place: Location } = Question::Open { place }
+    OpenMessage { location: Location } = Question::Open { place: location }
         => Answer::Open(Result<Box<MessageDetails>, ReadError>);
 
     // Queues and indexes.
     List { kind: LaneKind, name: String, snapshot: StoreSnapshotPoint } = Question::List { kind, name, image: snapshot }
         => Answer::List(Result<QueueOrIndexEntryList, ReadError>);
-    ListOf { kind: LaneKind, place: Location } = Question::ListOf { kind, place }
+    ListOf { kind: LaneKind, location: Location } = Question::ListOf { kind, place: location }
         => Answer::ListOf(Option<String>);
     Entries { list: QueueOrIndexEntryList } = Question::Entries { list }
         => Answer::Entries(Result<Vec<EntryRow>, ReadError>);

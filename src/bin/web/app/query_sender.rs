@@ -51,7 +51,7 @@ impl ComparisonWorkerHandle {
             ComparisonWorkerEvent::Finished(answer) => {
                 ComparisonWorkerEvent::Finished(answer.and_then(Q::reply_from).map(&convert))
             }
-            ComparisonWorkerEvent::Failed(why) => ComparisonWorkerEvent::Failed(why),
+            ComparisonWorkerEvent::Failed(reason) => ComparisonWorkerEvent::Failed(reason),
             ComparisonWorkerEvent::Stopped => ComparisonWorkerEvent::Stopped,
         });
         let question = Box::new(query.into_question());

@@ -39,7 +39,7 @@ pub enum Screen {
 /// An input that contains no store.
 #[derive(Clone, Debug, PartialEq)]
 pub struct InputWithoutStore {
-    pub opened: StoreSummary,
+    pub summary: StoreSummary,
     /// The path and size of each input file.
     pub files: Vec<(String, u64)>,
 }
@@ -79,7 +79,7 @@ pub struct LoadJob {
     pub hidden: bool,
     pub source: StoreSource,
     /// The release and settings to recover with.
-    pub request: RecoveryOptions,
+    pub options: RecoveryOptions,
     /// The early result that is shown while the log is scanned.
     pub preview: Option<Box<StartupPreview>>,
 }
@@ -126,11 +126,11 @@ impl PartialOutcome {
     /// Completes the outcome. Returns `None` if its first chunk never arrived.
     pub fn finish(
         self,
-        work: &LoadJob,
-        opened: StoreSummary,
+        load: &LoadJob,
+        summary: StoreSummary,
         overview: Overview,
     ) -> Option<LoadedStore> {
-        self.into_loaded_store(work.token, &work.source, &work.request, opened, overview)
+        self.into_loaded_store(load.token, &load.source, &load.options, summary, overview)
     }
 
     /// Completes a corrected outcome that replaces the provisional result `old`. The store source
@@ -143,18 +143,20 @@ impl PartialOutcome {
         self.into_loaded_store(
             old.token,
             &old.source,
-            &old.request,
-            old.opened.clone(),
+            &old.options,
+            old.summary.clone(),
             overview,
         )
     }
 
+    /// Combines the received outcome with the data that the views share. Returns `None` if the
+    /// outcome's first chunk never arrived.
     fn into_loaded_store(
         self,
         token: u32,
         source: &StoreSource,
         options: &RecoveryOptions,
-        opened: StoreSummary,
+        summary: StoreSummary,
         overview: Overview,
     ) -> Option<LoadedStore> {
         let outcome = self.outcome?;
@@ -167,9 +169,9 @@ impl PartialOutcome {
         Some(LoadedStore {
             diagram: diagram.into(),
             token,
-            opened,
+            summary,
             source: source.clone(),
-            request: options.clone(),
+            options: options.clone(),
             chunks: self.chunks.into(),
             outcome,
             replay: self.replay.into(),
@@ -187,9 +189,9 @@ impl PartialOutcome {
 #[derive(Clone)]
 pub struct LoadedStore {
     pub token: u32,
-    pub opened: StoreSummary,
+    pub summary: StoreSummary,
     pub source: StoreSource,
-    pub request: RecoveryOptions,
+    pub options: RecoveryOptions,
     /// The JSON chunks of the outcome, kept for forwarding to other workers.
     pub chunks: Rc<[(OutcomeDetail, JsValue)]>,
     pub outcome: Outcome,
@@ -210,18 +212,18 @@ impl LoadedStore {
     /// Returns true for the user's own store, where a broker may be started now and retention by
     /// the current time therefore matters. Returns false for a sample or an exported analysis.
     pub fn is_users_live_store(&self) -> bool {
-        matches!(self.source, StoreSource::Own(_)) && self.opened.capsule.is_none()
+        matches!(self.source, StoreSource::Own(_)) && self.summary.capsule.is_none()
     }
 
     /// Returns false for an exported analysis that omits the files. Nothing can then be repaired,
     /// exported or simulated again.
     pub fn has_file_contents(&self) -> bool {
-        (self.opened.capsule.as_ref()).is_none_or(|capsule| capsule.is_whole)
+        (self.summary.capsule.as_ref()).is_none_or(|capsule| capsule.is_whole)
     }
 
     /// Returns false for a redacted capsule, which has no bytes of the store at all.
     pub fn has_any_bytes(&self) -> bool {
-        (self.opened.capsule.as_ref()).is_none_or(|capsule| capsule.is_whole || capsule.with_names)
+        (self.summary.capsule.as_ref()).is_none_or(|capsule| capsule.is_whole || capsule.with_names)
     }
 
     /// Returns true if a view applies to this store. For example, an edited copy has no view of
@@ -229,8 +231,8 @@ impl LoadedStore {
     pub fn has_view(&self, view: View) -> bool {
         match view {
             View::Partitions => !self.outcome.partitions.is_empty(),
-            View::Lesson => self.opened.lesson.is_some(),
-            View::Plans => self.request.has_no_store_edits(),
+            View::Lesson => self.summary.lesson.is_some(),
+            View::Plans => self.options.has_no_store_edits(),
             View::Messages | View::Queues | View::Index | View::Bytes => self.has_any_bytes(),
             View::Lab => self.has_file_contents(),
             _ => true,
@@ -240,7 +242,7 @@ impl LoadedStore {
     /// Returns the view that opens first. A sample with a lesson opens at its quiz question, so
     /// that the result is not given away.
     pub fn initial_view(&self) -> View {
-        match self.opened.lesson {
+        match self.summary.lesson {
             Some(_) => View::Lesson,
             None if stories::is_sample_with_explanation(&self.source) => View::Recovery,
             None => View::Result,
@@ -266,11 +268,12 @@ impl LoadedStore {
             self.available_views_in_section(section)
                 .any(|view| view == requested)
         };
-        match requested == View::Releases
+        if requested == View::Releases
             || sections::PageSection::containing(requested).is_some_and(has_view)
         {
-            true => requested,
-            false => View::Recovery,
+            requested
+        } else {
+            View::Recovery
         }
     }
 
@@ -298,7 +301,7 @@ impl LoadedStore {
     /// highlights, or else the step that decides the verdict.
     pub fn initial_step(&self) -> u32 {
         let watched = match &self.source {
-            StoreSource::Sample(id) if self.request.has_no_store_edits() => {
+            StoreSource::Sample(id) if self.options.has_no_store_edits() => {
                 stories::step_to_watch(id, &self.outcome.trace)
             }
             _ => None,
@@ -331,10 +334,10 @@ impl LoadedStore {
     /// unmodified, with the same release.
     pub fn is_edited_copy_of(&self, other: &LoadedStore) -> bool {
         self.source == other.source
-            && self.request.store == other.request.store
+            && self.options.store == other.options.store
             && self.outcome.broker.release == other.outcome.broker.release
-            && other.request.has_no_store_edits()
-            && !self.request.has_no_store_edits()
+            && other.options.has_no_store_edits()
+            && !self.options.has_no_store_edits()
     }
 
     /// Returns the number of steps, which is also the number of the last step.

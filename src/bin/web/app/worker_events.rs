@@ -59,33 +59,35 @@ impl App {
         if role == WorkerRole::Compare {
             return self.on_comparison_event(event);
         }
-        let response = match event {
-            WorkerEvent::Response(response) => *response,
-            WorkerEvent::Part(..) => return false,
+        match event {
+            WorkerEvent::Response(response) => self.on_response(ctx, role, *response),
+            WorkerEvent::Part(..) => false,
             WorkerEvent::Crashed(reason) => {
                 self.workers.terminate(role);
                 self.drop_orphaned_queries();
-                return self.on_worker_failure(role, FailureCause::WorkerCrash(reason));
+                self.on_worker_failure(role, FailureCause::WorkerCrash(reason))
             }
-        };
+        }
+    }
+
+    /// Handles a response of the recovery worker or the inspection worker. Returns true if the page
+    /// must be rendered again.
+    fn on_response(&mut self, ctx: &Context<Self>, role: WorkerRole, response: Response) -> bool {
         match response {
-            Response::Ready { .. } => false,
-            Response::Opened(opened) if role == WorkerRole::Recover => {
-                self.on_store_opened(*opened)
+            Response::Opened(summary) if role == WorkerRole::Recover => {
+                self.on_store_opened(*summary)
             }
             Response::Listing { files } if role == WorkerRole::Recover => {
-                let token = self.work.as_ref().map_or(0, |work| work.token);
-                self.set_load_stage(token, LoadStage::Listing { files })
+                self.set_current_load_stage(LoadStage::Listing { files })
             }
-            Response::Opened(_) | Response::Listing { .. } => false,
-            Response::Progress { bytes, of } if self.work.is_some() => {
-                let token = self.work.as_ref().map_or(0, |work| work.token);
-                self.set_load_stage(token, LoadStage::Reading { bytes, of })
+            Response::Ready { .. } | Response::Opened(_) | Response::Listing { .. } => false,
+            Response::Progress { bytes, of } if self.load.is_some() => {
+                self.set_current_load_stage(LoadStage::Reading { bytes, of })
             }
-            Response::Foreseen(preview) => match &mut self.work {
-                Some(work) => {
-                    work.preview = Some(preview);
-                    work.visible
+            Response::Foreseen(preview) => match &mut self.load {
+                Some(load) => {
+                    load.preview = Some(preview);
+                    load.visible
                 }
                 None => false,
             },
@@ -94,7 +96,7 @@ impl App {
             Response::Part(_) => false,
             Response::Verifying { bytes, of } => {
                 self.verifying = Some((bytes, of));
-                self.work.is_none()
+                self.load.is_none()
             }
             Response::Revised => {
                 self.is_revised = true;
@@ -132,27 +134,11 @@ impl App {
                 })
             }),
             Response::Progress { bytes, of } | Response::Answering { bytes, of, .. } => {
-                // A worker answers in order, so the progress belongs to its oldest query.
-                if let Some(next) = self
-                    .pending
-                    .values_mut()
-                    .find(|pending| pending.role == role)
-                {
-                    next.progress = Some(Progress { bytes, of });
-                }
-                self.visible_slow_query().is_some()
+                self.on_query_progress(role, Progress { bytes, of })
             }
-            Response::Answered { id, answer } => self.pending.remove(&id).is_some_and(|pending| {
-                pending.reply.emit(answer);
-                pending.slow_timer.is_none()
-            }),
+            Response::Answered { id, answer } => self.on_query_answered(id, answer),
             Response::Failed { why } | Response::Died { why } => {
-                // A worker answers in order, so the failure belongs to its oldest query.
-                let pending = self
-                    .pending
-                    .iter()
-                    .find(|(_, pending)| pending.role == role);
-                if let Some(id) = pending.map(|(id, _)| *id) {
+                if let Some(id) = self.running_query_id(role) {
                     self.pending.remove(&id);
                 }
                 self.on_worker_failure(role, FailureCause::RequestFailed(why))
@@ -160,11 +146,47 @@ impl App {
         }
     }
 
+    /// Records the progress of the running load. Returns true if that progress is visible.
+    fn set_current_load_stage(&mut self, stage: LoadStage) -> bool {
+        let token = self.load.as_ref().map(|load| load.token);
+        token.is_some_and(|token| self.set_load_stage(token, stage))
+    }
+
+    /// Returns the id of the query that a worker is answering. A worker answers in order, so that
+    /// is its oldest query.
+    fn running_query_id(&self, role: WorkerRole) -> Option<u32> {
+        let (id, _) = self
+            .pending
+            .iter()
+            .find(|(_, pending)| pending.role == role)?;
+        Some(*id)
+    }
+
+    /// Records the progress of a worker's query. Returns true if a slow query is shown.
+    fn on_query_progress(&mut self, role: WorkerRole, progress: Progress) -> bool {
+        if let Some(id) = self.running_query_id(role)
+            && let Some(pending) = self.pending.get_mut(&id)
+        {
+            pending.progress = Some(progress);
+        }
+        self.visible_slow_query().is_some()
+    }
+
+    /// Passes an answer to the view that asked. Returns true if the query was slow, because its
+    /// progress must then disappear.
+    fn on_query_answered(&mut self, id: u32, answer: Answer) -> bool {
+        let Some(pending) = self.pending.remove(&id) else {
+            return false;
+        };
+        pending.reply.emit(answer);
+        pending.slow_timer.is_none()
+    }
+
     /// Handles a crashed worker or a failed request. During recovery this shows the failure screen.
     /// Otherwise the page shows a notice and continues, and the next query starts a new worker.
     fn on_worker_failure(&mut self, role: WorkerRole, error: FailureCause) -> bool {
-        match &self.work {
-            Some(work) if role == WorkerRole::Recover && work.hidden => self.work = None,
+        match &self.load {
+            Some(load) if role == WorkerRole::Recover && load.hidden => self.load = None,
             Some(_) if role == WorkerRole::Recover => self.fail_load(error),
             _ if self.current.is_some() => self.query_error = Some(error),
             _ => return false,
@@ -173,59 +195,59 @@ impl App {
     }
 
     /// Records the opened store, or shows why the input contains no store.
-    pub(super) fn on_store_opened(&mut self, opened: StoreSummary) -> bool {
-        let hidden = self.work.as_ref().is_some_and(|work| work.hidden);
+    pub(super) fn on_store_opened(&mut self, summary: StoreSummary) -> bool {
+        let hidden = self.load.as_ref().is_some_and(|load| load.hidden);
         if !hidden
-            && opened.stores.is_empty()
-            && opened
+            && summary.stores.is_empty()
+            && summary
                 .findings
                 .iter()
                 .any(|finding| finding.severity == Severity::Error)
         {
             self.cancel_recovery();
-            self.work = None;
+            self.load = None;
             self.screen = Screen::NoStore(Rc::new(InputWithoutStore {
-                opened,
+                summary,
                 files: state::file_paths_and_sizes(&self.files),
             }));
             return true;
         }
-        self.opened = Some(opened);
+        self.summary = Some(summary);
         false
     }
 
     /// Completes the outcome and shows it. Returns true if the page must be rendered again.
-    pub(super) fn on_recovered(&mut self, overview: Overview, memory: f64) -> bool {
+    pub(super) fn on_recovered(&mut self, overview: Overview, worker_memory: f64) -> bool {
         let partial = self.partial.take();
-        let (Some(work), Some(opened)) = (self.work.take(), self.opened.take()) else {
+        let (Some(load), Some(summary)) = (self.load.take(), self.summary.take()) else {
             // No load is in progress: a restarted worker has repeated the recovery, and the page
             // already has that outcome.
             return false;
         };
-        let Some(loaded) = partial.finish(&work, opened, overview) else {
+        let Some(loaded) = partial.finish(&load, summary, overview) else {
             return false;
         };
         let loaded = PtrEqRc(Rc::new(loaded));
         self.workers
             .set_outcome(loaded.clone(), OutcomeDetail::Nothing);
-        if work.hidden {
+        if load.hidden {
             self.example = Some(loaded);
             return true;
         }
         self.pending.clear();
         self.current = Some(loaded.clone());
-        let plain = self.unmodified.take();
-        self.unmodified = plain.filter(|plain| loaded.is_edited_copy_of(plain));
-        if !self.route_has_source_and_options(&work.source, &work.request) {
+        self.unmodified
+            .take_if(|unmodified| !loaded.is_edited_copy_of(unmodified));
+        if !self.route_has_source_and_options(&load.source, &load.options) {
             self.route = Route {
                 view: loaded.initial_view(),
-                asked: work.request,
-                ..Route::new(work.source)
+                asked: load.options,
+                ..Route::new(load.source)
             };
             history::push_history_entry(&self.route);
         }
         self.screen = Screen::Recovery(loaded);
-        expose_outcome_to_js(self.on_query.clone(), memory);
+        expose_outcome_to_js(self.on_query.clone(), worker_memory);
         true
     }
 
@@ -282,24 +304,26 @@ impl App {
     }
 
     /// Sends a view's query to the worker that can answer it.
-    pub(super) fn send_query(&mut self, ctx: &Context<Self>, ask: QueryWithReplyCallback) {
-        let role = WorkerRole::for_query(&ask.question);
+    pub(super) fn send_query(&mut self, ctx: &Context<Self>, query: QueryWithReplyCallback) {
+        let role = WorkerRole::for_query(&query.question);
         match self
             .ensure_worker(role)
-            .and_then(|()| self.workers.send_query(role, ask.question))
+            .and_then(|()| self.workers.send_query(role, query.question))
         {
             Ok(id) => {
                 let link = ctx.link().clone();
                 let takes_long = move || link.send_message(AppMsg::QuerySlow(id));
                 let pending = PendingQuery {
                     role,
-                    reply: ask.reply,
+                    reply: query.reply,
                     slow_timer: Some(Timeout::new(SLOW_QUERY_MS, takes_long)),
                     progress: None,
                 };
                 self.pending.insert(id, pending);
             }
-            Err(why) => self.query_error = Some(FailureCause::WorkerCrash(CrashReason::Error(why))),
+            Err(error) => {
+                self.query_error = Some(FailureCause::WorkerCrash(CrashReason::Error(error)))
+            }
         }
     }
 
@@ -320,7 +344,7 @@ impl App {
     /// Returns the slow query whose progress should be shown. For a small store, the Result and
     /// Timeline views show none, because they send their queries without the user asking.
     pub(super) fn visible_slow_query(&self) -> Option<&PendingQuery> {
-        let (Screen::Recovery(loaded), None) = (&self.screen, &self.work) else {
+        let (Screen::Recovery(loaded), None) = (&self.screen, &self.load) else {
             return None;
         };
         let is_small = loaded.outcome.ledger.total.bytes <= LARGE_LOG_BYTES;
@@ -352,15 +376,15 @@ impl App {
     /// Starts a new worker for this role if the previous one was terminated. Does nothing while
     /// another store is being loaded.
     fn ensure_worker(&mut self, role: WorkerRole) -> Result<(), String> {
-        match self.work {
+        match self.load {
             Some(_) => Ok(()),
             None => self.workers.restart_if_needed(role, &self.files),
         }
     }
 
     /// Sends a query to the comparison worker, or terminates that worker to cancel its work.
-    pub(super) fn send_comparison_worker_command(&mut self, compare: ComparisonWorkerCommand) {
-        let (question, reply) = match compare {
+    pub(super) fn send_comparison_worker_command(&mut self, command: ComparisonWorkerCommand) {
+        let (question, reply) = match command {
             ComparisonWorkerCommand::Ask(question, reply) => (*question, reply),
             ComparisonWorkerCommand::Stop => {
                 self.workers.terminate(WorkerRole::Compare);
@@ -374,12 +398,14 @@ impl App {
         let sent = self
             .ensure_worker(WorkerRole::Compare)
             .and_then(|()| self.workers.send_query(WorkerRole::Compare, question));
-        if let Err(why) = sent {
+        if let Err(error) = sent {
             self.workers.terminate(WorkerRole::Compare);
-            self.finish_comparison(ComparisonWorkerEvent::Failed(why));
+            self.finish_comparison(ComparisonWorkerEvent::Failed(error));
         }
     }
 
+    /// Forwards the comparison worker's progress, reply or failure to the view that is waiting for
+    /// it. Returns false, because that view renders itself.
     fn on_comparison_event(&mut self, event: WorkerEvent) -> bool {
         let response = match event {
             WorkerEvent::Response(response) => *response,

@@ -52,19 +52,18 @@ impl WorkerConnection {
         options.set_name(name);
         let worker = Worker::new_with_options(&fetch::asset_url("worker.js"), &options)
             .map_err(|error| js::error_message(&error))?;
-        let failed = on_event.reform(|why| WorkerEvent::Crashed(CrashReason::Error(why)));
+        let on_send_failure = on_event.reform(|why| WorkerEvent::Crashed(CrashReason::Error(why)));
         let on_message = {
             let on_event = on_event.clone();
             Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
                 on_event.emit(decode_event(&event.data()))
             })
         };
+        // The closure owns the timer, so that a later error or the end of the link cancels it.
         let mut error_timer = None;
         let on_error = Closure::<dyn FnMut(ErrorEvent)>::new(move |event: ErrorEvent| {
-            let (on_event, reason) = (
-                on_event.clone(),
-                CrashReason::from_browser_error(&event.message()),
-            );
+            let on_event = on_event.clone();
+            let reason = CrashReason::from_browser_error(&event.message());
             let _ = error_timer.insert(Timeout::new(PANIC_MESSAGE_WAIT_MS, move || {
                 on_event.emit(WorkerEvent::Crashed(reason));
             }));
@@ -72,7 +71,7 @@ impl WorkerConnection {
         worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
         worker.set_onerror(Some(on_error.as_ref().unchecked_ref()));
         Ok(Self {
-            outbox: WorkerSendQueue::new(worker.clone(), failed),
+            outbox: WorkerSendQueue::new(worker.clone(), on_send_failure),
             worker,
             outcome_detail: OutcomeDetail::Nothing,
             zero_tails: None,
@@ -112,11 +111,8 @@ impl WorkerConnection {
         if self.outcome_detail >= needed {
             return;
         }
-        for (_, json) in loaded
-            .chunks
-            .iter()
-            .filter(|(part_of, _)| *part_of <= needed)
-        {
+        let needed_chunks = loaded.chunks.iter().filter(|(detail, _)| *detail <= needed);
+        for (_, json) in needed_chunks {
             let json = json.clone();
             self.outbox.send(move || {
                 let text = Some(&json);
@@ -127,10 +123,9 @@ impl WorkerConnection {
             });
         }
         self.outcome_detail = needed;
-        let (options, losses) = (options.clone(), loaded.outcome.losses);
         self.send(Request::Learn {
-            asked: options,
-            losses,
+            asked: options.clone(),
+            losses: loaded.outcome.losses,
         });
     }
 

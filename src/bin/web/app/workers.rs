@@ -167,7 +167,7 @@ impl Workers {
         match role {
             // The recovered state of the files was lost with the old worker, so the new worker
             // repeats the recovery before it answers.
-            WorkerRole::Recover => self.recover(&loaded.request),
+            WorkerRole::Recover => self.recover(&loaded.options),
             WorkerRole::Inspect | WorkerRole::Compare => Ok(()),
         }
     }
@@ -185,10 +185,10 @@ impl Workers {
     pub fn send_query(&mut self, role: WorkerRole, question: Question) -> Result<u32, String> {
         if let Some(loaded) = self.loaded.clone().filter(|_| role != WorkerRole::Recover) {
             self.get_or_start(role)?
-                .send_outcome(&loaded, &loaded.request, question.needs());
+                .send_outcome(&loaded, &loaded.options, question.needs());
             // Tell the worker where each file's zero-filled unused space starts, so that it can
             // skip that space. The comparison worker builds downloads, which must be exact, so it
-            // is told only after the zeros have been verified.
+            // receives these offsets only after the zeros have been verified.
             let tails = self.zero_tails.clone();
             if let Some(tails) = tails.filter(|tails| tails.verified || role == WorkerRole::Inspect)
             {

@@ -17,6 +17,19 @@ pub struct InputPaths {
     pub dirs: Vec<String>,
 }
 
+impl InputPaths {
+    /// Returns the name of the folder that contains every path, if there is one.
+    fn root_folder(&self) -> Option<String> {
+        let paths = || self.files.iter().chain(&self.dirs);
+        let root = paths().next()?.split('/').next()?.to_owned();
+        let prefix = format!("{root}/");
+        let is_folder =
+            self.dirs.contains(&root) || self.files.iter().all(|path| path.starts_with(&prefix));
+        let contains_all = paths().all(|path| *path == root || path.starts_with(&prefix));
+        (is_folder && contains_all).then_some(root)
+    }
+}
+
 /// The input paths, with their handles and sizes in the same order. A handle is a `Blob`, or a
 /// small file that `static/folder.js` has read.
 #[derive(Clone, Default)]
@@ -57,7 +70,8 @@ impl InputFiles {
         let paths = drops::combine(self.listing(), store, dropped.listing());
         let mut both = Self::default();
         if paths.keeps_folder {
-            (both.names.name, both.names.is_folder) = (self.names.name.clone(), true);
+            both.names.name = self.names.name.clone();
+            both.names.is_folder = true;
         }
         let added = paths.dropped.into_iter().map(Some).collect();
         for (input, prefix, files) in [
@@ -90,29 +104,15 @@ impl InputFiles {
             self.names.name.clone_from(only);
             return self;
         }
-        let all = || self.names.files.iter().chain(&self.names.dirs);
-        let Some(top) = all()
-            .next()
-            .and_then(|path| path.split('/').next())
-            .map(str::to_owned)
-        else {
+        let Some(root) = self.names.root_folder() else {
             return self;
         };
-        let inside = format!("{top}/");
-        let is_folder = self.names.dirs.contains(&top)
-            || self
-                .names
-                .files
-                .iter()
-                .all(|path| path.starts_with(&inside));
-        if !is_folder || !all().all(|path| *path == top || path.starts_with(&inside)) {
-            return self;
-        }
-        self.names.dirs.retain(|dir| *dir != top);
+        self.names.dirs.retain(|dir| *dir != root);
         for path in self.names.files.iter_mut().chain(&mut self.names.dirs) {
-            path.drain(..inside.len());
+            path.drain(..root.len() + "/".len());
         }
-        (self.names.name, self.names.is_folder) = (top, true);
+        self.names.name = root;
+        self.names.is_folder = true;
         self
     }
 }

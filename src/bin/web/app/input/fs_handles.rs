@@ -17,36 +17,46 @@ use yew::Callback;
 /// Opens all files in the given folders, and returns a map from each file's full path to the file.
 /// `on_progress` receives the number of files opened so far.
 pub async fn open_files(handles: &JsValue, on_progress: Callback<usize>) -> Option<Map> {
-    // Do not wait for the folder handles, because for a system folder the browser may first prompt
-    // the user. `Promise::race` yields the handles if they are ready, and the empty array
-    // otherwise.
-    let handles = Promise::race(&Array::of2(handles, &Array::new()));
-    let settled = Array::from(&JsFuture::from(handles).await.ok()?).into_iter();
-    let folders: Array = settled
-        .filter_map(|one| js::get_property(&one, "value"))
-        .collect();
+    let folders = ready_folder_handles(handles).await?;
     if folders.length() == 0 {
         return None;
     }
     let worker = Worker::new(&fetch::asset_url("folder.js")).ok()?;
     worker.post_message(&folders).ok()?;
     let files = Map::new();
+    // The listener is kept here so that it stays registered until the worker has finished.
     let mut listener = None;
-    let ended = Promise::new(&mut |end, _| {
-        worker.set_onerror(Some(&end));
-        let (files, on_progress) = (files.clone(), on_progress.clone());
+    let finished = Promise::new(&mut |resolve, _| {
+        worker.set_onerror(Some(&resolve));
+        let files = files.clone();
+        let on_progress = on_progress.clone();
         listener = Some(EventListener::new(&worker, "message", move |event| {
             let Some(batch) = js::get_property(event, "data").filter(Array::is_array) else {
-                return drop(end.call0(&JsValue::NULL));
+                // Any message other than a batch means that the worker has finished.
+                return drop(resolve.call0(&JsValue::NULL));
             };
-            for pair in Array::from(&batch) {
-                let pair: Array = pair.unchecked_into();
-                files.set(&pair.get(0), &pair.get(1));
+            for path_and_file in Array::from(&batch) {
+                let path_and_file: Array = path_and_file.unchecked_into();
+                files.set(&path_and_file.get(0), &path_and_file.get(1));
             }
             on_progress.emit(files.size() as usize);
         }));
     });
-    JsFuture::from(ended).await.ok()?;
+    JsFuture::from(finished).await.ok()?;
     worker.terminate();
     Some(files)
+}
+
+/// Returns the folder handles that the browser has already provided.
+async fn ready_folder_handles(handles: &JsValue) -> Option<Array> {
+    // Do not wait for the folder handles, because for a system folder the browser may first prompt
+    // the user. `Promise::race` yields the handles if they are ready, and the empty array
+    // otherwise.
+    let handles = Promise::race(&Array::of2(handles, &Array::new()));
+    let settled = Array::from(&JsFuture::from(handles).await.ok()?).into_iter();
+    Some(
+        settled
+            .filter_map(|result| js::get_property(&result, "value"))
+            .collect(),
+    )
 }

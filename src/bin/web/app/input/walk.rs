@@ -24,6 +24,11 @@ pub struct FolderWalkProgress {
     pub opened: usize,
 }
 
+// The indexes of the parts of `DroppedOrPickedFiles`.
+const ENTRIES_INDEX: u32 = 0;
+const PLAIN_FILES_INDEX: u32 = 1;
+const FOLDER_HANDLES_INDEX: u32 = 2;
+
 /// Collects all dropped or picked files, including those in subfolders. For a large folder,
 /// `on_listed` receives the listing early, so that a preview of the result can be shown. Files that
 /// the preview does not need have `null` handles in that listing.
@@ -32,9 +37,12 @@ pub async fn collect_files(
     on_progress: Callback<FolderWalkProgress>,
     on_listed: Callback<InputFiles>,
 ) -> Result<InputFiles, String> {
-    let entries = dropped_items_at(&input, 0);
+    let entries = dropped_items_at(&input, ENTRIES_INDEX);
     if entries.is_empty() {
-        return Ok(files_from_picker(&dropped_items_at(&input, 1)));
+        return Ok(files_from_picker(&dropped_items_at(
+            &input,
+            PLAIN_FILES_INDEX,
+        )));
     }
     let mut slicer = TimeSlicer {
         on_progress,
@@ -43,7 +51,7 @@ pub async fn collect_files(
     let mut names = InputPaths::default();
     let entries = list_recursively(entries, &mut names, &mut slicer).await?;
     let listed = entries.len();
-    let mut by_path = Map::new();
+    let mut opened_by_path = Map::new();
     if listed > LARGE_FOLDER_FILES {
         if let Some(files) = files_for_preview(&names, &entries).await {
             yield_to_browser().await;
@@ -52,29 +60,45 @@ pub async fn collect_files(
         let on_progress = slicer
             .on_progress
             .reform(move |opened| FolderWalkProgress { listed, opened });
-        let found = fs_handles::open_files(&input.0.get(2), on_progress).await;
-        by_path = found.unwrap_or_default();
+        let DroppedOrPickedFiles(parts) = &input;
+        let opened = fs_handles::open_files(&parts.get(FOLDER_HANDLES_INDEX), on_progress).await;
+        opened_by_path = opened.unwrap_or_default();
     }
-    let (mut files, mut paths) = (InputFiles::default(), names.files.into_iter());
+    let files = open_entries(names, &entries, &opened_by_path, &mut slicer).await?;
+    Ok(files.strip_root_folder())
+}
+
+/// Opens the file of each entry, unless `opened_by_path` already has it. `entries` is in the order
+/// of `names.files`.
+async fn open_entries(
+    names: InputPaths,
+    entries: &[FileSystemEntry],
+    opened_by_path: &Map,
+    slicer: &mut TimeSlicer,
+) -> Result<InputFiles, String> {
+    let open = |entry: &FileSystemEntry| {
+        let file = opened_by_path.get(&entry.full_path().into());
+        if file.is_undefined() {
+            request_file_for_entry(entry.unchecked_ref()).into()
+        } else {
+            file
+        }
+    };
+    let listed = entries.len();
+    let mut paths = names.files.into_iter();
+    let mut files = InputFiles::default();
     files.names.dirs = names.dirs;
     for chunk in entries.chunks(CONCURRENT_REQUESTS) {
-        let file = |entry: &FileSystemEntry| match by_path.get(&entry.full_path().into()) {
-            none if none.is_undefined() => request_file_for_entry(entry.unchecked_ref()).into(),
-            file => file,
-        };
-        for (handle, path) in await_all(chunk.iter().map(file))
-            .await?
-            .into_iter()
-            .zip(&mut paths)
-        {
+        let handles = await_all(chunk.iter().map(open)).await?;
+        for (handle, path) in handles.into_iter().zip(&mut paths) {
             files.push(path, &handle);
         }
-        let opened = files.handles.len().max(by_path.size() as usize);
+        let opened = files.handles.len().max(opened_by_path.size() as usize);
         slicer
             .yield_if_due(FolderWalkProgress { listed, opened })
             .await;
     }
-    Ok(files.strip_root_folder())
+    Ok(files)
 }
 
 /// Opens only the files that the preview of the result needs. Returns `None` if there are too many,
@@ -131,13 +155,14 @@ impl TimeSlicer {
 /// Lists the folders recursively. Returns the entries of all files, in the order in which their
 /// paths are added to `names`.
 async fn list_recursively(
-    mut found: Vec<FileSystemEntry>,
+    mut unvisited: Vec<FileSystemEntry>,
     names: &mut InputPaths,
     slicer: &mut TimeSlicer,
 ) -> Result<Vec<FileSystemEntry>, String> {
-    let (mut files, mut readers) = (Vec::new(), Vec::new());
+    let mut files = Vec::new();
+    let mut readers = Vec::new();
     loop {
-        for entry in found.drain(..) {
+        for entry in unvisited.drain(..) {
             if entry.is_file() {
                 names.files.push(entry_path(&entry));
                 files.push(entry);
@@ -156,8 +181,10 @@ async fn list_recursively(
         // the call returns an empty list.
         for (reader, batch) in chunk.into_iter().zip(batches) {
             let batch = Array::from(&batch);
-            readers.extend((batch.length() > 0).then_some(reader));
-            found.extend(batch.iter().map(JsCast::unchecked_into));
+            if batch.length() > 0 {
+                readers.push(reader);
+            }
+            unvisited.extend(batch.iter().map(JsCast::unchecked_into));
         }
         let listed = files.len();
         slicer
@@ -186,7 +213,8 @@ fn request_file_for_entry(entry: &FileSystemFileEntry) -> Promise {
 
 fn read_entries(reader: &FileSystemDirectoryReader) -> Promise {
     Promise::new(&mut |found, failed| {
-        let (found, failed) = (found.unchecked_ref(), failed.unchecked_ref::<Function>());
+        let found = found.unchecked_ref();
+        let failed = failed.unchecked_ref::<Function>();
         if let Err(error) = reader.read_entries_with_callback_and_callback(found, failed) {
             // This rejects the promise, so the error surfaces where the promise is awaited.
             let _ = failed.call1(&JsValue::NULL, &error);

@@ -29,6 +29,8 @@ use storescope::recovery::result::plan::Plan;
 use storescope::view_model::browse::message_filter::{self, FilterFields};
 use storescope::view_model::common::broker_terms;
 use storescope::view_model::common::glossary::Glossary;
+use storescope::view_model::layout::magnifier::ScanState;
+use storescope::view_model::layout::timeline::process_offset;
 use storescope::view_model::navigation::route::{Navigation, Route};
 use widgets::icons;
 use yew::{Callback, Component, Context, MouseEvent, Properties};
@@ -44,9 +46,9 @@ pub struct ViewProps {
     /// The current view, step, selection and filters.
     pub route: Route,
     /// Sends a query to the workers.
-    pub ask: QuerySender,
+    pub queries: QuerySender,
     /// Navigates to another route.
-    pub go: Callback<Navigation>,
+    pub on_navigate: Callback<Navigation>,
     /// Controls the comparison worker.
     pub compare: ComparisonWorkerHandle,
     #[prop_or_default]
@@ -90,7 +92,7 @@ impl ViewProps {
         let broker = &self.loaded.outcome.broker;
         RecoveryOptions {
             release: Some(broker.release_option(&broker.release)),
-            ..self.loaded.request.clone()
+            ..self.loaded.options.clone()
         }
     }
 
@@ -101,7 +103,7 @@ impl ViewProps {
 
     /// Returns a click handler that navigates to a route.
     pub fn navigate_on_click(&self, route: Route) -> Callback<MouseEvent> {
-        self.go
+        self.on_navigate
             .reform(move |_| Navigation::To(Box::new(route.clone())))
     }
 
@@ -136,7 +138,7 @@ where
     M: Into<Option<C::Message>>,
 {
     let link = ctx.link().clone();
-    ctx.props().ask.send(query, move |reply| {
+    ctx.props().queries.send(query, move |reply| {
         if let Some(message) = to_message(reply).into() {
             link.send_message(message);
         }
@@ -161,6 +163,14 @@ impl StepRenderContext<'_> {
     /// Returns the glossary of this broker's terms.
     pub fn broker_glossary(&self) -> Rc<Glossary> {
         self.loaded.broker_glossary(self.language)
+    }
+
+    /// Returns what recovery knows about the log at the selected step.
+    pub fn scan_state(&self) -> ScanState<'_> {
+        ScanState {
+            read: &self.now.log,
+            end: process_offset(self.now),
+        }
     }
 
     /// Returns the total number of steps.

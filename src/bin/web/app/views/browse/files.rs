@@ -2,6 +2,8 @@
 //! does to it, and the effect of deleting it.
 
 use crate::app::query;
+use crate::app::views::widgets::form::input_value;
+use crate::app::views::widgets::table_head::render_table_head;
 use crate::app::views::widgets::view_links::render_show_in_view_buttons;
 use crate::app::views::{ViewProps, sentence};
 use std::collections::HashMap;
@@ -27,139 +29,179 @@ const MAX_ROWS: usize = 400;
 /// The number of rows that are added each time the user scrolls near the end.
 const ROWS_PER_BATCH: usize = 80;
 
+/// The largest number of steps that the page can search within one frame.
+const MAX_STEPS_SEARCHED_IN_PAGE: u32 = 100_000;
+
+/// The text keys of the column headings.
+const COLUMN_KEYS: [&str; 6] = [
+    "files.path",
+    "files.role",
+    "files.before",
+    "files.after",
+    "files.written",
+    "files.fate",
+];
+
 /// The component of the Files view.
 #[function_component]
 pub fn FilesView(props: &ViewProps) -> Html {
-    let ViewProps {
-        loaded,
-        language,
-        route,
-        go,
-        ..
-    } = props;
-    let language = *language;
-    let filter = route.filter(View::Files).to_owned();
-    let chosen = route.place.as_ref().map(|place| place.file.clone());
+    let language = props.language;
+    let filter = props.route.filter(View::Files).to_owned();
+    let selected_path = props.route.place.as_ref().map(|location| &location.file);
     let matching = use_memo(
-        (loaded.clone(), filter.clone(), language),
+        (props.loaded.clone(), filter.clone(), language),
         |(loaded, filter, language)| matching_files(&loaded.outcome.files, filter, *language),
     );
-    let (first, count) = &*matching;
-    let shown = use_state_eq(|| {
-        let at = first
+    let (files, match_count) = &*matching;
+    // Start with enough rows to include the selected file.
+    let row_limit = use_state_eq(|| {
+        let selected_row = files
             .iter()
-            .position(|file| chosen.as_ref() == Some(&file.path));
-        ROWS_PER_BATCH.max(at.map_or(0, |at| at + 1))
+            .position(|file| selected_path == Some(&file.path));
+        ROWS_PER_BATCH.max(selected_row.map_or(0, |row| row + 1))
     });
     let onscroll = {
-        let shown = shown.clone();
+        let row_limit = row_limit.clone();
         move |event: Event| {
-            let area: web_sys::Element = event.target_unchecked_into();
-            if area.scroll_top() + 2 * area.client_height() >= area.scroll_height() {
-                shown.set(MAX_ROWS.min(*shown + ROWS_PER_BATCH));
+            if is_scrolled_near_end(&event.target_unchecked_into()) {
+                row_limit.set(MAX_ROWS.min(*row_limit + ROWS_PER_BATCH));
             }
         }
     };
-    let oninput = {
-        let go = go.clone();
-        Callback::from(move |event: InputEvent| {
-            let input: web_sys::HtmlInputElement = event.target_unchecked_into();
-            go.emit(Navigation::Filter(View::Files, input.value()));
-        })
-    };
-    let row = |file: &FileFate| {
-        let on = chosen.as_ref() == Some(&file.path);
-        let place = match (file.before, file.after) {
-            (Some(size), _) => Location::whole(&file.path, size),
-            (None, Some(size)) => {
-                Location::whole(&file.path, size).in_snapshot(StoreSnapshotPoint::AfterReput)
-            }
-            (None, None) => Location::missing(&file.path),
-        };
-        let go = go.clone();
-        let onclick = Callback::from(move |_: MouseEvent| {
-            go.emit(Navigation::Choose((!on).then(|| place.clone())));
-        });
-        let class = classes!(
-            on.then_some("on"),
-            format!("fate-{}", file_rows::tone(file.fate).id())
-        );
-        html! {
-            <tr {class} data-file={file.path.as_str().to_owned()} onclick={onclick.clone()}>
-                <th scope="row"><button class="plain mono" aria-pressed={on.to_string()}>{ file.path.as_str() }</button></th>
-                <td>{ role_label(file, language) }</td>
-                <td class="number">{ format_size(file.before) }</td>
-                <td class="number">{ format_size(file.after) }</td>
-                <td class="number">{ format_size(file.written) }</td>
-                <td class="fate">
-                    { language.find(&file_outcome_text_key(file.fate)).unwrap_or("") }
-                    if let Some(goes) = file.goes { <small class="goes">{ file_rows::retention_reason(goes, language) }</small> }
-                </td>
-            </tr>
-        }
-    };
-    let detail = chosen
-        .as_ref()
-        .and_then(|path| file_rows::detail(&loaded.outcome, path));
-    let hidden = count.saturating_sub(*shown);
+    let rows = files
+        .iter()
+        .take(*row_limit)
+        .map(|file| render_file_row(file, props));
+    let hidden_count = match_count.saturating_sub(*row_limit);
     html! {
         <div class="view two-panes files-view" id="files-view">
             <section class="pane">
-                <div class="toolbar">
-                    <input id="files-filter" type="search" value={filter} {oninput} placeholder={language.text("files.filter")}
-                        aria-label={language.text("files.filter")} />
-                    <span class="quiet" id="files-count">{ language.plain("files.count", &facts! { n = *count }) }</span>
-                </div>
+                { render_toolbar(filter, *match_count, props) }
                 <div class="list-area" tabindex="0" data-own-keys="true" {onscroll}>
                     <table class="list" id="files">
-                        <thead><tr>
-                            { for ["files.path", "files.role", "files.before", "files.after", "files.written", "files.fate"].map(|key| html! {
-                                <th scope="col">{ language.text(key) }</th>
-                            }) }
-                        </tr></thead>
-                        <tbody>{ for first.iter().take(*shown).map(row) }</tbody>
+                        { render_table_head(&COLUMN_KEYS, language) }
+                        <tbody>{ for rows }</tbody>
                     </table>
-                    if hidden > 0 { <p class="quiet say">{ language.plain("files.more", &facts! { n = hidden }) }</p> }
+                    if hidden_count > 0 {
+                        <p class="quiet say">
+                            { language.plain("files.more", &facts! { n = hidden_count }) }
+                        </p>
+                    }
                 </div>
             </section>
             <aside class="pane detail" aria-label={language.text("files.detail")}>
-                { match (&detail, &route.place) {
-                    (Some(detail), Some(place)) => render_file_detail(detail, place, props),
-                    _ => html! { <p class="quiet say">{ language.text("files.choose") }</p> },
-                } }
+                { render_selected_file(props) }
             </aside>
         </div>
     }
 }
 
+/// Returns true if at most one screenful of content is left below the visible part.
+fn is_scrolled_near_end(area: &web_sys::Element) -> bool {
+    area.scroll_top() + 2 * area.client_height() >= area.scroll_height()
+}
+
+fn render_toolbar(filter: String, match_count: usize, props: &ViewProps) -> Html {
+    let language = props.language;
+    let oninput = props
+        .on_navigate
+        .reform(|event: InputEvent| Navigation::Filter(View::Files, input_value(&event)));
+    html! {
+        <div class="toolbar">
+            <input id="files-filter" type="search" value={filter} {oninput}
+                   placeholder={language.text("files.filter")}
+                   aria-label={language.text("files.filter")} />
+            <span class="quiet" id="files-count">
+                { language.plain("files.count", &facts! { n = match_count }) }
+            </span>
+        </div>
+    }
+}
+
+/// Returns the location of a file's content, in the first snapshot that has the file.
+fn file_location(file: &FileFate) -> Location {
+    match (file.before, file.after) {
+        (Some(size), _) => Location::whole(&file.path, size),
+        (None, Some(size)) => {
+            Location::whole(&file.path, size).in_snapshot(StoreSnapshotPoint::AfterReput)
+        }
+        (None, None) => Location::missing(&file.path),
+    }
+}
+
+/// Renders the row of a file. A click selects the file, or deselects it if it is selected.
+fn render_file_row(file: &FileFate, props: &ViewProps) -> Html {
+    let language = props.language;
+    let is_selected = props
+        .route
+        .place
+        .as_ref()
+        .is_some_and(|location| location.file == file.path);
+    let next_selection = (!is_selected).then(|| file_location(file));
+    let onclick = props
+        .on_navigate
+        .reform(move |_: MouseEvent| Navigation::Choose(next_selection.clone()));
+    let class = classes!(
+        is_selected.then_some("on"),
+        format!("fate-{}", file_rows::tone(file.fate).id())
+    );
+    html! {
+        <tr {class} data-file={file.path.as_str().to_owned()} {onclick}>
+            <th scope="row">
+                <button class="plain mono" aria-pressed={is_selected.to_string()}>
+                    { file.path.as_str() }
+                </button>
+            </th>
+            <td>{ role_label(file, language) }</td>
+            <td class="number">{ format_size(file.before) }</td>
+            <td class="number">{ format_size(file.after) }</td>
+            <td class="number">{ format_size(file.written) }</td>
+            <td class="fate">
+                { fate_label(file.fate, language) }
+                if let Some(retention) = file.goes {
+                    <small class="goes">{ file_rows::retention_reason(retention, language) }</small>
+                }
+            </td>
+        </tr>
+    }
+}
+
+fn render_selected_file(props: &ViewProps) -> Html {
+    if let Some(location) = &props.route.place
+        && let Some(detail) = file_rows::detail(&props.loaded.outcome, &location.file)
+    {
+        return render_file_detail(&detail, location, props);
+    }
+    html! { <p class="quiet say">{ props.language.text("files.choose") }</p> }
+}
+
 /// Returns the first files that match all the search words, and the total number of matches. A word
 /// may match the path, the role, or the label of what recovery does to the file.
-fn matching_files(files: &[FileFate], words: &str, language: Language) -> (Vec<FileFate>, usize) {
-    let words: Vec<String> = words.split_whitespace().map(str::to_lowercase).collect();
+fn matching_files(files: &[FileFate], search: &str, language: Language) -> (Vec<FileFate>, usize) {
+    let words: Vec<String> = search.split_whitespace().map(str::to_lowercase).collect();
+    if words.is_empty() {
+        return (files.iter().take(MAX_ROWS).cloned().collect(), files.len());
+    }
     // Cache the lowercase labels, because thousands of files have the same role and the same
     // recovery result.
     let mut labels = HashMap::new();
-    let mut all = files.iter().filter(|file| {
-        let text = |key: &str| language.find(key).unwrap_or("").to_lowercase();
-        let build_label = || {
-            text(&format!("file.{}", file.role)) + " " + &text(&file_outcome_text_key(file.fate))
-        };
-        words.iter().all(|word| {
-            let kind = (file.role.as_str(), discriminant(&file.fate));
-            labels
-                .entry(kind)
-                .or_insert_with(build_label)
-                .contains(word)
-                || file.path.as_str().to_lowercase().contains(word)
-        })
+    let mut matches = files.iter().filter(|file| {
+        let label = labels
+            .entry((file.role.as_str(), discriminant(&file.fate)))
+            .or_insert_with(|| searchable_label(file, language));
+        words
+            .iter()
+            .all(|word| label.contains(word) || file.path.as_str().to_lowercase().contains(word))
     });
-    let first: Vec<FileFate> = all.by_ref().take(MAX_ROWS).cloned().collect();
-    let count = if words.is_empty() {
-        files.len()
-    } else {
-        first.len() + all.count()
-    };
-    (first, count)
+    let first_matches: Vec<FileFate> = matches.by_ref().take(MAX_ROWS).cloned().collect();
+    let count = first_matches.len() + matches.count();
+    (first_matches, count)
+}
+
+/// Returns the lowercase labels of a file's role and of what recovery does to it.
+fn searchable_label(file: &FileFate, language: Language) -> String {
+    let role = language.find(&format!("file.{}", file.role)).unwrap_or("");
+    role.to_lowercase() + " " + &fate_label(file.fate, language).to_lowercase()
 }
 
 /// Renders the options of a drop-down list of files, for use in other views. If there are too many
@@ -174,10 +216,17 @@ pub fn render_file_options(
     let more = files.len() - offered.len();
     html! {
         <>
-        { for offered.iter().map(|path| html! {
-            <option key={path.as_str()} value={path.as_str().to_owned()} selected={chosen == Some(*path)}>{ name(path) }</option>
-        }) }
-        if more > 0 { <option disabled=true>{ language.plain("files.not-in-menu", &facts! { n = more }) }</option> }
+            { for offered.iter().map(|path| html! {
+                <option key={path.as_str()} value={path.as_str().to_owned()}
+                        selected={chosen == Some(*path)}>
+                    { name(path) }
+                </option>
+            }) }
+            if more > 0 {
+                <option disabled=true>
+                    { language.plain("files.not-in-menu", &facts! { n = more }) }
+                </option>
+            }
         </>
     }
 }
@@ -194,21 +243,24 @@ fn SimulateDeletionButton(props: &SimulateDeletionButtonProps) -> Html {
     let ViewProps {
         loaded,
         language,
-        ask,
+        queries,
         ..
     } = &props.view;
     let is_requested = use_state(|| false);
     let summary = use_state(|| None::<Result<Box<OutcomeSummary>, String>>);
     let onclick = {
-        let (is_requested, summary, ask) = (is_requested.clone(), summary.clone(), ask.clone());
+        let is_requested = is_requested.clone();
+        let summary = summary.clone();
+        let queries = queries.clone();
         let what_if = WhatIf {
-            asked: loaded.request.clone(),
+            asked: loaded.options.clone(),
             edits: props.files.iter().cloned().map(Edit::delete).collect(),
         };
         Callback::from(move |_: MouseEvent| {
             is_requested.set(true);
-            let (summary, what_if) = (summary.clone(), what_if.clone());
-            ask.send(query::SummarizeWhatIf { what_if }, move |reply| {
+            let summary = summary.clone();
+            let what_if = what_if.clone();
+            queries.send(query::SummarizeWhatIf { what_if }, move |reply| {
                 summary.set(Some(reply))
             });
         })
@@ -216,29 +268,41 @@ fn SimulateDeletionButton(props: &SimulateDeletionButtonProps) -> Html {
     if !loaded.has_file_contents() {
         return html! {};
     }
-    let n = props.files.len();
-    let key = if n == 1 {
+    let file_count = props.files.len();
+    let key = if file_count == 1 {
         "files.without.one"
     } else {
         "files.without.all"
     };
-    let label = language.plain(key, &facts! { n = n });
+    let label = language.plain(key, &facts! { n = file_count });
     let description = match &*summary {
         Some(Ok(summary)) if summary.differs.is_empty() => {
             language.text("files.without.same").to_owned()
         }
         Some(Ok(summary)) => side_by_side::describe_differences(&summary.differs, *language),
-        Some(Err(why)) => why.clone(),
+        Some(Err(error)) => error.clone(),
         None if *is_requested => language.text("files.without.running").to_owned(),
         None => {
-            return html! { <p><button class="small" data-without={n.to_string()} {onclick}>{ label }</button></p> };
+            return html! {
+                <p>
+                    <button class="small" data-without={file_count.to_string()} {onclick}>
+                        { label }
+                    </button>
+                </p>
+            };
         }
     };
-    html! { <p data-without={n.to_string()} data-known={summary.is_some().to_string()}><b>{ label }</b>{ " " }{ description }</p> }
+    html! {
+        <p data-without={file_count.to_string()} data-known={summary.is_some().to_string()}>
+            <b>{ label }</b>{ " " }{ description }
+        </p>
+    }
 }
 
-fn file_outcome_text_key(fate: Fate) -> String {
-    format!("fate.{}", map_table::fate_id(fate))
+fn fate_label(fate: Fate, language: Language) -> &'static str {
+    language
+        .find(&format!("fate.{}", map_table::fate_id(fate)))
+        .unwrap_or("")
 }
 
 fn role_label(file: &FileFate, language: Language) -> String {
@@ -255,32 +319,41 @@ fn format_size(bytes: Option<u64>) -> String {
     )
 }
 
-fn render_file_detail(detail: &FileDetail<'_>, place: &Location, props: &ViewProps) -> Html {
+/// Renders the detail pane: what recovery does to a file, why, and the effect of deleting it.
+fn render_file_detail(detail: &FileDetail<'_>, location: &Location, props: &ViewProps) -> Html {
     let ViewProps {
         language, loaded, ..
     } = props;
-    let about = format!("file.{}.about", detail.fate.role);
-    let about = broker_terms::broker_specific_text_key(&loaded.outcome, &about, *language);
+    let generic_key = format!("file.{}.about", detail.fate.role);
+    let about_key =
+        broker_terms::broker_specific_text_key(&loaded.outcome, &generic_key, *language);
     html! {
         <div class="file-detail" id="file-detail">
-            <h2 class="mono">{ place.file.as_str() }</h2>
-            if let Some(about) = language.find(&about) { <p class="quiet">{ about }</p> }
+            <h2 class="mono">{ location.file.as_str() }</h2>
+            if let Some(about) = language.find(&about_key) { <p class="quiet">{ about }</p> }
             <dl class="facts">
                 <dt>{ language.text("files.fate") }</dt>
-                <dd class={format!("tone-{}", detail.tone.id())}>{ language.find(&file_outcome_text_key(detail.fate.fate)).unwrap_or("") }</dd>
+                <dd class={format!("tone-{}", detail.tone.id())}>
+                    { fate_label(detail.fate.fate, *language) }
+                </dd>
                 if let Some(change) = file_rows::length_change(detail.fate) {
-                    <dt>{ language.text("files.change") }</dt><dd class="mono">{ format!("{change:+}") }</dd>
+                    <dt>{ language.text("files.change") }</dt>
+                    <dd class="mono">{ format!("{change:+}") }</dd>
                 }
             </dl>
-            { render_show_in_view_buttons(place, props) }
+            { render_show_in_view_buttons(location, props) }
             <h3>{ language.text("files.why") }</h3>
-            <FileRecoveryStepList key={place.file.as_str()} file={place.file.clone()} view={props.clone()} />
+            <FileRecoveryStepList key={location.file.as_str()} file={location.file.clone()}
+                view={props.clone()} />
             <h3>{ language.text("files.delete") }</h3>
             if let Some(delete) = &detail.delete {
-                <p id="file-delete">{ sentence::render_sentence(&language.sentence(delete, &facts! {})) }</p>
+                <p id="file-delete">
+                    { sentence::render_sentence(&language.sentence(delete, &facts! {})) }
+                </p>
             }
             { for detail.without.iter().map(|files| html! {
-                <SimulateDeletionButton key={format!("{}+{}", place.file, files.len())} files={files.clone()} view={props.clone()} />
+                <SimulateDeletionButton key={format!("{}+{}", location.file, files.len())}
+                    files={files.clone()} view={props.clone()} />
             }) }
             if detail.delete.is_none() && detail.without.is_empty() {
                 <p id="file-delete">{ language.text("file.delete.unknown") }</p>
@@ -299,39 +372,47 @@ struct FileRecoveryStepListProps {
 /// frame, a worker searches them.
 #[component]
 fn FileRecoveryStepList(props: &FileRecoveryStepListProps) -> Html {
-    let ViewProps {
-        language,
-        route,
-        go,
-        loaded,
-        ask,
-        ..
-    } = &props.view;
+    let view = &props.view;
     let file_steps = use_state(|| None::<Vec<Step>>);
-    let (ask, set, all) = (ask.clone(), file_steps.setter(), loaded.clone());
+    let queries = view.queries.clone();
+    let setter = file_steps.setter();
+    let loaded = view.loaded.clone();
     use_effect_with(props.file.clone(), move |file| {
-        if all.step_count() <= 100_000 {
-            return set.set(Some(file_rows::steps_affecting(&all.outcome, file)));
+        if loaded.step_count() <= MAX_STEPS_SEARCHED_IN_PAGE {
+            setter.set(Some(file_rows::steps_affecting(&loaded.outcome, file)));
+        } else {
+            let file = file.clone();
+            queries.send(query::StepsOf { file }, move |steps| {
+                setter.set(Some(steps))
+            });
         }
-        let file = file.clone();
-        ask.send(query::StepsOf { file }, move |steps| set.set(Some(steps)));
     });
-    let step = |step: &Step| {
-        let to = route.at_step(step.number);
-        let go = go.clone();
-        let tone = steps::tone(&loaded.outcome, step).id();
-        html! {
-            <li class={format!("step-{tone}")}>
-                <button class="plain" data-step={step.number.to_string()} onclick={move |_| go.emit(Navigation::To(Box::new(to.clone())))}>
-                    <span class="no">{ step.number }</span>
-                    <span class="says">{ sentence::render_sentence(&steps::sentence(step, *language)) }<code class="rule">{ &*step.rule }</code></span>
-                </button>
-            </li>
-        }
-    };
     match file_steps.as_deref() {
         None => html! { <p class="quiet">{ "…" }</p> },
-        Some([]) => html! { <p class="quiet">{ language.text("files.no-steps") }</p> },
-        Some(steps) => html! { <ol class="touching">{ for steps.iter().map(step) }</ol> },
+        Some([]) => html! { <p class="quiet">{ view.language.text("files.no-steps") }</p> },
+        Some(steps) => {
+            html! {
+                <ol class="touching">
+                    { for steps.iter().map(|step| render_step_link(step, view)) }
+                </ol>
+            }
+        }
+    }
+}
+
+/// Renders a list item that opens the timeline at a step.
+pub(super) fn render_step_link(step: &Step, view: &ViewProps) -> Html {
+    let onclick = view.navigate_on_click(view.route.at_step(step.number));
+    let tone = steps::tone(&view.loaded.outcome, step).id();
+    html! {
+        <li class={format!("step-{tone}")}>
+            <button class="plain" data-step={step.number.to_string()} {onclick}>
+                <span class="no">{ step.number }</span>
+                <span class="says">
+                    { sentence::render_sentence(&steps::sentence(step, view.language)) }
+                    <code class="rule">{ &*step.rule }</code>
+                </span>
+            </button>
+        </li>
     }
 }

@@ -5,9 +5,14 @@
 
 use super::message_panel;
 use crate::app::query;
+use crate::app::views::widgets::byte_fields::{
+    field_colour_class, field_name, format_field_value, page_range, run_classes,
+};
 use crate::app::views::widgets::clipboard;
+use crate::app::views::widgets::form::input_value;
 use crate::app::views::widgets::view_links::render_show_in_view_buttons;
 use crate::app::views::{ViewProps, send_query};
+use std::ops::Range;
 use storescope::capsule::describe_read_error;
 use storescope::contents::InspectedBytes;
 use storescope::facts;
@@ -19,7 +24,7 @@ use storescope::store::{ReadError, StorePath};
 use storescope::view_model::Tone;
 use storescope::view_model::browse::{byte_rows, field_gaps, file_rows};
 use storescope::view_model::navigation::route::{Navigation, View};
-use web_sys::{HtmlInputElement, HtmlSelectElement};
+use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
 const BYTES_PER_ROW: u64 = 16;
@@ -28,17 +33,20 @@ const PAGE_BYTES: u64 = 1024;
 /// The number of bytes that one search query scans.
 const SEARCH_CHUNK_BYTES: u64 = 32 << 20;
 
+/// The longest selection that is highlighted in the hex dump.
+const MAX_HIGHLIGHTED_BYTES: u64 = 64;
+
 /// A user action or a worker reply in the hex view.
 pub enum Msg {
     BytesLoaded(u32, Box<Result<InspectedBytes, ReadError>>),
-    Field(Option<usize>),
+    SelectField(Option<usize>),
     /// Shows the bytes from this offset, without changing the selection.
-    From(u64),
+    ShowPage(u64),
     Jump(String),
-    Choose(u64),
-    Image(StoreSnapshotPoint),
-    File(String),
-    Typed(String),
+    SelectByte(u64),
+    SelectSnapshot(StoreSnapshotPoint),
+    SelectFile(String),
+    NeedleTyped(String),
     Search,
     SearchResult(u32, Result<SearchResult, ReadError>),
 }
@@ -47,7 +55,7 @@ pub enum Msg {
 pub struct HexView {
     request_id: u32,
     inspected: Option<Result<InspectedBytes, ReadError>>,
-    field: Option<usize>,
+    selected_field: Option<usize>,
     needle: String,
     /// True while a search is running.
     is_searching: bool,
@@ -63,7 +71,7 @@ impl Component for HexView {
         let mut view = Self {
             request_id: 0,
             inspected: None,
-            field: None,
+            selected_field: None,
             needle: ctx.props().route.filter(View::Bytes).to_owned(),
             is_searching: false,
             search_error: None,
@@ -75,104 +83,64 @@ impl Component for HexView {
 
     fn changed(&mut self, ctx: &Context<Self>, old: &ViewProps) -> bool {
         if ctx.props().route.place != old.route.place {
-            self.field = None;
-            let at = ctx.props().route.place.as_ref().map(|place| place.offset);
+            self.selected_field = None;
             // Do not scroll if the new location is already visible.
-            let shown = self
-                .inspected
-                .as_ref()
-                .and_then(|inspected| inspected.as_ref().ok());
-            let here = shown.filter(|inspected| {
-                let same = old
-                    .route
-                    .place
-                    .as_ref()
-                    .map(|place| (&place.file, place.image))
-                    == ctx
-                        .props()
-                        .route
-                        .place
-                        .as_ref()
-                        .map(|place| (&place.file, place.image));
-                let range = inspected.from..inspected.from + inspected.bytes.len() as u64;
-                same && at.is_some_and(|at| range.contains(&at))
-            });
-            let from = here.map(|inspected| inspected.from);
+            let from = self.page_start_if_selection_visible(ctx.props(), old);
             self.request_bytes(ctx, from);
         }
         true
     }
 
+    /// Applies a message, and returns true if the view must be rendered again. A message that only
+    /// navigates returns false, because the new route causes a render.
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
-        let ViewProps { route, go, .. } = ctx.props();
+        let ViewProps {
+            route, on_navigate, ..
+        } = ctx.props();
         match msg {
             Msg::BytesLoaded(request_id, inspected) if request_id == self.request_id => {
                 self.inspected = Some(*inspected)
             }
             Msg::BytesLoaded(..) => return false,
-            Msg::Field(field) => self.field = field,
-            Msg::From(from) => self.request_bytes(ctx, Some(from)),
+            Msg::SelectField(field) => self.selected_field = field,
+            Msg::ShowPage(from) => self.request_bytes(ctx, Some(from)),
             Msg::Jump(text) => {
-                let Some(offset) = parse_offset(&text) else {
-                    return false;
-                };
-                ctx.link().send_message(Msg::Choose(offset));
-                return false;
-            }
-            Msg::Choose(offset) => {
-                if let Some(place) = &route.place {
-                    let place = Location {
-                        offset,
-                        length: 1,
-                        ..place.clone()
-                    };
-                    go.emit(Navigation::Choose(Some(place)));
+                if let Some(offset) = parse_offset(&text) {
+                    ctx.link().send_message(Msg::SelectByte(offset));
                 }
                 return false;
             }
-            Msg::Image(image) => {
-                if let Some(place) = &route.place {
-                    go.emit(Navigation::Choose(Some(place.clone().in_snapshot(image))));
+            Msg::SelectByte(offset) => {
+                select_bytes(ctx.props(), offset, 1);
+                return false;
+            }
+            Msg::SelectSnapshot(snapshot) => {
+                if let Some(location) = &route.place {
+                    on_navigate.emit(Navigation::Choose(Some(
+                        location.clone().in_snapshot(snapshot),
+                    )));
                 }
                 return false;
             }
-            Msg::File(path) => {
-                let place = Location::before(&StorePath::new(&path), 0, 1);
-                go.emit(Navigation::Choose(Some(place)));
+            Msg::SelectFile(path) => {
+                let location = Location::before(&StorePath::new(&path), 0, 1);
+                on_navigate.emit(Navigation::Choose(Some(location)));
                 return false;
             }
-            Msg::Typed(text) => {
+            Msg::NeedleTyped(text) => {
                 self.needle = text;
                 self.search_error = None;
                 self.search_id = self.search_id.wrapping_add(1);
                 self.is_searching = false;
             }
-            Msg::Search => {
-                let Some(place) = &route.place else {
-                    return false;
-                };
-                if find::parse_search_term(&self.needle).is_none() {
-                    self.search_error = Some("bytes.find.what");
-                    return true;
-                }
-                self.search_id = self.search_id.wrapping_add(1);
-                self.is_searching = true;
-                self.search_from(ctx, place.offset.saturating_add(1));
-            }
+            Msg::Search => return self.start_search(ctx),
             Msg::SearchResult(search_id, _) if search_id != self.search_id => return false,
             Msg::SearchResult(_, Ok(SearchResult::Found(offset))) => {
                 self.is_searching = false;
                 self.search_error = None;
                 let length =
                     find::parse_search_term(&self.needle).map_or(1, |needle| needle.len() as u64);
-                if let Some(place) = &route.place {
-                    let place = Location {
-                        offset,
-                        length,
-                        ..place.clone()
-                    };
-                    go.emit(Navigation::Choose(Some(place)));
-                }
+                select_bytes(ctx.props(), offset, length);
             }
             Msg::SearchResult(_, Ok(SearchResult::NotYet(next))) => self.search_from(ctx, next),
             Msg::SearchResult(..) => {
@@ -185,23 +153,32 @@ impl Component for HexView {
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let language = ctx.props().language;
-        let Some(place) = &ctx.props().route.place else {
+        let Some(location) = &ctx.props().route.place else {
             return self.render_file_picker(ctx);
         };
         let content = match &self.inspected {
             None => html! { <p class="quiet say">{ language.text("bytes.waiting") }</p> },
             Some(Err(error)) => html! {
-                <p class="quiet say">{ language.plain("bytes.error", &facts! { why = describe_read_error(error, language) }) }</p>
+                <p class="quiet say">
+                    { language.plain(
+                        "bytes.error",
+                        &facts! { why = describe_read_error(error, language) },
+                    ) }
+                </p>
             },
-            Some(Ok(inspected)) => self.render_bytes(inspected, place, ctx),
+            Some(Ok(inspected)) => self.render_bytes(inspected, location, ctx),
         };
         let is_full_page = ctx.props().route.view == View::Bytes;
         html! {
-            <div class={classes!("byte-view", is_full_page.then_some("view"))} id="byte-view" data-offset={place.offset.to_string()}>
+            <div class={classes!("byte-view", is_full_page.then_some("view"))} id="byte-view"
+                 data-offset={location.offset.to_string()}>
                 if is_full_page {
-                    <div class="toolbar"><b class="mono">{ place.file.as_str() }</b>{ render_show_in_view_buttons(place, ctx.props()) }</div>
+                    <div class="toolbar">
+                        <b class="mono">{ location.file.as_str() }</b>
+                        { render_show_in_view_buttons(location, ctx.props()) }
+                    </div>
                 }
-                { self.render_toolbar(place, ctx) }
+                { self.render_toolbar(location, ctx) }
                 { content }
             </div>
         }
@@ -209,15 +186,41 @@ impl Component for HexView {
 }
 
 impl HexView {
+    /// Returns the offset of the shown page, if that page contains the new selection.
+    fn page_start_if_selection_visible(&self, new: &ViewProps, old: &ViewProps) -> Option<u64> {
+        let Some(Ok(inspected)) = &self.inspected else {
+            return None;
+        };
+        let new = new.route.place.as_ref()?;
+        let old = old.route.place.as_ref()?;
+        let is_same_file = new.file == old.file && new.image == old.image;
+        (is_same_file && page_range(inspected).contains(&new.offset)).then_some(inspected.from)
+    }
+
+    /// Starts searching after the selected byte. Returns false if no file is selected.
+    fn start_search(&mut self, ctx: &Context<Self>) -> bool {
+        let Some(location) = &ctx.props().route.place else {
+            return false;
+        };
+        if find::parse_search_term(&self.needle).is_none() {
+            self.search_error = Some("bytes.find.what");
+            return true;
+        }
+        self.search_id = self.search_id.wrapping_add(1);
+        self.is_searching = true;
+        self.search_from(ctx, location.offset.saturating_add(1));
+        true
+    }
+
     fn request_bytes(&mut self, ctx: &Context<Self>, from: Option<u64>) {
-        let Some(place) = ctx.props().route.place.clone() else {
+        let Some(location) = ctx.props().route.place.clone() else {
             self.inspected = None;
             return;
         };
         self.request_id = self.request_id.wrapping_add(1);
         let request_id = self.request_id;
         let query = query::Inspect {
-            place,
+            location,
             from,
             length: PAGE_BYTES,
         };
@@ -227,19 +230,19 @@ impl HexView {
     }
 
     fn search_from(&self, ctx: &Context<Self>, offset: u64) {
-        let (Some(place), Some(needle)) = (
+        let (Some(location), Some(needle)) = (
             &ctx.props().route.place,
             find::parse_search_term(&self.needle),
         ) else {
             return;
         };
-        let place = Location {
+        let location = Location {
             offset,
-            ..place.clone()
+            ..location.clone()
         };
         let search_id = self.search_id;
         let query = query::SearchBytes {
-            place,
+            location,
             needle,
             budget: SEARCH_CHUNK_BYTES,
         };
@@ -252,7 +255,7 @@ impl HexView {
         let language = ctx.props().language;
         let onchange = ctx.link().callback(|event: Event| {
             let select: HtmlSelectElement = event.target_unchecked_into();
-            Msg::File(select.value())
+            Msg::SelectFile(select.value())
         });
         let files = file_rows::input_paths(&ctx.props().loaded.outcome);
         html! {
@@ -261,7 +264,12 @@ impl HexView {
                     <label for="bytes-file">{ language.text("bytes.which-file") }</label>
                     <select id="bytes-file" {onchange}>
                         <option value="" selected=true disabled=true></option>
-                        { super::files::render_file_options(&files, None, ToString::to_string, language) }
+                        { super::files::render_file_options(
+                            &files,
+                            None,
+                            ToString::to_string,
+                            language,
+                        ) }
                     </select>
                 </div>
                 <p class="quiet say">{ language.text("bytes.choose") }</p>
@@ -269,203 +277,263 @@ impl HexView {
         }
     }
 
-    fn render_toolbar(&self, place: &Location, ctx: &Context<Self>) -> Html {
-        let (link, language) = (ctx.link(), ctx.props().language);
-        let value = |event: &Event| {
-            let input: HtmlInputElement = event.target_unchecked_into();
-            input.value()
-        };
-        let jump = link.callback(move |event: Event| Msg::Jump(value(&event)));
-        let typed = link.callback(move |event: InputEvent| Msg::Typed(value(&event)));
-        let entered = link
+    /// Renders the offset field, the search field and the switch between snapshots.
+    fn render_toolbar(&self, location: &Location, ctx: &Context<Self>) -> Html {
+        let link = ctx.link();
+        let language = ctx.props().language;
+        let on_jump = link.callback(|event: Event| Msg::Jump(input_value(&event)));
+        let on_search_input =
+            link.callback(|event: InputEvent| Msg::NeedleTyped(input_value(&event)));
+        let search_label = language.text(if self.is_searching {
+            "bytes.find.running"
+        } else {
+            "bytes.find.next"
+        });
+        let on_search_key = link
             .batch_callback(|event: KeyboardEvent| (event.key() == "Enter").then_some(Msg::Search));
-        let image = |image: StoreSnapshotPoint, key: &'static str| {
-            let on = place.image == image;
+        let snapshot_button = |snapshot: StoreSnapshotPoint, key: &'static str| {
+            let is_selected = location.image == snapshot;
             html! {
-                <button class="small" aria-pressed={on.to_string()} data-image={key.trim_start_matches("image.").to_owned()}
-                    title={language.find(&format!("{key}.title")).unwrap_or("")}
-                    onclick={link.callback(move |_| Msg::Image(image))}>{ language.text(key) }</button>
+                <button class="small" aria-pressed={is_selected.to_string()}
+                        data-image={key.trim_start_matches("image.").to_owned()}
+                        title={language.find(&format!("{key}.title")).unwrap_or("")}
+                        onclick={link.callback(move |_| Msg::SelectSnapshot(snapshot))}>
+                    { language.text(key) }
+                </button>
             }
         };
         html! {
             <div class="toolbar tight">
-                <label>{ language.text("bytes.jump") }
-                    <input id="bytes-jump" class="short" inputmode="numeric" value={place.offset.to_string()} onchange={jump} /></label>
-                <label>{ language.text("bytes.find") }
-                    <input id="bytes-find" type="search" value={self.needle.clone()} oninput={typed} onkeydown={entered}
-                        placeholder={language.text("bytes.find.example")} /></label>
+                <label>
+                    { language.text("bytes.jump") }
+                    <input id="bytes-jump" class="short" inputmode="numeric"
+                           value={location.offset.to_string()} onchange={on_jump} />
+                </label>
+                <label>
+                    { language.text("bytes.find") }
+                    <input id="bytes-find" type="search" value={self.needle.clone()}
+                           oninput={on_search_input} onkeydown={on_search_key}
+                           placeholder={language.text("bytes.find.example")} />
+                </label>
                 <button class="small" id="bytes-next" onclick={link.callback(|_| Msg::Search)}>
-                    { language.text(if self.is_searching { "bytes.find.running" } else { "bytes.find.next" }) }</button>
-                if let Some(error_key) = self.search_error { <span class="problem-inline" role="status">{ language.text(error_key) }</span> }
+                    { search_label }
+                </button>
+                if let Some(error_key) = self.search_error {
+                    <span class="problem-inline" role="status">{ language.text(error_key) }</span>
+                }
                 <span class="images" role="group" aria-label={language.text("image.label")}>
-                    { image(StoreSnapshotPoint::Before, "image.before") }
-                    { image(StoreSnapshotPoint::AfterLoad, "image.load") }
-                    { image(StoreSnapshotPoint::AfterReput, "image.reput") }
+                    { snapshot_button(StoreSnapshotPoint::Before, "image.before") }
+                    { snapshot_button(StoreSnapshotPoint::AfterLoad, "image.load") }
+                    { snapshot_button(StoreSnapshotPoint::AfterReput, "image.reput") }
                 </span>
             </div>
         }
     }
 
+    /// Renders one page of bytes: the paging and copy buttons, the hex dump and the field table.
     fn render_bytes(
         &self,
         inspected: &InspectedBytes,
-        place: &Location,
+        location: &Location,
         ctx: &Context<Self>,
     ) -> Html {
-        let (link, language) = (ctx.link(), ctx.props().language);
-        let tree = Some(&inspected.fields).filter(|tree| !tree.rows.is_empty());
-        let rows = byte_rows::rows_of_width(BYTES_PER_ROW, inspected.from, &inspected.bytes, tree);
-        let end = inspected.from + inspected.bytes.len() as u64;
-        let page_button = |key: &'static str, to: Option<u64>| {
-            let onclick = to.map(|to| link.callback(move |_: MouseEvent| Msg::From(to)));
-            html! { <button class="small" disabled={to.is_none()} {onclick}>{ language.text(key) }</button> }
+        let link = ctx.link();
+        let language = ctx.props().language;
+        let fields = Some(&inspected.fields).filter(|fields| !fields.rows.is_empty());
+        let rows =
+            byte_rows::rows_of_width(BYTES_PER_ROW, inspected.from, &inspected.bytes, fields);
+        let end = page_range(inspected).end;
+        let page_button = |key: &'static str, page: Option<u64>| {
+            let onclick =
+                page.map(|start| link.callback(move |_: MouseEvent| Msg::ShowPage(start)));
+            html! {
+                <button class="small" disabled={page.is_none()} {onclick}>
+                    { language.text(key) }
+                </button>
+            }
         };
-        let before = (inspected.from > 0).then(|| inspected.from.saturating_sub(PAGE_BYTES));
-        let after = (end < inspected.file_size).then_some(end);
-        let of = facts! { from = inspected.from, to = end, size = inspected.file_size };
-        let chosen = byte_rows::field_bytes(
+        let previous_page = (inspected.from > 0).then(|| inspected.from.saturating_sub(PAGE_BYTES));
+        let next_page = (end < inspected.file_size).then_some(end);
+        let range_facts = facts! { from = inspected.from, to = end, size = inspected.file_size };
+        let bytes_to_copy = byte_rows::field_bytes(
             inspected.from,
             &inspected.bytes,
             &inspected.fields,
-            self.field,
+            self.selected_field,
         );
-        let keys = {
-            let link = link.clone();
-            Callback::from(move |event: KeyboardEvent| {
-                let to = match event.key().as_str() {
-                    "PageDown" => after,
-                    "PageUp" => before,
-                    _ => None,
-                };
-                if let Some(to) = to {
-                    event.prevent_default();
-                    link.send_message(Msg::From(to));
-                }
-            })
-        };
+        let on_key =
+            link.batch_callback(move |event| turn_page_on_key(&event, previous_page, next_page));
         html! {
             <>
-            <div class="byte-range">
-                { page_button("bytes.earlier", before) }{ page_button("bytes.later", after) }
-                <span class="quiet">{ language.plain("bytes.range", &of) }</span>
-                { clipboard::render_copy_buttons(chosen, &ctx.props().copy, language) }
-            </div>
-            <div class="byte-panes">
-                <div class="hex wide" id="hex" tabindex="0" data-own-keys="true" aria-label={language.text("bytes.bytes")} onkeydown={keys}>
-                    if inspected.bytes.is_empty() { <p class="quiet say">{ language.text("bytes.empty") }</p> }
-                    { for rows.iter().map(|row| self.render_hex_row(row, inspected, place, ctx)) }
+                <div class="byte-range">
+                    { page_button("bytes.earlier", previous_page) }
+                    { page_button("bytes.later", next_page) }
+                    <span class="quiet">{ language.plain("bytes.range", &range_facts) }</span>
+                    { clipboard::render_copy_buttons(bytes_to_copy, &ctx.props().copy, language) }
                 </div>
-                <div class="field-area" tabindex="0">{ self.render_fields(inspected, ctx) }</div>
-            </div>
+                <div class="byte-panes">
+                    <div class="hex wide" id="hex" tabindex="0" data-own-keys="true"
+                         aria-label={language.text("bytes.bytes")} onkeydown={on_key}>
+                        if inspected.bytes.is_empty() {
+                            <p class="quiet say">{ language.text("bytes.empty") }</p>
+                        }
+                        { for rows.iter()
+                            .map(|row| self.render_hex_row(row, inspected, location, ctx)) }
+                    </div>
+                    <div class="field-area" tabindex="0">
+                        { self.render_fields(inspected, ctx) }
+                    </div>
+                </div>
             </>
         }
     }
 
+    /// Renders one row of the hex dump: its offset, its bytes grouped by field, and its text.
     fn render_hex_row(
         &self,
         row: &byte_rows::ByteRow,
         inspected: &InspectedBytes,
-        place: &Location,
+        location: &Location,
         ctx: &Context<Self>,
     ) -> Html {
-        let link = ctx.link();
-        let mut at = row.offset;
-        let runs: Html = row
-            .runs
-            .iter()
-            .map(|run| {
-                let start = at;
-                at += (run.hex.len() as u64 + 1) / 3;
-                let of = run.field;
-                // Highlight these bytes if they overlap a short selection, such as a search hit,
-                // which may cover only a few bytes of a field.
-                let chosen = start < place.offset + place.length.clamp(1, 64)
-                    && place.offset < at
-                    && place.length <= 64;
-                let class = classes!(
-                    "run",
-                    of.map(|of| format!("f{}", of % 6)),
-                    run.wrong.then_some("wrong"),
-                    (run.zero && of.is_none()).then_some("zero"),
-                    (of.is_some() && of == self.field).then_some("on"),
-                    (chosen && self.field.is_none()).then_some("chosen"),
-                );
-                let name = of
-                    .and_then(|of| inspected.fields.rows.get(of))
-                    .map(|row| row.name.clone());
-                let onclick = link.batch_callback(move |_: MouseEvent| match of {
-                    Some(_) => vec![Msg::Field(of)],
-                    // The clicked bytes belong to no field of the decoded record. Move the
-                    // selection there, so that their own record is decoded.
-                    None => vec![Msg::Choose(start)],
-                });
-                html! { <span {class} title={name} {onclick}>{ &run.hex }</span> }
-            })
-            .collect();
+        let mut runs = Vec::new();
+        let mut start = row.offset;
+        for run in &row.runs {
+            // Each byte is two digits and a space, but the last space may be missing.
+            let end = start + (run.hex.len() as u64 + 1) / 3;
+            let field = run.field;
+            let is_highlighted =
+                self.selected_field.is_none() && overlaps_short_selection(start..end, location);
+            let class = classes!(
+                run_classes(run, self.selected_field),
+                is_highlighted.then_some("chosen")
+            );
+            let title = field_name(run, inspected);
+            let onclick = ctx.link().batch_callback(move |_: MouseEvent| match field {
+                Some(_) => vec![Msg::SelectField(field)],
+                // The clicked bytes belong to no field of the decoded record. Move the selection
+                // there, so that their own record is decoded.
+                None => vec![Msg::SelectByte(start)],
+            });
+            runs.push(html! { <span {class} {title} {onclick}>{ &run.hex }</span> });
+            start = end;
+        }
+        let decimal_offset = numbers::offset(i64::try_from(row.offset).unwrap_or(i64::MAX));
         html! {
             <div class="row">
-                <span class="at" title={numbers::offset(i64::try_from(row.offset).unwrap_or(i64::MAX))}>{ format!("{:08x}", row.offset) }</span>
-                <span class="hexes">{ runs }</span>
+                <span class="at" title={decimal_offset}>{ format!("{:08x}", row.offset) }</span>
+                <span class="hexes">{ for runs }</span>
                 <span class="ascii">{ &row.text }</span>
             </div>
         }
     }
 
+    /// Renders the table of the decoded record's fields and the gaps between them.
     fn render_fields(&self, inspected: &InspectedBytes, ctx: &Context<Self>) -> Html {
-        let (link, language) = (ctx.link(), ctx.props().language);
+        let language = ctx.props().language;
         if inspected.fields.rows.is_empty() {
             return html! { <p class="quiet say">{ language.text("bytes.no-record") }</p> };
         }
-        let differs = |stored: &str, computed: &str| {
-            language.plain(
-                "bytes.differs",
-                &facts! { stored = stored.to_owned(), computed = computed.to_owned() },
-            )
-        };
-        let shown = inspected.from..inspected.from + inspected.bytes.len() as u64;
-        let row = |line: field_gaps::FieldOrGap| match line {
-            field_gaps::FieldOrGap::Gap { start, len } => html! {
-                <tr class="gap"><th scope="row">{ language.text("bytes.gap") }</th>
-                <td>{ language.plain("bytes.gap.of", &facts! { n = len, at = start }) }</td></tr>
-            },
-            field_gaps::FieldOrGap::Field(at) => {
-                let Some(row) = inspected.fields.rows.get(at) else {
-                    return html! {};
-                };
-                let chosen = self.field == Some(at);
-                let (start, visible) = (row.start, shown.contains(&row.start));
-                let choose = link.batch_callback(move |_: MouseEvent| {
-                    let field = Msg::Field((!chosen).then_some(at));
-                    let bytes = (!visible && !chosen).then_some(Msg::From(start));
-                    std::iter::once(field).chain(bytes).collect::<Vec<_>>()
-                });
-                let class = classes!(
-                    chosen.then_some("on"),
-                    (byte_rows::tone(&row.value) == Tone::Lost).then_some("wrong")
-                );
+        let row = |entry| match entry {
+            field_gaps::FieldOrGap::Gap { start, len } => {
                 html! {
-                    <tr {class} data-field={row.name.clone()}>
-                        <th scope="row"><button class={classes!("plain", format!("f{}", at % 6))} aria-pressed={chosen.to_string()}
-                            onclick={choose}>{ &row.name }</button></th>
-                        <td class="at">{ format!("{:x}+{}", row.start, row.len) }</td>
-                        <td>{ byte_rows::format_value(&row.value, &differs) }</td>
+                    <tr class="gap">
+                        <th scope="row">{ language.text("bytes.gap") }</th>
+                        <td>{ language.plain("bytes.gap.of", &facts! { n = len, at = start }) }</td>
                     </tr>
                 }
             }
+            field_gaps::FieldOrGap::Field(index) => self.render_field_row(index, inspected, ctx),
         };
         html! {
             <>
-            <p class="quiet">{ record_title(inspected, language) }</p>
-            <table class="fields wide" id="byte-fields" aria-label={language.text("bytes.fields")}>
-                { for field_gaps::fields_and_gaps(&inspected.fields).into_iter().map(row) }
-            </table>
-            { message_panel::render_omitted_row_count(inspected.fields.more, language) }
-            if let Some(why) = &inspected.fields.stopped {
-                <p class="stopped">{ language.plain("bytes.stopped", &facts! { why = why }) }</p>
-            }
+                <p class="quiet">{ record_title(inspected, language) }</p>
+                <table class="fields wide" id="byte-fields"
+                       aria-label={language.text("bytes.fields")}>
+                    { for field_gaps::fields_and_gaps(&inspected.fields).into_iter().map(row) }
+                </table>
+                { message_panel::render_omitted_row_count(inspected.fields.more, language) }
+                if let Some(reason) = &inspected.fields.stopped {
+                    <p class="stopped">
+                        { language.plain("bytes.stopped", &facts! { why = reason }) }
+                    </p>
+                }
             </>
         }
     }
+
+    /// Renders one field. A click toggles its selection, and turns to its page if necessary.
+    fn render_field_row(
+        &self,
+        index: usize,
+        inspected: &InspectedBytes,
+        ctx: &Context<Self>,
+    ) -> Html {
+        let Some(field) = inspected.fields.rows.get(index) else {
+            return html! {};
+        };
+        let is_selected = self.selected_field == Some(index);
+        let start = field.start;
+        let is_on_page = page_range(inspected).contains(&start);
+        let onclick = ctx.link().batch_callback(move |_: MouseEvent| {
+            if is_selected {
+                vec![Msg::SelectField(None)]
+            } else if is_on_page {
+                vec![Msg::SelectField(Some(index))]
+            } else {
+                vec![Msg::SelectField(Some(index)), Msg::ShowPage(start)]
+            }
+        });
+        let is_wrong = byte_rows::tone(&field.value) == Tone::Lost;
+        let class = classes!(is_selected.then_some("on"), is_wrong.then_some("wrong"));
+        html! {
+            <tr {class} data-field={field.name.clone()}>
+                <th scope="row">
+                    <button class={classes!("plain", field_colour_class(index))}
+                            aria-pressed={is_selected.to_string()} {onclick}>
+                        { &field.name }
+                    </button>
+                </th>
+                <td class="at">{ format!("{:x}+{}", field.start, field.len) }</td>
+                <td>{ format_field_value(&field.value, ctx.props().language) }</td>
+            </tr>
+        }
+    }
+}
+
+/// Moves the selection within the selected file.
+fn select_bytes(props: &ViewProps, offset: u64, length: u64) {
+    if let Some(selected) = &props.route.place {
+        let location = Location {
+            offset,
+            length,
+            ..selected.clone()
+        };
+        props.on_navigate.emit(Navigation::Choose(Some(location)));
+    }
+}
+
+/// Handles the Page Up and Page Down keys, given the offsets of the adjacent pages.
+fn turn_page_on_key(
+    event: &KeyboardEvent,
+    previous_page: Option<u64>,
+    next_page: Option<u64>,
+) -> Option<Msg> {
+    let start = match event.key().as_str() {
+        "PageDown" => next_page?,
+        "PageUp" => previous_page?,
+        _ => return None,
+    };
+    event.prevent_default();
+    Some(Msg::ShowPage(start))
+}
+
+/// Returns true if `bytes` overlap a short selection, such as a search hit, which may cover only a
+/// few bytes of a field.
+fn overlaps_short_selection(bytes: Range<u64>, selection: &Location) -> bool {
+    selection.length <= MAX_HIGHLIGHTED_BYTES
+        && bytes.start < selection.offset + selection.length.max(1)
+        && selection.offset < bytes.end
 }
 
 fn record_title(inspected: &InspectedBytes, language: Language) -> String {

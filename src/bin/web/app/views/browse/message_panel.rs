@@ -2,6 +2,7 @@
 //! JSON or hex.
 
 use crate::app::views::ViewProps;
+use crate::app::views::widgets::byte_fields::format_field_value;
 use crate::app::views::widgets::clipboard;
 use storescope::contents::rows::{MessageDetails, PayloadPart};
 use storescope::decode::Value;
@@ -70,45 +71,45 @@ pub fn render_message_tab(tab: MessageTab, message: &MessageDetails, props: &Vie
     }
 }
 
+/// Renders the table of a message's fields, and the reason if decoding stopped early.
 fn render_fields(message: &MessageDetails, language: Language) -> Html {
-    let differs = |stored: &str, computed: &str| {
-        language.plain(
-            "bytes.differs",
-            &facts! { stored = stored.to_owned(), computed = computed.to_owned() },
-        )
-    };
+    let rows = message.fields.rows.iter().map(|field| {
+        let is_wrong = matches!(field.value, Value::Differs { .. });
+        html! {
+            <tr class={is_wrong.then_some("wrong")} data-field={field.name.clone()}>
+                <th scope="row">{ &field.name }</th>
+                <td>{ format_field_value(&field.value, language) }</td>
+            </tr>
+        }
+    });
     html! {
         <>
-        <table class="fields wide" id="message-fields">
-            { for message.fields.rows.iter().map(|row| {
-                let wrong = matches!(row.value, Value::Differs { .. });
-                html! {
-                    <tr class={wrong.then_some("wrong")} data-field={row.name.clone()}>
-                        <th scope="row">{ &row.name }</th><td>{ byte_rows::format_value(&row.value, &differs) }</td>
-                    </tr>
-                }
-            }) }
-        </table>
-        { render_omitted_row_count(message.fields.more, language) }
-        if let Some(why) = &message.fields.stopped {
-            <p class="stopped">{ language.plain("bytes.stopped", &facts! { why = why }) }</p>
-        }
+            <table class="fields wide" id="message-fields">{ for rows }</table>
+            { render_omitted_row_count(message.fields.more, language) }
+            if let Some(reason) = &message.fields.stopped {
+                <p class="stopped">{ language.plain("bytes.stopped", &facts! { why = reason }) }</p>
+            }
         </>
     }
 }
 
 fn render_properties(message: &MessageDetails, props: &ViewProps) -> Html {
     if message.properties.is_empty() {
-        return html! { <p class="quiet say">{ props.broker_specific_text("message.no-properties") }</p> };
+        return html! {
+            <p class="quiet say">{ props.broker_specific_text("message.no-properties") }</p>
+        };
     }
     html! {
         <>
-        <table class="fields wide" id="message-properties">
-            { for message.properties.iter().map(|(name, value)| html! {
-                <tr data-property={name.clone()}><th scope="row">{ name }</th><td>{ value }</td></tr>
-            }) }
-        </table>
-        { render_omitted_row_count(message.more_properties, props.language) }
+            <table class="fields wide" id="message-properties">
+                { for message.properties.iter().map(|(name, value)| html! {
+                    <tr data-property={name.clone()}>
+                        <th scope="row">{ name }</th>
+                        <td>{ value }</td>
+                    </tr>
+                }) }
+            </table>
+            { render_omitted_row_count(message.more_properties, props.language) }
         </>
     }
 }
@@ -130,53 +131,69 @@ fn render_payloads(tab: MessageTab, message: &MessageDetails, props: &ViewProps)
     let named = message.parts.len() > 1;
     html! {
         <>
-        if message.compressed { <p class="quiet">{ language.text("message.compressed") }</p> }
-        { for message.parts.iter().map(|part| html! {
-            <>
-            if named { <h3>{ language.find(&format!("message.part.{}", part.name)).unwrap_or(&part.name) }</h3> }
-            { render_payload(tab, part, props) }
-            </>
-        }) }
+            if message.compressed { <p class="quiet">{ language.text("message.compressed") }</p> }
+            { for message.parts.iter().map(|part| html! {
+                <>
+                    if named {
+                        <h3>
+                            { language
+                                .find(&format!("message.part.{}", part.name))
+                                .unwrap_or(&part.name) }
+                        </h3>
+                    }
+                    { render_payload(tab, part, props) }
+                </>
+            }) }
         </>
     }
 }
 
+/// Renders one part of a payload as hex, JSON or text, and says how many bytes were not fetched.
 fn render_payload(tab: MessageTab, part: &PayloadPart, props: &ViewProps) -> Html {
     let language = props.language;
     let id = format!("message-{}", part.name);
-    let say = |text: &str| html! { <p class="quiet say" id={id.clone()}>{ text.to_owned() }</p> };
+    let notice =
+        |text: &str| html! { <p class="quiet say" id={id.clone()}>{ text.to_owned() }</p> };
     let bytes = match &part.bytes {
-        None => return say(language.text("message.null")),
+        None => return notice(language.text("message.null")),
         Some(bytes) if bytes.is_empty() => {
-            return say(props.broker_specific_text("message.no-body"));
+            return notice(props.broker_specific_text("message.no-body"));
         }
         Some(bytes) => bytes,
     };
-    let rest = part.size.saturating_sub(bytes.len() as u64);
+    let omitted_bytes = part.size.saturating_sub(bytes.len() as u64);
     let content = match tab {
         MessageTab::Hex => render_hex_dump(part, bytes, &id),
         // A payload that was only partly fetched cannot be parsed as JSON.
-        MessageTab::Json if rest > 0 => say(language.text("message.long-json")),
+        MessageTab::Json if omitted_bytes > 0 => notice(language.text("message.long-json")),
         MessageTab::Json => match payload::pretty_json(bytes) {
             Ok(json) => html! { <pre class="carried" {id}>{ json }</pre> },
-            Err(why) => {
+            Err(error) => {
                 let key = broker_terms::broker_specific_text_key(
                     &props.loaded.outcome,
                     "message.no-json",
                     language,
                 );
-                say(&language.plain(&key, &facts! { why = why }))
+                notice(&language.plain(&key, &facts! { why = error }))
             }
         },
         _ => {
-            html! { <pre class="carried" {id}>{ String::from_utf8_lossy(bytes).into_owned() }</pre> }
+            html! {
+                <pre class="carried" {id}>{ String::from_utf8_lossy(bytes).into_owned() }</pre>
+            }
         }
     };
     html! {
         <>
-        if tab == MessageTab::Hex { <p>{ clipboard::render_copy_buttons(bytes, &props.copy, language) }</p> }
-        { content }
-        if rest > 0 { <p class="quiet">{ language.plain("message.more", &facts! { bytes = rest }) }</p> }
+            if tab == MessageTab::Hex {
+                <p>{ clipboard::render_copy_buttons(bytes, &props.copy, language) }</p>
+            }
+            { content }
+            if omitted_bytes > 0 {
+                <p class="quiet">
+                    { language.plain("message.more", &facts! { bytes = omitted_bytes }) }
+                </p>
+            }
         </>
     }
 }
@@ -189,8 +206,15 @@ fn render_hex_dump(part: &PayloadPart, bytes: &[u8], id: &str) -> Html {
         <div class="hex wide" id={id.to_owned()} tabindex="0">
             { for rows.iter().map(|row| html! {
                 <div class="row">
-                    <span class="at" title={numbers::offset(i64::try_from(row.offset).unwrap_or(i64::MAX))}>{ format!("{:08x}", row.offset) }</span>
-                    <span class="hexes">{ for row.runs.iter().map(|run| html! { <span class="run">{ &run.hex }</span> }) }</span>
+                    <span class="at"
+                          title={numbers::offset(i64::try_from(row.offset).unwrap_or(i64::MAX))}>
+                        { format!("{:08x}", row.offset) }
+                    </span>
+                    <span class="hexes">
+                        { for row.runs.iter().map(|run| html! {
+                            <span class="run">{ &run.hex }</span>
+                        }) }
+                    </span>
                     <span class="ascii">{ &row.text }</span>
                 </div>
             }) }

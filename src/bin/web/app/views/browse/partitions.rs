@@ -1,7 +1,9 @@
 //! The Partitions view lists every Kafka partition with its verdict, worst first. For the selected
 //! partition it draws the segments on an offset axis and lists the recovery steps.
 
+use super::files::render_step_link;
 use crate::app::views::timeline::partition_summary;
+use crate::app::views::widgets::form::input_value;
 use crate::app::views::widgets::legend::fill_for_tone;
 use crate::app::views::widgets::virtual_table::{
     self, RowMove as GridStep, ScrollState, VirtualTable, render_virtual_table,
@@ -23,13 +25,24 @@ const MAX_STEPS: usize = 200;
 /// The width of the segment drawing in SVG units.
 const DRAWING_WIDTH: f64 = 360.0;
 
+/// The CSS class and the heading's text key of each column.
+const COLUMNS: [(&str, &str); 7] = [
+    ("c-name", "partitions.name"),
+    ("c-verdict", "partitions.verdict"),
+    ("c-number", "partitions.cut"),
+    ("c-number", "partitions.log-end"),
+    ("c-number", "partitions.high-watermark"),
+    ("c-number", "partitions.recovery-point"),
+    ("c-number", "partitions.log-start"),
+];
+
 /// A user action in the Partitions view.
 pub enum Msg {
     Scrolled(ScrollState),
-    Step(GridStep),
-    Choose(String),
-    Toggle(PartitionVerdict),
-    Words(String),
+    MoveSelection(GridStep),
+    Select(String),
+    ToggleVerdict(PartitionVerdict),
+    FilterTyped(String),
 }
 
 /// The component of the Partitions view.
@@ -58,6 +71,8 @@ impl Component for PartitionsView {
         }
     }
 
+    /// Applies a message. Only scrolling needs a render here, because the other messages change
+    /// the route, which causes one.
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         let props = ctx.props();
         match msg {
@@ -65,67 +80,42 @@ impl Component for PartitionsView {
                 self.scroll = scroll;
                 return true;
             }
-            Msg::Step(step) => {
-                let rows = filtered_partitions(props);
-                let at = selected_partition(props).and_then(|chosen| row_index(&rows, chosen));
-                let next = step.target_row(at, rows.len() as u64);
-                if let Some(row) = next.and_then(|next| rows.get(next as usize)) {
-                    select_partition(props, &row.name);
-                    virtual_table::scroll_to_row(&self.node, next.unwrap_or(0), rows.len() as u64);
-                }
+            Msg::MoveSelection(step) => self.move_selection(step, props),
+            Msg::Select(name) => select_partition(props, &name),
+            Msg::ToggleVerdict(verdict) => {
+                let mut filter = current_filter(props);
+                filter.toggle(verdict);
+                set_filter(props, &filter);
             }
-            Msg::Choose(name) => select_partition(props, &name),
-            Msg::Toggle(verdict) => {
-                let mut choice = current_filter(props);
-                choice.toggle(verdict);
-                set_filter(props, &choice);
-            }
-            Msg::Words(line) => {
-                let words = PartitionFilter::parse(&line);
-                set_filter(
-                    props,
-                    &PartitionFilter {
-                        words: words.words,
-                        ..current_filter(props)
-                    },
-                );
+            Msg::FilterTyped(text) => {
+                let mut filter = current_filter(props);
+                filter.words = PartitionFilter::parse(&text).words;
+                set_filter(props, &filter);
             }
         }
         false
     }
 
+    /// Renders the filtered table of partitions next to the details of the selected one.
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let (props, link) = (ctx.props(), ctx.link());
+        let props = ctx.props();
         let language = props.language;
         let rows = filtered_partitions(props);
-        let choice = current_filter(props);
-        let oninput = link.callback(|event: InputEvent| {
-            let input: web_sys::HtmlInputElement = event.target_unchecked_into();
-            Msg::Words(input.value())
-        });
+        let detail = match selected_partition(props) {
+            Some(partition) => render_partition_detail(partition, props),
+            None => html! { <p class="quiet say">{ language.text("partitions.choose") }</p> },
+        };
         html! {
             <>
-            <div class="view two-panes partitions-view" id="partitions-view">
-                <section class="pane" aria-label={language.text("partitions.head")}>
-                    <div class="toolbar">
-                        <input id="partitions-filter" type="search" value={choice.words.join(" ")} {oninput}
-                            placeholder={language.text("partitions.filter")} aria-label={language.text("partitions.filter")} />
-                        { for partitions::counts_by_verdict(&props.loaded.outcome.partitions).into_iter().map(|(verdict, count)| {
-                            let on = choice.verdicts.contains(&verdict);
-                            partition_summary::render_verdict_chip(props, verdict, count, Some(on), link.callback(move |_| Msg::Toggle(verdict)))
-                        }) }
-                        <span class="quiet" id="partitions-count" data-rows={rows.len().to_string()}>
-                            { language.plain("partitions.count", &facts! { n = rows.len() }) }</span>
-                    </div>
-                    { self.render_table(ctx, &rows) }
-                </section>
-                <aside class="pane detail" aria-label={language.text("partitions.detail")}>
-                    { match selected_partition(props) {
-                        Some(partition) => render_partition_detail(partition, props),
-                        None => html! { <p class="quiet say">{ language.text("partitions.choose") }</p> },
-                    } }
-                </aside>
-            </div>
+                <div class="view two-panes partitions-view" id="partitions-view">
+                    <section class="pane" aria-label={language.text("partitions.head")}>
+                        { render_toolbar(rows.len(), ctx) }
+                        { self.render_table(ctx, &rows) }
+                    </section>
+                    <aside class="pane detail" aria-label={language.text("partitions.detail")}>
+                        { detail }
+                    </aside>
+                </div>
             </>
         }
     }
@@ -139,57 +129,99 @@ impl PartitionsView {
         }
     }
 
+    /// Selects another row for a key press, and scrolls to it.
+    fn move_selection(&self, step: GridStep, props: &ViewProps) {
+        let rows = filtered_partitions(props);
+        let row_count = rows.len() as u64;
+        let current = selected_partition(props).and_then(|selected| row_index(&rows, selected));
+        if let Some(target) = step.target_row(current, row_count)
+            && let Some(partition) = rows.get(target as usize)
+        {
+            select_partition(props, &partition.name);
+            virtual_table::scroll_to_row(&self.node, target, row_count);
+        }
+    }
+
+    /// Renders the part of `rows` that is scrolled into view.
     fn render_table(&self, ctx: &Context<Self>, rows: &[&PartitionFate]) -> Html {
-        let (props, link) = (ctx.props(), ctx.link());
+        let props = ctx.props();
+        let link = ctx.link();
         let language = props.language;
-        let chosen = selected_partition(props).map(|partition| &partition.name);
+        let selected_name = selected_partition(props).map(|partition| &partition.name);
         let slice = self.scroll.visible_rows(rows.len() as u64);
-        let column = |class, key: &'static str| (class, language.text(key).to_owned());
-        let one = |partition: &&PartitionFate| {
-            let name = partition.name.clone();
-            let on = chosen == Some(&name);
-            let tone = partitions::tone(partition.verdict).id();
-            let cut = match partition.cut_bytes() {
-                0 => String::new(),
-                bytes => numbers::bytes(i64::try_from(bytes).unwrap_or(i64::MAX)),
-            };
-            html! {
-                <tr class={classes!(on.then_some("on"), format!("verdict-{}", partition.verdict.as_str()))} data-partition={name.clone()}
-                    aria-selected={on.to_string()} onclick={link.callback(move |_| Msg::Choose(name.clone()))}>
-                    <td class="mono" title={partition.name.clone()}>{ &partition.name }</td>
-                    <td class={format!("tone-{tone}")}>{ partitions::verdict_label(partition.verdict, language) }</td>
-                    <td class="c-number">{ cut }</td>
-                    <td class="c-number">{ format_before_after(partition.log_end) }</td>
-                    <td class="c-number">{ format_before_after(partition.high_watermark) }</td>
-                    <td class="c-number">{ format_before_after(partition.recovery_point) }</td>
-                    <td class="c-number">{ format_before_after(partition.log_start) }</td>
-                </tr>
-            }
-        };
         let first = usize::try_from(slice.first).unwrap_or(usize::MAX);
         let count = usize::try_from(slice.count).unwrap_or(usize::MAX);
-        render_virtual_table(
-            &VirtualTable {
-                id: "partitions",
-                label: language.text("partitions.head"),
-                columns: vec![
-                    column("c-name", "partitions.name"),
-                    column("c-verdict", "partitions.verdict"),
-                    column("c-number", "partitions.cut"),
-                    column("c-number", "partitions.log-end"),
-                    column("c-number", "partitions.high-watermark"),
-                    column("c-number", "partitions.recovery-point"),
-                    column("c-number", "partitions.log-start"),
-                ],
-                widths: Vec::new(),
-                total: rows.len() as u64,
-                slice,
-                node: &self.node,
-                scrolled: link.callback(Msg::Scrolled),
-                stepped: link.callback(Msg::Step),
-            },
-            rows.iter().skip(first).take(count).map(one).collect(),
-        )
+        let visible_rows =
+            rows.iter().skip(first).take(count).map(|partition| {
+                render_row(partition, selected_name == Some(&partition.name), ctx)
+            });
+        let columns = COLUMNS.map(|(class, key)| (class, language.text(key).to_owned()));
+        let table = VirtualTable {
+            id: "partitions",
+            label: language.text("partitions.head"),
+            columns: columns.into(),
+            widths: Vec::new(),
+            total: rows.len() as u64,
+            slice,
+            node: &self.node,
+            scrolled: link.callback(Msg::Scrolled),
+            stepped: link.callback(Msg::MoveSelection),
+        };
+        render_virtual_table(&table, visible_rows.collect())
+    }
+}
+
+/// Renders the search field, a toggle for each verdict, and the number of matching partitions.
+fn render_toolbar(match_count: usize, ctx: &Context<PartitionsView>) -> Html {
+    let props = ctx.props();
+    let link = ctx.link();
+    let language = props.language;
+    let filter = current_filter(props);
+    let oninput = link.callback(|event: InputEvent| Msg::FilterTyped(input_value(&event)));
+    let counts = partitions::counts_by_verdict(&props.loaded.outcome.partitions);
+    let chips = counts.into_iter().map(|(verdict, count)| {
+        let is_pressed = Some(filter.verdicts.contains(&verdict));
+        let onclick = link.callback(move |_| Msg::ToggleVerdict(verdict));
+        partition_summary::render_verdict_chip(props, verdict, count, is_pressed, onclick)
+    });
+    html! {
+        <div class="toolbar">
+            <input id="partitions-filter" type="search" value={filter.words.join(" ")} {oninput}
+                   placeholder={language.text("partitions.filter")}
+                   aria-label={language.text("partitions.filter")} />
+            { for chips }
+            <span class="quiet" id="partitions-count" data-rows={match_count.to_string()}>
+                { language.plain("partitions.count", &facts! { n = match_count }) }
+            </span>
+        </div>
+    }
+}
+
+/// Renders a partition's verdict, its truncated bytes, and how recovery moves its key offsets.
+fn render_row(partition: &PartitionFate, is_selected: bool, ctx: &Context<PartitionsView>) -> Html {
+    let name = partition.name.clone();
+    let onclick = ctx.link().callback(move |_| Msg::Select(name.clone()));
+    let class = classes!(
+        is_selected.then_some("on"),
+        format!("verdict-{}", partition.verdict.as_str())
+    );
+    let tone = partitions::tone(partition.verdict).id();
+    let verdict = partitions::verdict_label(partition.verdict, ctx.props().language);
+    let truncated = match partition.cut_bytes() {
+        0 => String::new(),
+        bytes => numbers::bytes(i64::try_from(bytes).unwrap_or(i64::MAX)),
+    };
+    html! {
+        <tr {class} data-partition={partition.name.clone()} aria-selected={is_selected.to_string()}
+            {onclick}>
+            <td class="mono" title={partition.name.clone()}>{ &partition.name }</td>
+            <td class={format!("tone-{tone}")}>{ verdict }</td>
+            <td class="c-number">{ truncated }</td>
+            <td class="c-number">{ format_before_after(partition.log_end) }</td>
+            <td class="c-number">{ format_before_after(partition.high_watermark) }</td>
+            <td class="c-number">{ format_before_after(partition.recovery_point) }</td>
+            <td class="c-number">{ format_before_after(partition.log_start) }</td>
+        </tr>
     }
 }
 
@@ -199,13 +231,13 @@ fn current_filter(props: &ViewProps) -> PartitionFilter {
 
 fn set_filter(props: &ViewProps, choice: &PartitionFilter) {
     props
-        .go
+        .on_navigate
         .emit(Navigation::Filter(View::Partitions, choice.to_string()));
 }
 
 fn select_partition(props: &ViewProps, name: &str) {
-    let place = Location::whole(&StorePath::new(name), 0);
-    props.go.emit(Navigation::Choose(Some(place)));
+    let location = Location::whole(&StorePath::new(name), 0);
+    props.on_navigate.emit(Navigation::Choose(Some(location)));
 }
 
 /// Returns the partitions that match the filter.
@@ -240,30 +272,39 @@ fn format_before_after(moved: BeforeAfter) -> String {
     }
 }
 
+/// Renders the detail pane: the partition's verdict, its segments, its key offsets and its steps.
 fn render_partition_detail(partition: &PartitionFate, props: &ViewProps) -> Html {
-    let ViewProps {
-        loaded,
-        language,
-        go,
-        ..
-    } = props;
-    let language = *language;
-    let drawing = partitions::drawing(&loaded.outcome, partition, DRAWING_WIDTH);
-    let to = partition_summary::partition_route(props, partition);
-    let go = go.clone();
+    let language = props.language;
+    let drawing = partitions::drawing(&props.loaded.outcome, partition, DRAWING_WIDTH);
+    let show_on_map = props.navigate_on_click(partition_summary::partition_route(props, partition));
     html! {
         <div class="file-detail" id="partition-detail" data-partition={partition.name.clone()}>
             <h2 class="mono">{ &partition.name }</h2>
-            <p><b class={format!("tone-{}", partitions::tone(partition.verdict).id())}>{ partitions::verdict_label(partition.verdict, language) }</b>
-                { language.text("verdict.colon") }{ sentence::render_sentence(&partitions::sentence(partition, language)) }</p>
+            <p>
+                <b class={format!("tone-{}", partitions::tone(partition.verdict).id())}>
+                    { partitions::verdict_label(partition.verdict, language) }
+                </b>
+                { language.text("verdict.colon") }
+                { sentence::render_sentence(&partitions::sentence(partition, language)) }
+            </p>
             { render_segments(&drawing) }
             <dl class="facts">
                 { for drawing.ticks.iter().map(|tick| html! {
-                    <><dt><code>{ tick.name }</code></dt><dd class="mono" data-mark={tick.name}>{ format_before_after(tick.moved) }</dd></>
+                    <>
+                        <dt><code>{ tick.name }</code></dt>
+                        <dd class="mono" data-mark={tick.name}>
+                            { format_before_after(tick.moved) }
+                        </dd>
+                    </>
                 }) }
-                <dt>{ language.text("partitions.segments") }</dt><dd class="mono">{ format_before_after(partition.segments) }</dd>
+                <dt>{ language.text("partitions.segments") }</dt>
+                <dd class="mono">{ format_before_after(partition.segments) }</dd>
             </dl>
-            <p><button id="partition-on-map" class="small" onclick={move |_| go.emit(Navigation::To(Box::new(to.clone())))}>{ language.text("partitions.on-map") }</button></p>
+            <p>
+                <button id="partition-on-map" class="small" onclick={show_on_map}>
+                    { language.text("partitions.on-map") }
+                </button>
+            </p>
             <h3>{ language.text("partitions.steps") }</h3>
             { render_partition_steps(partition, props) }
         </div>
@@ -275,54 +316,59 @@ fn render_segments(drawing: &PartitionDrawing) -> Html {
     let view = format!("0 0 {DRAWING_WIDTH} 34");
     let titles: Vec<&str> = drawing.bars.iter().map(|bar| bar.title.as_str()).collect();
     html! {
-        <svg class="partition-axis" viewBox={view} width="100%" role="group" aria-label={titles.join("; ")}>
+        <svg class="partition-axis" viewBox={view} width="100%" role="group"
+             aria-label={titles.join("; ")}>
             { for drawing.bars.iter().map(|bar| html! {
-                <rect class={format!("bar bar-{}", bar.tone.id())} fill={fill_for_tone(bar.tone)} x={bar.x.to_string()} y="8" width={bar.width.to_string()} height="18">
+                <rect class={format!("bar bar-{}", bar.tone.id())} fill={fill_for_tone(bar.tone)}
+                      x={bar.x.to_string()} y="8" width={bar.width.to_string()} height="18">
                     <title>{ &bar.title }</title>
                 </rect>
             }) }
             { for drawing.bars.iter().map(|bar| html! {
                 <path class="edge" d={format!("M{:.1} 8v18", bar.x)} />
             }) }
-            { for drawing.ticks.iter().filter_map(|tick| Some((tick, tick.x?))).map(|(tick, x)| html! {
-                <path class="tick" d={format!("M{x:.1} 3v28")}><title>{ format!("{} {}", tick.name, format_before_after(tick.moved)) }</title></path>
-            }) }
+            { for drawing
+                .ticks
+                .iter()
+                .filter_map(|tick| Some((tick, tick.x?)))
+                .map(|(tick, x)| html! {
+                    <path class="tick" d={format!("M{x:.1} 3v28")}>
+                        <title>
+                            { format!("{} {}", tick.name, format_before_after(tick.moved)) }
+                        </title>
+                    </path>
+                }) }
         </svg>
     }
 }
 
+/// Lists the first recovery steps of a partition, each as a link to the timeline.
 fn render_partition_steps(partition: &PartitionFate, props: &ViewProps) -> Html {
-    let ViewProps {
-        loaded,
-        language,
-        route,
-        go,
-        ..
-    } = props;
-    let trace = &loaded.outcome.trace;
-    let (first, last) = partition.steps.unwrap_or((1, 0));
-    let own: Vec<&Step> = (first..=last)
-        .filter_map(|number| steps::step(trace, number))
-        .collect();
-    let more = own.len().saturating_sub(MAX_STEPS);
-    let one = |step: &Step| {
-        let to = route.at_step(step.number);
-        let go = go.clone();
-        let tone = steps::tone(&loaded.outcome, step).id();
-        html! {
-            <li class={format!("step-{tone}")}>
-                <button class="plain" data-step={step.number.to_string()} onclick={move |_| go.emit(Navigation::To(Box::new(to.clone())))}>
-                    <span class="no">{ step.number }</span>
-                    <span class="says">{ sentence::render_sentence(&steps::sentence(step, *language)) }<code class="rule">{ &*step.rule }</code></span>
-                </button>
-            </li>
-        }
+    let language = props.language;
+    let trace = &props.loaded.outcome.trace;
+    let partition_steps: Vec<&Step> = match partition.steps {
+        Some((first, last)) => (first..=last)
+            .filter_map(|number| steps::step(trace, number))
+            .collect(),
+        None => Vec::new(),
     };
+    let links = partition_steps
+        .iter()
+        .take(MAX_STEPS)
+        .map(|step| render_step_link(step, props));
+    let hidden_count = partition_steps.len().saturating_sub(MAX_STEPS);
     html! {
         <>
-        if own.is_empty() { <p class="quiet">{ language.text("partitions.no-steps") }</p> }
-        else { <ol class="touching">{ for own.iter().take(MAX_STEPS).map(|step| one(step)) }</ol> }
-        if more > 0 { <p class="quiet">{ language.plain("partitions.more-steps", &facts! { n = more }) }</p> }
+            if partition_steps.is_empty() {
+                <p class="quiet">{ language.text("partitions.no-steps") }</p>
+            } else {
+                <ol class="touching">{ for links }</ol>
+            }
+            if hidden_count > 0 {
+                <p class="quiet">
+                    { language.plain("partitions.more-steps", &facts! { n = hidden_count }) }
+                </p>
+            }
         </>
     }
 }

@@ -1,6 +1,7 @@
 //! Renders the results of reading the store as the broker does: a key's hash chain, a consumer's
 //! pull, and a Kafka fetch.
 
+use crate::app::views::widgets::table_head::render_table_head;
 use crate::app::views::{ViewProps, sentence};
 use storescope::contents::rows::{
     Explanation, FetchResponse, IndexFileSearch, KeyQueryResult, PullResponse, RowFate,
@@ -10,6 +11,7 @@ use storescope::decode::Value;
 use storescope::facts;
 use storescope::language::{Language, numbers};
 use storescope::recovery::Location;
+use storescope::recovery::replay::trace::StoreSnapshotPoint;
 use storescope::view_model::navigation::route::{Route, View};
 use yew::prelude::*;
 
@@ -17,60 +19,80 @@ use yew::prelude::*;
 pub fn render_message_link(
     target: &TargetMessage,
     props: &ViewProps,
-    go: Callback<Box<Route>>,
+    on_navigate: Callback<Box<Route>>,
 ) -> Html {
-    let place = Location {
-        image: storescope::recovery::replay::trace::StoreSnapshotPoint::Before,
+    let location = Location {
+        image: StoreSnapshotPoint::Before,
         ..target.place.clone()
     };
-    let to = props.route.at(View::Messages, place);
-    let cut = target.fate == RowFate::Cut;
+    let route = props.route.at(View::Messages, location);
+    let is_truncated = target.fate == RowFate::Cut;
     // Kafka offsets are per partition, so show the batch's byte position instead of a log offset.
-    let at = if props.loaded.outcome.broker.has_records() {
+    let offset = if props.loaded.outcome.broker.has_records() {
         i64::try_from(target.place.offset).unwrap_or(i64::MAX)
     } else {
         target.log_offset
     };
     html! {
         <p class="to-message">
-            <button class="small" data-message={target.log_offset.to_string()} onclick={move |_| go.emit(Box::new(to.clone()))}>
-                { &target.label }<span class="quiet">{ format!(" @ {}", numbers::offset(at)) }</span>
+            <button class="small" data-message={target.log_offset.to_string()}
+                    onclick={move |_| on_navigate.emit(Box::new(route.clone()))}>
+                { &target.label }
+                <span class="quiet">{ format!(" @ {}", numbers::offset(offset)) }</span>
             </button>
-            if cut { <span class="badge fate-cut">{ props.language.text("row.fate.cut") }</span> }
+            if is_truncated {
+                <span class="badge fate-cut">{ props.language.text("row.fate.cut") }</span>
+            }
         </p>
     }
 }
 
-fn render_reason(group: &str, why: &Explanation, language: Language) -> Html {
-    sentence::render_sentence(&language.sentence(&format!("{group}.{}", why.id), &why.facts))
+fn render_reason(group: &str, reason: &Explanation, language: Language) -> Html {
+    sentence::render_sentence(&language.sentence(&format!("{group}.{}", reason.id), &reason.facts))
 }
 
 /// Renders a RocketMQ key lookup: the matching messages, and the hash chain in each index file.
 pub fn render_key_lookup(
     found: &KeyQueryResult,
     props: &ViewProps,
-    go: Callback<Box<Route>>,
+    on_navigate: Callback<Box<Route>>,
 ) -> Html {
     let language = props.language;
     let hits = found.found.iter().filter(|found| found.has_key).count();
     html! {
         <div id="looked-up" data-found={hits.to_string()}>
-            <p>{ sentence::render_sentence(&language.sentence("look.hashed", &facts! { text = &found.hashed, hash = found.hash })) }</p>
+            <p>
+                { sentence::render_sentence(
+                    &language.sentence(
+                        "look.hashed",
+                        &facts! { text = &found.hashed, hash = found.hash },
+                    ),
+                ) }
+            </p>
             <p><b>{ language.plain("look.result", &facts! { n = hits }) }</b></p>
-            <ol class="found-list">{ for found.found.iter().map(|one| html! {
-                <li data-has-key={one.has_key.to_string()}>
-                    if let Some(target) = &one.target { { render_message_link(target, props, go.clone()) } }
-                    else { <code>{ numbers::offset(one.log_offset) }</code> }
-                    <span class={classes!((!one.has_key).then_some("quiet"))}>{ render_reason("found", &one.why, language) }</span>
-                </li>
-            }) }</ol>
+            <ol class="found-list">
+                { for found.found.iter().map(|hit| html! {
+                    <li data-has-key={hit.has_key.to_string()}>
+                        if let Some(target) = &hit.target {
+                            { render_message_link(target, props, on_navigate.clone()) }
+                        } else {
+                            <code>{ numbers::offset(hit.log_offset) }</code>
+                        }
+                        <span class={classes!((!hit.has_key).then_some("quiet"))}>
+                            { render_reason("found", &hit.why, language) }
+                        </span>
+                    </li>
+                }) }
+            </ol>
             { for found.files.iter().map(|file| render_hash_chain(file, language)) }
         </div>
     }
 }
 
+/// Renders the search in one index file: its time range, the hash slot, and the entries of the
+/// slot's chain.
 fn render_hash_chain(file: &IndexFileSearch, language: Language) -> Html {
-    let time = |name: &str| {
+    let header_time = |name: &str| {
         let field = file.head.rows.iter().find(|row| row.name == name);
         match field.map(|row| &row.value) {
             Some(Value::Time(ms)) => language.time(*ms),
@@ -80,28 +102,49 @@ fn render_hash_chain(file: &IndexFileSearch, language: Language) -> Html {
     html! {
         <section class="chain" data-file={file.file.as_str().to_owned()}>
             <h4 class="mono">{ file.file.name() }</h4>
-            <p class="quiet">{ format!("{} – {}", time("beginTimestamp"), time("endTimestamp")) }</p>
+            <p class="quiet">
+                { format!("{} – {}", header_time("beginTimestamp"), header_time("endTimestamp")) }
+            </p>
             <p>{ render_reason("look", &file.why, language) }</p>
             if let Some(slot) = &file.slot {
-                <p>{ sentence::render_sentence(&language.sentence("look.slot", &facts! { slot = slot.number, entry = slot.value })) }</p>
+                <p>
+                    { sentence::render_sentence(&language.sentence(
+                        "look.slot",
+                        &facts! { slot = slot.number, entry = slot.value },
+                    )) }
+                </p>
             }
-            if !file.chain.is_empty() {
-                <table class="list chain-table">
-                    <thead><tr>
-                        { for ["look.entry", "look.time", "lists.message", "lists.note"].map(|key| html! { <th scope="col">{ language.text(key) }</th> }) }
-                    </tr></thead>
-                    <tbody>{ for file.chain.iter().map(|link| html! {
-                        <tr class={classes!(link.taken.then_some("taken"))}>
-                            <td class="number">{ numbers::offset(link.entry.number) }</td>
-                            <td>{ language.time(link.time_ms) }</td>
-                            <td>{ link.entry.target.as_ref().map(|target| target.label.clone()).unwrap_or_default() }</td>
-                            <td>{ render_reason("chain", &link.why, language) }</td>
-                        </tr>
-                    }) }</tbody>
-                </table>
+            if !file.chain.is_empty() { { render_chain_entries(file, language) } }
+            if let Some(ended) = &file.ended {
+                <p class="quiet">{ render_reason("chain.end", ended, language) }</p>
             }
-            if let Some(ended) = &file.ended { <p class="quiet">{ render_reason("chain.end", ended, language) }</p> }
         </section>
+    }
+}
+
+/// Renders the entries of a hash chain, each with the reason why the lookup takes or skips it.
+fn render_chain_entries(file: &IndexFileSearch, language: Language) -> Html {
+    let rows = file.chain.iter().map(|link| {
+        let message = link
+            .entry
+            .target
+            .as_ref()
+            .map(|target| target.label.clone());
+        html! {
+            <tr class={classes!(link.taken.then_some("taken"))}>
+                <td class="number">{ numbers::offset(link.entry.number) }</td>
+                <td>{ language.time(link.time_ms) }</td>
+                <td>{ message.unwrap_or_default() }</td>
+                <td>{ render_reason("chain", &link.why, language) }</td>
+            </tr>
+        }
+    });
+    let heading_keys = ["look.entry", "look.time", "lists.message", "lists.note"];
+    html! {
+        <table class="list chain-table">
+            { render_table_head(&heading_keys, language) }
+            <tbody>{ for rows }</tbody>
+        </table>
     }
 }
 
@@ -109,54 +152,82 @@ fn render_hash_chain(file: &IndexFileSearch, language: Language) -> Html {
 pub fn render_pull_result(
     pull: &PullResponse,
     props: &ViewProps,
-    go: Callback<Box<Route>>,
+    on_navigate: Callback<Box<Route>>,
 ) -> Html {
     let language = props.language;
     let key = format!("pull.{}", pull.status);
+    let bounds = facts! { min = pull.min_offset, max = pull.max_offset, next = pull.next_offset };
     html! {
-        <div id="pulled" data-status={pull.status.clone()} data-taken={pull.units.iter().filter(|unit| unit.taken).count().to_string()}>
+        <div id="pulled" data-status={pull.status.clone()}
+             data-taken={pull.units.iter().filter(|unit| unit.taken).count().to_string()}>
             <p><b class="mono">{ &pull.status }</b>{ " " }{ language.find(&key).unwrap_or("") }</p>
-            <p class="quiet">{ language.plain("pull.bounds", &facts! { min = pull.min_offset, max = pull.max_offset, next = pull.next_offset }) }</p>
+            <p class="quiet">{ language.plain("pull.bounds", &bounds) }</p>
             if !pull.codes.is_empty() {
-                <p class="quiet">{ for pull.codes.iter().map(|(tag, code)| html! { <><code>{ format!("{tag} → {code}") }</code>{ " " }</> }) }</p>
+                <p class="quiet">
+                    { for pull.codes.iter().map(|(tag, code)| html! {
+                        <><code>{ format!("{tag} → {code}") }</code>{ " " }</>
+                    }) }
+                </p>
             }
-            <ol class="found-list">{ for pull.units.iter().map(|unit| html! {
-                <li data-taken={unit.taken.to_string()}>
-                    <span class="no">{ format!("#{} × 20 = {}", unit.entry.number, numbers::offset(unit.entry.number.saturating_mul(20))) }</span>
-                    if let Some(target) = &unit.entry.target { { render_message_link(target, props, go.clone()) } }
-                    <span class={classes!((!unit.taken).then_some("quiet"))}>{ render_reason("pulled", &unit.why, language) }</span>
-                </li>
-            }) }</ol>
+            <ol class="found-list">
+                { for pull.units.iter().map(|unit| html! {
+                    <li data-taken={unit.taken.to_string()}>
+                        <span class="no">
+                            { format!(
+                                "#{} × 20 = {}",
+                                unit.entry.number,
+                                numbers::offset(unit.entry.number.saturating_mul(20))
+                            ) }
+                        </span>
+                        if let Some(target) = &unit.entry.target {
+                            { render_message_link(target, props, on_navigate.clone()) }
+                        }
+                        <span class={classes!((!unit.taken).then_some("quiet"))}>
+                            { render_reason("pulled", &unit.why, language) }
+                        </span>
+                    </li>
+                }) }
+            </ol>
         </div>
     }
 }
 
 /// Renders each step of a Kafka fetch, with a link to the bytes that the step read.
 pub fn render_fetch_result(
-    fetched: &FetchResponse,
+    response: &FetchResponse,
     props: &ViewProps,
-    go: Callback<Box<Route>>,
+    on_navigate: Callback<Box<Route>>,
 ) -> Html {
     let language = props.language;
-    let key = format!("fetch.{}", fetched.status);
-    let describe = |why: &Explanation| {
-        sentence::render_sentence(&language.sentence(&format!("fetch.{}", why.id), &why.facts))
-    };
-    let to_bytes = |place: &Location| {
-        let to = props.route.at(View::Bytes, place.clone());
-        let go = go.clone();
-        html! { <button class="small" onclick={move |_| go.emit(Box::new(to.clone()))}>{ language.text("nav.bytes") }</button> }
+    let status_key = format!("fetch.{}", response.status);
+
+    let bytes_button = |location: &Location| {
+        let route = props.route.at(View::Bytes, location.clone());
+        let on_navigate = on_navigate.clone();
+        html! {
+            <button class="small" onclick={move |_| on_navigate.emit(Box::new(route.clone()))}>
+                { language.text("nav.bytes") }
+            </button>
+        }
     };
     html! {
-        <div id="fetched" data-status={fetched.status.clone()} data-steps={fetched.steps.len().to_string()}>
-            <p><b class="mono">{ &fetched.status }</b>{ " " }{ language.find(&key).unwrap_or("") }</p>
-            <ol class="found-list">{ for fetched.steps.iter().map(|step| html! {
-                <li data-looked={step.why.id.clone()}>
-                    <span>{ describe(&step.why) }</span>{ " " }
-                    if let Some(place) = &step.place { { to_bytes(place) } }
-                    if let Some(target) = &step.target { { render_message_link(target, props, go.clone()) } }
-                </li>
-            }) }</ol>
+        <div id="fetched" data-status={response.status.clone()}
+             data-steps={response.steps.len().to_string()}>
+            <p>
+                <b class="mono">{ &response.status }</b>{ " " }
+                { language.find(&status_key).unwrap_or("") }
+            </p>
+            <ol class="found-list">
+                { for response.steps.iter().map(|step| html! {
+                    <li data-looked={step.why.id.clone()}>
+                        <span>{ render_reason("fetch", &step.why, language) }</span>{ " " }
+                        if let Some(location) = &step.place { { bytes_button(location) } }
+                        if let Some(target) = &step.target {
+                            { render_message_link(target, props, on_navigate.clone()) }
+                        }
+                    </li>
+                }) }
+            </ol>
         </div>
     }
 }

@@ -27,10 +27,9 @@ pub enum BackgroundRunMsg {
     One(String),
     /// Searches for repair plans that lose fewer messages than an unrepaired startup.
     Plans,
-    /// Searches for repair plans that lose fewer messages than starting the broker on the store as
-    /// it is.
-    Script(usize),
     /// Generates the shell script that carries out the repair plan with this index.
+    Script(usize),
+    /// Builds an archive of the store as the repair plan with this index leaves it.
     Archive(usize),
     /// Lists the repairs that the user can apply to a copy.
     Repairs,
@@ -104,7 +103,7 @@ impl BackgroundSimulationQueue {
     /// broker releases without the user asking.
     pub fn should_auto_compare_releases(loaded: &LoadedStore) -> bool {
         recovery_reached_verdict(loaded)
-            && loaded.opened.bytes <= MAX_AUTOMATIC_BYTES
+            && loaded.summary.bytes <= MAX_AUTOMATIC_BYTES
             && !loaded.outcome.has_many_files()
     }
 
@@ -127,34 +126,33 @@ impl BackgroundSimulationQueue {
                 props.compare.stop();
                 return false;
             }
-            BackgroundRunMsg::Worker(event) => {
-                let ran = self.running.take();
-                match event {
-                    ComparisonWorkerEvent::Progress { .. } => {
-                        self.running = ran;
-                        return false;
-                    }
-                    ComparisonWorkerEvent::Finished(Some(result)) => {
-                        self.record_job_result(result, &props.loaded)
-                    }
-                    ComparisonWorkerEvent::Finished(None) => {}
-                    ComparisonWorkerEvent::Failed(why) => self.record_job_error(ran, why),
-                    ComparisonWorkerEvent::Stopped => {
-                        self.waiting.clear();
-                        self.archives.clear();
-                        self.is_stopped = true;
-                    }
+            BackgroundRunMsg::Worker(ComparisonWorkerEvent::Progress { .. }) => return false,
+            BackgroundRunMsg::Worker(ComparisonWorkerEvent::Finished(result)) => {
+                self.running = None;
+                if let Some(result) = result {
+                    self.record_job_result(result, &props.loaded);
                 }
+            }
+            BackgroundRunMsg::Worker(ComparisonWorkerEvent::Failed(reason)) => {
+                let job = self.running.take();
+                self.record_job_error(job, reason);
+            }
+            BackgroundRunMsg::Worker(ComparisonWorkerEvent::Stopped) => {
+                self.running = None;
+                self.waiting.clear();
+                // The download URLs became invalid when the worker ended.
+                self.archives.clear();
+                self.is_stopped = true;
             }
         }
         self.start_next_job(props, on_event);
         true
     }
 
-    fn enqueue(&mut self, run: BackgroundJob) {
+    fn enqueue(&mut self, job: BackgroundJob) {
         self.is_stopped = false;
-        if !self.is_pending(&run) {
-            self.waiting.push_back(run);
+        if !self.is_pending(&job) {
+            self.waiting.push_back(job);
         }
     }
 
@@ -170,10 +168,12 @@ impl BackgroundSimulationQueue {
     }
 
     /// Returns true if the job is running or queued.
-    pub fn is_pending(&self, run: &BackgroundJob) -> bool {
-        self.running.as_ref() == Some(run) || self.waiting.contains(run)
+    pub fn is_pending(&self, job: &BackgroundJob) -> bool {
+        self.running.as_ref() == Some(job) || self.waiting.contains(job)
     }
 
+    /// Stores a job's result. Once the groups of releases are known, queues one simulation for
+    /// each other group that has no successful result yet.
     fn record_job_result(&mut self, result: BackgroundJobResult, loaded: &LoadedStore) {
         match result {
             BackgroundJobResult::ReleaseGroups(groups) => {
@@ -188,11 +188,11 @@ impl BackgroundSimulationQueue {
                 self.by_release.insert(release, comparison);
             }
             BackgroundJobResult::Plans(plans) => self.plans = Some(plans),
-            BackgroundJobResult::Script(plan, script) => {
-                self.scripts.insert(plan, script);
+            BackgroundJobResult::Script(plan_index, script) => {
+                self.scripts.insert(plan_index, script);
             }
-            BackgroundJobResult::Archive(plan, address) => {
-                self.archives.insert(plan, address);
+            BackgroundJobResult::Archive(plan_index, url) => {
+                self.archives.insert(plan_index, url);
             }
             BackgroundJobResult::Repairs(repairs) => self.repairs = Some(repairs),
             BackgroundJobResult::WhatIf(what_if, comparison) => {
@@ -201,19 +201,19 @@ impl BackgroundSimulationQueue {
         }
     }
 
-    fn record_job_error(&mut self, ran: Option<BackgroundJob>, why: String) {
-        match ran {
+    fn record_job_error(&mut self, job: Option<BackgroundJob>, error: String) {
+        match job {
             Some(BackgroundJob::Release(release)) => {
-                self.by_release.insert(release, Err(why));
+                self.by_release.insert(release, Err(error));
             }
-            Some(BackgroundJob::Plans) => self.plans = Some(Err(why)),
+            Some(BackgroundJob::Plans) => self.plans = Some(Err(error)),
             Some(BackgroundJob::Archive(plan)) => {
-                self.archives.insert(plan, Err(why));
+                self.archives.insert(plan, Err(error));
             }
-            Some(BackgroundJob::Repairs) => self.repairs = Some(Err(why)),
-            Some(BackgroundJob::WhatIf(what_if)) => self.tried = Some((*what_if, Err(why))),
+            Some(BackgroundJob::Repairs) => self.repairs = Some(Err(error)),
+            Some(BackgroundJob::WhatIf(what_if)) => self.tried = Some((*what_if, Err(error))),
             Some(BackgroundJob::Script(plan)) => {
-                self.scripts.insert(plan, Err(why));
+                self.scripts.insert(plan, Err(error));
             }
             Some(BackgroundJob::ReleaseGroups) | None => self.is_stopped = true,
         }
@@ -247,40 +247,26 @@ impl BackgroundSimulationQueue {
                 BackgroundJobResult::ReleaseGroups,
             ),
             BackgroundJob::Release(release) => {
-                let what_if = WhatIf::with_release(&props.loaded.request, release.clone());
+                let what_if = WhatIf::with_release(&props.loaded.options, release.clone());
                 worker.send(query::CompareWhatIf { what_if }, on_event, move |reply| {
-                    BackgroundJobResult::Release(
-                        release.clone(),
-                        reply.map(|boxed| PtrEqRc::new(*boxed)),
-                    )
+                    BackgroundJobResult::Release(release.clone(), share_comparison(reply))
                 });
             }
-            // Send this query to the recovery worker, not the comparison worker. The recovery
-            // worker has already read the store, and it keeps the repair plans for the exports.
-            BackgroundJob::Plans => {
-                let is_about_to_start = props.loaded.is_users_live_store();
-                let on_event = on_event.clone();
-                props
-                    .ask
-                    .send(query::Plans { is_about_to_start }, move |reply| {
-                        let result = BackgroundJobResult::Plans(reply.map(PtrEqRc::new));
-                        on_event.emit(ComparisonWorkerEvent::Finished(Some(result)));
-                    });
-            }
-            BackgroundJob::Script(number) => {
+            BackgroundJob::Plans => request_repair_plans(props, on_event.clone()),
+            BackgroundJob::Script(index) => {
                 let query = query::ExportScript {
-                    plan: Box::new(plans?.get(number)?.clone()),
+                    plan: Box::new(plans?.get(index)?.clone()),
                     unrepaired: plans?.iter().find(|plan| plan.is_unrepaired())?.expect,
                     language: props.language,
                 };
                 worker.send(query, on_event, move |reply| {
-                    BackgroundJobResult::Script(number, reply.map(PtrEqRc::new))
+                    BackgroundJobResult::Script(index, reply.map(PtrEqRc::new))
                 });
             }
-            BackgroundJob::Archive(number) => {
-                let steps = plans?.get(number)?.steps().cloned().collect();
+            BackgroundJob::Archive(index) => {
+                let steps = plans?.get(index)?.steps().cloned().collect();
                 worker.send(query::ExportArchive { steps }, on_event, move |reply| {
-                    BackgroundJobResult::Archive(number, reply)
+                    BackgroundJobResult::Archive(index, reply)
                 });
             }
             BackgroundJob::Repairs => worker.send(query::Repairs, on_event, |reply| {
@@ -291,10 +277,7 @@ impl BackgroundSimulationQueue {
                     what_if: WhatIf::clone(&what_if),
                 };
                 worker.send(query, on_event, move |reply| {
-                    BackgroundJobResult::WhatIf(
-                        what_if.clone(),
-                        reply.map(|boxed| PtrEqRc::new(*boxed)),
-                    )
+                    BackgroundJobResult::WhatIf(what_if.clone(), share_comparison(reply))
                 });
             }
         }
@@ -356,6 +339,25 @@ impl BackgroundSimulationQueue {
             };
         self.release_group_results(loaded).map(other).collect()
     }
+}
+
+/// Asks the recovery worker for the repair plans, not the comparison worker. The recovery worker
+/// has already read the store, and it keeps the repair plans for the exports.
+fn request_repair_plans(
+    props: &ViewProps,
+    on_event: Callback<ComparisonWorkerEvent<BackgroundJobResult>>,
+) {
+    let is_about_to_start = props.loaded.is_users_live_store();
+    props
+        .queries
+        .send(query::Plans { is_about_to_start }, move |reply| {
+            let result = BackgroundJobResult::Plans(reply.map(PtrEqRc::new));
+            on_event.emit(ComparisonWorkerEvent::Finished(Some(result)));
+        });
+}
+
+fn share_comparison(reply: Result<Box<RecoveryComparison>, String>) -> ComparisonResult {
+    reply.map(|comparison| PtrEqRc::new(*comparison))
 }
 
 /// Returns true unless the store is unreadable. An unreadable store gets no verdict, and simulating

@@ -4,6 +4,7 @@
 use super::second_store::SecondStoreComparison;
 use super::side_by_side_table::{ComparedRecovery, render_side_by_side};
 use crate::app::query;
+use crate::app::state::LoadedStore;
 use crate::app::views::ViewProps;
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
@@ -14,43 +15,49 @@ use yew::prelude::*;
 
 /// Renders the drop zone for the other store, and then the comparison.
 pub fn render_store_comparison(view: &ViewProps) -> Html {
-    let language = view.language;
-    let (broker, ours) = (
-        view.loaded.outcome.broker.clone(),
-        view.loaded.request.clone(),
-    );
-    let query = move |opened: Option<Box<StoreSummary>>| {
-        // An exported analysis records its own release and settings. Any other input is recovered
-        // with the open store's release and settings.
-        let is_capsule = opened.is_some_and(|opened| opened.capsule.is_some());
-        let asked = match is_capsule {
-            true => RecoveryOptions::default(),
-            false => RecoveryOptions {
-                release: Some(broker.release_option(&broker.release)),
-                settings: ours.settings.clone(),
-                topics: ours.topics.clone(),
-                at: ours.at,
-                ..RecoveryOptions::default()
-            },
+    let loaded = view.loaded.clone();
+    let query = move |summary: Option<Box<StoreSummary>>| {
+        let what_if = WhatIf {
+            asked: options_for_other_store(summary.as_deref(), &loaded),
+            edits: Vec::new(),
         };
-        let edits = Vec::new();
-        let what_if = WhatIf { asked, edits };
         query::CompareWhatIf { what_if }
     };
     let show = {
         let view = view.clone();
         move |reply: Rc<Result<Box<RecoveryComparison>, String>>| match &*reply {
-            Ok(comparison) => {
-                let other = ComparedRecovery {
-                    name: language.text("beside.that-store").to_owned(),
-                    comparison,
-                    route: None,
-                };
-                let left = language.text("beside.this-store");
-                Ok(render_side_by_side(left, &other, &view))
-            }
-            Err(why) => Err(why.clone()),
+            Ok(comparison) => Ok(render_comparison(comparison, &view)),
+            Err(error) => Err(error.clone()),
         }
     };
-    html! { <SecondStoreComparison<query::CompareWhatIf> id="other-start" lead="beside.other-store" {language} shown={view.loaded.source.clone()} baseline={view.loaded.clone()} {query} {show} /> }
+    html! {
+        <SecondStoreComparison<query::CompareWhatIf> id="other-start" lead="beside.other-store"
+            language={view.language} shown={view.loaded.source.clone()}
+            baseline={view.loaded.clone()} {query} {show} />
+    }
+}
+
+/// Returns the options with which the other store is recovered. An exported analysis records its
+/// own release and settings. Any other input gets those of the open store.
+fn options_for_other_store(other: Option<&StoreSummary>, loaded: &LoadedStore) -> RecoveryOptions {
+    if other.is_some_and(|summary| summary.capsule.is_some()) {
+        return RecoveryOptions::default();
+    }
+    let broker = &loaded.outcome.broker;
+    RecoveryOptions {
+        release: Some(broker.release_option(&broker.release)),
+        settings: loaded.options.settings.clone(),
+        topics: loaded.options.topics.clone(),
+        at: loaded.options.at,
+        ..RecoveryOptions::default()
+    }
+}
+
+fn render_comparison(comparison: &RecoveryComparison, view: &ViewProps) -> Html {
+    let other = ComparedRecovery {
+        name: view.language.text("beside.that-store").to_owned(),
+        comparison,
+        route: None,
+    };
+    render_side_by_side(view.language.text("beside.this-store"), &other, view)
 }

@@ -8,8 +8,10 @@ use super::test_matrix::TestedReleasesTable;
 use crate::app::views::ViewProps;
 use crate::app::views::sentence;
 use crate::app::views::widgets::release_picker::{self, selected_release};
+use crate::app::views::widgets::table_head::render_table_head;
 use storescope::broker::RecoveryOptions;
 use storescope::facts;
+use storescope::language::Language;
 use storescope::view_model::compare::side_by_side::{self, RecoveryComparison};
 use storescope::view_model::navigation::route::{Navigation, Route, View};
 use yew::prelude::*;
@@ -17,58 +19,65 @@ use yew::prelude::*;
 /// The component of the release comparison.
 #[component]
 pub fn ReleaseComparison(props: &BackgroundRunProps) -> Html {
-    let ViewProps {
-        language,
-        background,
-        ..
-    } = &props.view;
-    let requested = requested_release(&props.view);
-    {
-        // A link may select a release that has not been simulated yet, so start that simulation
-        // here.
-        let run = props.run.clone();
-        let is_open = requested.as_ref().is_some_and(|release| {
-            !background.by_release.contains_key(release) && !background.is_stopped
-        });
-        use_effect_with((requested.clone(), is_open), move |(requested, is_open)| {
-            if let (Some(release), true) = (requested, *is_open) {
+    let view = &props.view;
+    let background = &view.background;
+    let requested = requested_release(view);
+    // A link may select a release that has not been simulated yet, so start that simulation here.
+    let needs_simulation = requested.as_ref().is_some_and(|release| {
+        !background.by_release.contains_key(release) && !background.is_stopped
+    });
+    let run = props.run.clone();
+    use_effect_with(
+        (requested.clone(), needs_simulation),
+        move |(requested, needs_simulation)| {
+            if *needs_simulation && let Some(release) = requested {
                 run.emit(BackgroundRunMsg::One(release.clone()));
             }
-        });
-    }
-    let named = |release: &str| props.view.loaded.outcome.broker.display_name(release);
-    let chosen = requested.or_else(|| default_release_to_compare(background, &props.view));
-    let left = current_release_label(&props.view);
-    let lead = language.sentence("beside.lead", &facts! { release = left });
-    let known = chosen
-        .as_ref()
-        .and_then(|release| Some((release, background.by_release.get(release)?)));
+        },
+    );
+    let chosen = requested.or_else(|| default_release_to_compare(background, view));
+    let lead = view.language.sentence(
+        "beside.lead",
+        &facts! { release = current_release_label(view) },
+    );
     html! {
         <div class="view releases-view" id="releases-view" data-beside={chosen.clone()}>
-            if props.view.loaded.has_file_contents() {
+            if view.loaded.has_file_contents() {
                 <p class="say">{ sentence::render_sentence(&lead) }</p>
                 <div class="toolbar">
-                    { render_release_selector(chosen.as_deref(), &props.view) }
+                    { render_release_selector(chosen.as_deref(), view) }
                     { render_run_progress(props) }
                     { render_run_all_button(props) }
                 </div>
             }
             { render_release_groups(chosen.as_deref(), props) }
-            { match known {
-                Some((release, Ok(comparison))) => render_side_by_side(&current_release_label(&props.view), &ComparedRecovery {
-                    name: named(release),
-                    comparison,
-                    route: Some(route_with_release(release, &props.view)),
-                }, &props.view),
-                Some((release, Err(why))) => {
-                    let facts = facts! { release = named(release), why = why };
-                    html! { <p class="problem-inline" role="alert">{ language.plain("beside.failed", &facts) }</p> }
-                }
-                None => html! {},
-            } }
-            { render_store_comparison(&props.view) }
-            <TestedReleasesTable ..props.view.clone() />
+            { chosen.as_deref().map(|release| render_comparison_with(release, view)) }
+            { render_store_comparison(view) }
+            <TestedReleasesTable ..view.clone() />
         </div>
+    }
+}
+
+/// Renders the comparison with another release, or nothing until its simulation has finished.
+fn render_comparison_with(release: &str, view: &ViewProps) -> Html {
+    let name = view.loaded.outcome.broker.display_name(release);
+    match view.background.by_release.get(release) {
+        Some(Ok(comparison)) => {
+            let route = Some(route_with_release(release, view));
+            let other = ComparedRecovery {
+                name,
+                comparison,
+                route,
+            };
+            render_side_by_side(&current_release_label(view), &other, view)
+        }
+        Some(Err(error)) => {
+            let message = view
+                .language
+                .plain("beside.failed", &facts! { release = name, why = error });
+            html! { <p class="problem-inline" role="alert">{ message }</p> }
+        }
+        None => html! {},
     }
 }
 
@@ -122,48 +131,44 @@ fn route_with_release(release: &str, view: &ViewProps) -> Route {
 
 /// Returns a click handler that compares the shown release with `release`.
 fn compare_click_handler(release: &str, view: &ViewProps) -> Callback<MouseEvent> {
-    let to = view.route.in_filtered(View::Releases, release.to_owned());
-    let go = view.go.clone();
-    Callback::from(move |_| go.emit(Navigation::To(Box::new(to.clone()))))
+    view.navigate_on_click(view.route.in_filtered(View::Releases, release.to_owned()))
 }
 
+/// Renders the drop-down list of the releases that the shown one can be compared with.
 fn render_release_selector(chosen: Option<&str>, view: &ViewProps) -> Html {
-    let ViewProps {
-        loaded,
-        language,
-        route,
-        go,
-        ..
-    } = view;
-    let onchange = {
-        let (route, go) = (route.clone(), go.clone());
-        Callback::from(move |event: Event| {
-            if let Some(release) = selected_release(&event) {
-                go.emit(Navigation::To(Box::new(
-                    route.in_filtered(View::Releases, release),
-                )));
-            }
-        })
+    let language = view.language;
+    let route = view.route.clone();
+    let on_navigate = view.on_navigate.clone();
+    let onchange = move |event: Event| {
+        if let Some(release) = selected_release(&event) {
+            let target = route.in_filtered(View::Releases, release);
+            on_navigate.emit(Navigation::To(Box::new(target)));
+        }
     };
-    let own = current_release(view);
-    let mut known = release_picker::supported_releases(loaded);
-    known.retain(|release| *release != own);
+    let current = current_release(view);
+    let mut releases = release_picker::supported_releases(&view.loaded);
+    releases.retain(|release| *release != current);
+    // A link may name a release that is not in the list.
     if let Some(chosen) = chosen
-        && !known.iter().any(|release| release == chosen)
+        && !releases.iter().any(|release| release == chosen)
     {
-        known.insert(0, chosen.to_owned());
+        releases.insert(0, chosen.to_owned());
     }
+    let broker = &view.loaded.outcome.broker;
+    let options = releases.iter().map(|release| { let selected = chosen == Some(release);
+html! { <option value={release.clone()} {selected}>{ broker.display_name(release) }</option> } });
     let label = language.plain(
         "beside.choose",
         &facts! { release = current_release_label(view) },
     );
     html! {
-        <label>{ label }
+        <label>
+            { label }
             <select id="beside" key={chosen.unwrap_or("").to_owned()} {onchange}>
-                if chosen.is_none() { <option value="" selected=true>{ language.text("beside.first") }</option> }
-                { for known.iter().map(|release| html! {
-                    <option value={release.clone()} selected={chosen == Some(release)}>{ loaded.outcome.broker.display_name(release) }</option>
-                }) }
+                if chosen.is_none() {
+                    <option value="" selected=true>{ language.text("beside.first") }</option>
+                }
+                { for options }
             </select>
         </label>
     }
@@ -182,10 +187,14 @@ fn render_run_all_button(props: &BackgroundRunProps) -> Html {
     let all = props.run.reform(|_: MouseEvent| BackgroundRunMsg::All);
     html! {
         <>
-        if background.is_stopped { <span class="quiet" role="status">{ language.text("beside.stopped") }</span> }
-        if background.all_release_differences(loaded).is_none() {
-            <button class="small" id="beside-all" onclick={all}>{ language.text("beside.all") }</button>
-        }
+            if background.is_stopped {
+                <span class="quiet" role="status">{ language.text("beside.stopped") }</span>
+            }
+            if background.all_release_differences(loaded).is_none() {
+                <button class="small" id="beside-all" onclick={all}>
+                    { language.text("beside.all") }
+                </button>
+            }
         </>
     }
 }
@@ -194,37 +203,47 @@ fn render_run_all_button(props: &BackgroundRunProps) -> Html {
 /// difference from the shown recovery.
 fn render_release_groups(chosen: Option<&str>, props: &BackgroundRunProps) -> Html {
     let view = &props.view;
-    let language = view.language;
-    let describe = |known: Option<&ComparisonResult>| match known {
-        None => "…".to_owned(),
-        Some(Err(why)) => why.clone(),
-        Some(Ok(comparison)) => {
-            side_by_side::describe_main_difference(&comparison.differs, language)
-                .unwrap_or_else(|| language.text("differs.same").to_owned())
-        }
-    };
-    let mut rows = view
-        .background
-        .release_group_results(&view.loaded)
-        .peekable();
-    if rows.peek().is_none() {
+    let results = view.background.release_group_results(&view.loaded);
+    let rows: Vec<Html> = results
+        .map(|(group, release, result)| {
+            let is_selected = chosen == Some(&release);
+            let difference_count = match result {
+                Some(Ok(comparison)) => Some(comparison.differs.len().to_string()),
+                _ => None,
+            };
+            html! {
+                <tr class={is_selected.then_some("on")} data-release={release.clone()}
+                    data-differs={difference_count}>
+                    <th scope="row">
+                        <button class="plain" aria-pressed={is_selected.to_string()}
+                                onclick={compare_click_handler(&release, view)}>
+                            { group.join(", ") }
+                        </button>
+                    </th>
+                    <td>{ describe_result(result, view.language) }</td>
+                </tr>
+            }
+        })
+        .collect();
+    if rows.is_empty() {
         return html! {};
     }
     html! {
         <table class="list" id="beside-others">
-            <thead><tr><th scope="col">{ language.text("beside.others") }</th><th scope="col">{ language.text("beside.verdict") }</th></tr></thead>
-            <tbody>
-                { for rows.map(|(group, release, known)| {
-                    let on = chosen == Some(&release);
-                    let differs = known.and_then(|known| Some(known.as_ref().ok()?.differs.len().to_string()));
-                    html! {
-                        <tr class={on.then_some("on")} data-release={release.clone()} data-differs={differs}>
-                            <th scope="row"><button class="plain" aria-pressed={on.to_string()} onclick={compare_click_handler(&release, view)}>{ group.join(", ") }</button></th>
-                            <td>{ describe(known) }</td>
-                        </tr>
-                    }
-                }) }
-            </tbody>
+            { render_table_head(&["beside.others", "beside.verdict"], view.language) }
+            <tbody>{ for rows }</tbody>
         </table>
+    }
+}
+
+/// Describes the main difference from the shown recovery. `result` is `None` while it is pending.
+fn describe_result(result: Option<&ComparisonResult>, language: Language) -> String {
+    match result {
+        None => "…".to_owned(),
+        Some(Err(error)) => error.clone(),
+        Some(Ok(comparison)) => {
+            side_by_side::describe_main_difference(&comparison.differs, language)
+                .unwrap_or_else(|| language.text("differs.same").to_owned())
+        }
     }
 }

@@ -24,20 +24,26 @@ pub fn render_run_progress(props: &BackgroundRunProps) -> Html {
     let stop = props.run.reform(|_: MouseEvent| BackgroundRunMsg::Stop);
     html! {
         <>
-        <progress max={of.map(|of| of.max(1).to_string())} value={done.map(|done| done.to_string())} />
-        <span class="quiet" role="status">{ progress_text(run, props) }</span>
-        // The search for repair plans needs no stop button here. It is an ordinary query, so it
-        // gets the cancel button for slow queries.
-        if *run != BackgroundJob::Plans { <button class="small" id="beside-stop" onclick={stop}>{ props.view.language.text("beside.stop") }</button> }
+            <progress max={of.map(|of| of.max(1).to_string())}
+                      value={done.map(|done| done.to_string())} />
+            <span class="quiet" role="status">{ progress_text(run, props) }</span>
+            // The search for repair plans needs no stop button here. It is an ordinary query, so it
+            // gets the cancel button for slow queries.
+            if *run != BackgroundJob::Plans {
+                <button class="small" id="beside-stop" onclick={stop}>
+                    { props.view.language.text("beside.stop") }
+                </button>
+            }
         </>
     }
 }
 
-fn progress_text(run: &BackgroundJob, props: &BackgroundRunProps) -> String {
+/// Describes the running job, with the number of bytes it has read once that is known.
+fn progress_text(job: &BackgroundJob, props: &BackgroundRunProps) -> String {
     let ViewProps {
         loaded, language, ..
     } = &props.view;
-    let (without_bytes, with_bytes) = match run {
+    let (plain_key, progress_key) = match job {
         BackgroundJob::ReleaseGroups => return language.text("beside.finding").to_owned(),
         BackgroundJob::Plans => ("plans.running", "plans.running-of"),
         BackgroundJob::Repairs | BackgroundJob::WhatIf(_) => {
@@ -47,15 +53,15 @@ fn progress_text(run: &BackgroundJob, props: &BackgroundRunProps) -> String {
         BackgroundJob::Archive(_) => ("plans.archive.making", "plans.archive.making-of"),
         BackgroundJob::Release(_) => ("beside.running", "beside.running-of"),
     };
-    let release = match run {
+    let release = match job {
         BackgroundJob::Release(release) => loaded.outcome.broker.display_name(release),
         _ => String::new(),
     };
     match props.progress {
-        None => language.plain(without_bytes, &facts! { release = release }),
-        Some((bytes, of)) => {
-            let facts = facts! { release = release, bytes = bytes, of = of };
-            language.plain(with_bytes, &facts)
+        None => language.plain(plain_key, &facts! { release = release }),
+        Some((bytes, total)) => {
+            let facts = facts! { release = release, bytes = bytes, of = total };
+            language.plain(progress_key, &facts)
         }
     }
 }

@@ -72,40 +72,45 @@ impl<Q: Query> Component for SecondStoreComparison<Q> {
         }
     }
 
+    /// Applies a message, and returns true if the component must be rendered again.
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
-        let result = match msg {
-            Msg::Chosen(node) => {
-                self.chosen = Some(node);
-                let begun = self.nodes.get(node).cloned();
-                let begun = begun.map(|node| self.start_worker(ctx, node));
-                begun.and_then(Result::err).map(Err)
+        // The reply is `Ok(None)` while the worker is still busy.
+        let reply = match msg {
+            Msg::Chosen(index) => {
+                self.chosen = Some(index);
+                match self.nodes.get(index).cloned() {
+                    Some(files) => self.start_worker(ctx, files).map(|()| None),
+                    None => Ok(None),
+                }
             }
             Msg::Dropped(files) => {
                 self.chosen = None;
-                let begun = files.and_then(|files| self.start_worker(ctx, files));
-                begun.err().map(Err)
+                files
+                    .and_then(|files| self.start_worker(ctx, files))
+                    .map(|()| None)
             }
             Msg::Worker(WorkerEvent::Response(response)) => match *response {
-                Response::Opened(opened) if ctx.props().baseline.is_some() => {
-                    self.send_query(ctx, Some(opened)).err().map(Err)
+                Response::Opened(summary) if ctx.props().baseline.is_some() => {
+                    self.send_query(ctx, Some(summary)).map(|()| None)
                 }
-                Response::Answered { answer, .. } => Q::reply_from(answer).map(Rc::new).map(Ok),
-                Response::Failed { why } | Response::Died { why } => Some(Err(why)),
+                Response::Answered { answer, .. } => Ok(Q::reply_from(answer).map(Rc::new)),
+                Response::Failed { why } | Response::Died { why } => Err(why),
                 _ => return false,
             },
             Msg::Worker(WorkerEvent::Crashed(reason)) => {
                 let cause = FailureCause::WorkerCrash(reason);
-                Some(Err(failure_message(&cause, ctx.props().language)))
+                Err(failure_message(&cause, ctx.props().language))
             }
             Msg::Worker(WorkerEvent::Part(..)) => return false,
         };
-        if result.is_some() {
+        self.result = reply.transpose();
+        if self.result.is_some() {
             self.worker = None;
         }
-        self.result = result;
         true
     }
 
+    /// Renders the choice of the second store, and the reply or the error once there is one.
     fn view(&self, ctx: &Context<Self>) -> Html {
         let SecondStoreComparisonProps {
             id,
@@ -128,20 +133,27 @@ impl<Q: Query> Component for SecondStoreComparison<Q> {
                 }
             }
         };
-        let shown = self.result.clone();
-        let shown = shown.map(|result| result.and_then(|reply| show.emit(reply)));
+        let result =
+            self.result
+                .clone()
+                .map(|result| match result.and_then(|reply| show.emit(reply)) {
+                    Ok(content) => content,
+                    Err(error) => html! { <p class="problem-inline" role="alert">{ error }</p> },
+                });
         html! {
             <section id={*id} {ondrop}>
                 if self.nodes.is_empty() {
-                    <p class="say">{ sentence::render_sentence(&language.sentence(lead, &Default::default())) }</p>
+                    <p class="say">
+                        { sentence::render_sentence(&language.sentence(lead, &Default::default())) }
+                    </p>
                     { render_file_pickers(*language, &on_files) }
                 } else {
                     { self.render_node_buttons(ctx) }
                 }
-                if self.worker.is_some() { <p class="quiet say" role="status">{ language.text("nodes.running") }</p> }
-                { for shown.map(|shown| shown.unwrap_or_else(|why| {
-                    html! { <p class="problem-inline" role="alert">{ why }</p> }
-                })) }
+                if self.worker.is_some() {
+                    <p class="quiet say" role="status">{ language.text("nodes.running") }</p>
+                }
+                { for result }
             </section>
         }
     }
@@ -153,27 +165,27 @@ impl<Q: Query> SecondStoreComparison<Q> {
         let SecondStoreComparisonProps {
             language, shown, ..
         } = ctx.props();
-        let name = |name: &str| {
-            name.strip_suffix(SERVED_STORE_SUFFIX)
-                .unwrap_or(name)
-                .to_owned()
-        };
-        let heading = language.sentence("nodes.beside", &facts! { name = name(shown.name()) });
-        let node = |(at, node): (usize, &InputFiles)| {
-            let is_chosen = self.chosen == Some(at);
-            let choose = ctx.link().callback(move |_| Msg::Chosen(at));
-            let link = Route::new(StoreSource::Own(node.names.name.clone())).fragment();
+        let heading =
+            language.sentence("nodes.beside", &facts! { name = node_label(shown.name()) });
+        let render_node = |(index, node): (usize, &InputFiles)| {
+            let is_chosen = self.chosen == Some(index);
+            let choose = ctx.link().callback(move |_| Msg::Chosen(index));
+            let fragment = Route::new(StoreSource::Own(node.names.name.clone())).fragment();
             html! {
                 <li>
-                    <button class="node" aria-pressed={is_chosen.to_string()} onclick={choose}>{ name(&node.names.name) }</button>
-                    if is_chosen { { " " }<a href={format!("#{link}")}>{ language.text("nodes.open") }</a> }
+                    <button class="node" aria-pressed={is_chosen.to_string()} onclick={choose}>
+                        { node_label(&node.names.name) }
+                    </button>
+                    if is_chosen {
+                        { " " }<a href={format!("#{fragment}")}>{ language.text("nodes.open") }</a>
+                    }
                 </li>
             }
         };
         html! {
             <>
-            <p class="say">{ sentence::render_sentence(&heading) }</p>
-            <ul class="nodes">{ for self.nodes.iter().enumerate().map(node) }</ul>
+                <p class="say">{ sentence::render_sentence(&heading) }</p>
+                <ul class="nodes">{ for self.nodes.iter().enumerate().map(render_node) }</ul>
             </>
         }
     }
@@ -199,4 +211,11 @@ impl<Q: Query> SecondStoreComparison<Q> {
         worker.send_single_query(query);
         Ok(())
     }
+}
+
+/// Returns the name of a served store without the suffix that marks it as served.
+fn node_label(name: &str) -> String {
+    name.strip_suffix(SERVED_STORE_SUFFIX)
+        .unwrap_or(name)
+        .to_owned()
 }

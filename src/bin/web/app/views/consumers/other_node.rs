@@ -2,6 +2,7 @@
 //! `storescope offsets --json`. The comparison shows what is lost if only one of the two nodes is
 //! kept.
 
+use super::consumer_offsets::format_optional_offset;
 use crate::app::query;
 use crate::app::state::PtrEqRc;
 use crate::app::views::compare::second_store::SecondStoreComparison;
@@ -43,56 +44,78 @@ pub fn NodeComparison(props: &NodeComparisonProps) -> Html {
     };
     let show = move |reply: Rc<Result<Box<NodePairComparison>, Explanation>>| match &*reply {
         Ok(pair) => Ok(render_node_pair(pair, language)),
-        Err(why) => Err(nodes::explain_why_not_comparable(why, language)),
+        Err(error) => Err(nodes::explain_why_not_comparable(error, language)),
     };
-    html! { <SecondStoreComparison<query::CompareNode> id="other-node" lead="nodes.drop" {language} {shown} {query} {show} /> }
+    html! {
+        <SecondStoreComparison<query::CompareNode> id="other-node" lead="nodes.drop" {language}
+            {shown} {query} {show} />
+    }
 }
 
+/// Renders what each node has that the other lacks, with tables of the consumer offsets and queue
+/// ends on both nodes.
 fn render_node_pair(pair: &NodePairComparison, language: Language) -> Html {
-    let names = ["nodes.this", "nodes.other"].map(|key| language.text(key));
-    let sentences = nodes::sentences(pair, names, language);
-    let heads = |what, first: &[&'static str]| {
+    let node_names = ["nodes.this", "nodes.other"].map(|key| language.text(key));
+    let sentences = nodes::sentences(pair, node_names, language);
+    let table_head = |caption_key, leading_keys: &[&'static str]| {
         html! {
             <>
-            <caption class="say">{ language.text(what) }</caption>
-            <thead><tr>
-                { for first.iter().map(|key| html! { <th scope="col">{ language.text(key) }</th> }) }
-                { for names.map(|name| html! { <th scope="col" class="number">{ name }</th> }) }
-            </tr></thead>
+                <caption class="say">{ language.text(caption_key) }</caption>
+                <thead>
+                    <tr>
+                        { for leading_keys.iter().map(|key| html! {
+                            <th scope="col">{ language.text(key) }</th>
+                        }) }
+                        { for node_names.map(|name| html! {
+                            <th scope="col" class="number">{ name }</th>
+                        }) }
+                    </tr>
+                </thead>
             </>
         }
     };
-    let number = |value: Option<i64>| value.map_or_else(|| "–".to_owned(), numbers::offset);
-    let queue = |queue: &QueuePair| {
-        html! {
-            <tr>
-                <th scope="row"><code>{ format!("{}/{}", queue.topic, queue.queue_id) }</code></th>
-                <td class="number">{ numbers::offset(queue.left.max_offset) }</td>
-                <td class="number">{ numbers::offset(queue.right.max_offset) }</td>
-            </tr>
-        }
-    };
-    let group = |group: &GroupPair| {
-        html! {
-            <tr>
-                <th scope="row"><code>{ &group.group }</code></th>
-                <td><code>{ format!("{}/{}", group.topic, group.queue_id) }</code></td>
-                <td class="number">{ number(group.left) }</td>
-                <td class="number">{ number(group.right) }</td>
-            </tr>
-        }
-    };
+    let group_rows = pair.groups.iter().take(MAX_ROWS).map(render_group_row);
+    let queue_rows = pair.queues.iter().take(MAX_ROWS).map(render_queue_row);
     html! {
         <div id="two-nodes" data-lost={format!("{} {}", pair.left.lost, pair.right.lost)}>
-            <ul class="say">{ for sentences.iter().map(|text| html! { <li>{ sentence::render_sentence(text) }</li> }) }</ul>
+            <ul class="say">
+                { for sentences.iter().map(|text| html! {
+                    <li>{ sentence::render_sentence(text) }</li>
+                }) }
+            </ul>
             if !pair.groups.is_empty() {
-                <table class="list">{ heads("nodes.positions", &["positions.group", "positions.queue"]) }
-                    <tbody>{ for pair.groups.iter().take(MAX_ROWS).map(group) }</tbody></table>
+                <table class="list">
+                    { table_head("nodes.positions", &["positions.group", "positions.queue"]) }
+                    <tbody>{ for group_rows }</tbody>
+                </table>
             }
             if !pair.queues.is_empty() {
-                <table class="list">{ heads("nodes.ends", &["positions.queue"]) }
-                    <tbody>{ for pair.queues.iter().take(MAX_ROWS).map(queue) }</tbody></table>
+                <table class="list">
+                    { table_head("nodes.ends", &["positions.queue"]) }
+                    <tbody>{ for queue_rows }</tbody>
+                </table>
             }
         </div>
+    }
+}
+
+fn render_group_row(group: &GroupPair) -> Html {
+    html! {
+        <tr>
+            <th scope="row"><code>{ &group.group }</code></th>
+            <td><code>{ format!("{}/{}", group.topic, group.queue_id) }</code></td>
+            <td class="number">{ format_optional_offset(group.left) }</td>
+            <td class="number">{ format_optional_offset(group.right) }</td>
+        </tr>
+    }
+}
+
+fn render_queue_row(queue: &QueuePair) -> Html {
+    html! {
+        <tr>
+            <th scope="row"><code>{ format!("{}/{}", queue.topic, queue.queue_id) }</code></th>
+            <td class="number">{ numbers::offset(queue.left.max_offset) }</td>
+            <td class="number">{ numbers::offset(queue.right.max_offset) }</td>
+        </tr>
     }
 }

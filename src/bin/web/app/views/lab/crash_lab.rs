@@ -16,6 +16,7 @@ use crate::app::views::{StepRenderContext, ViewProps, send_query, sentence};
 use storescope::broker::{LogRecordSpan, RecordKind, RecoveryOptions};
 use storescope::contents::InspectedBytes;
 use storescope::facts;
+use storescope::language::Sentence;
 use storescope::recovery::lab_action::{PowerLossRisk, SimulatedWriteOrFault};
 use storescope::recovery::{Fact, Location};
 use storescope::store::StorePath;
@@ -38,16 +39,16 @@ use yew::prelude::*;
 pub enum Msg {
     Width(f64),
     /// The user clicked on the diagram of the log.
-    Point(MouseEvent),
-    Pointed(i64, Vec<LogRecordSpan>),
-    Choose(Location),
-    Records(RecordsRequest),
+    DiagramClicked(MouseEvent),
+    SelectRecordAt(i64, Vec<LogRecordSpan>),
+    Select(Location),
+    RecordsLoaded(RecordsRequest),
     Inspected(Location, Box<InspectedBytes>),
     AtRisk(Location, PowerLossRisk),
     Baseline(Box<RecoveryComparison>),
-    Field(String),
-    Value(String),
-    With(String),
+    SelectField(String),
+    ValueTyped(String),
+    SwapWith(String),
     Apply(SimulatedWriteOrFault),
 }
 
@@ -56,7 +57,7 @@ pub enum Msg {
 pub struct DamageSimulatorView {
     width: f64,
     drawing: NodeRef,
-    now: NodeRef,
+    verdict_node: NodeRef,
     measure: Option<WidthObserver>,
     /// The records around the selected location.
     records: Option<RecordsRequest>,
@@ -65,7 +66,7 @@ pub struct DamageSimulatorView {
     /// `None` outside the log.
     at_risk: Option<PowerLossRisk>,
     /// The recovery of the undamaged store, for comparison.
-    before: Option<Box<RecoveryComparison>>,
+    baseline: Option<Box<RecoveryComparison>>,
     field: Option<String>,
     value: Option<String>,
     swap_with: Option<String>,
@@ -73,6 +74,9 @@ pub struct DamageSimulatorView {
 
 /// The number of bytes on each side of a location in which records are fetched.
 const CONTEXT_BYTES: u64 = 2048;
+
+/// The index of the log among the lanes of the store's map.
+const LOG_LANE: usize = 0;
 
 impl Component for DamageSimulatorView {
     type Message = Msg;
@@ -82,12 +86,12 @@ impl Component for DamageSimulatorView {
         let mut lab = Self {
             width: 0.0,
             drawing: NodeRef::default(),
-            now: NodeRef::default(),
+            verdict_node: NodeRef::default(),
             measure: None,
             records: None,
             inspected: None,
             at_risk: None,
-            before: None,
+            baseline: None,
             field: None,
             value: None,
             swap_with: None,
@@ -105,8 +109,8 @@ impl Component for DamageSimulatorView {
     fn rendered(&mut self, ctx: &Context<Self>, first: bool) {
         if first && let Some(element) = self.drawing.cast::<Element>() {
             self.measure = WidthObserver::observe(element, ctx.link().callback(Msg::Width));
-            let is_changed = !ctx.props().loaded.request.has_no_store_edits();
-            if is_changed && let Some(now) = self.now.cast::<HtmlElement>() {
+            let is_changed = !ctx.props().loaded.options.has_no_store_edits();
+            if is_changed && let Some(now) = self.verdict_node.cast::<HtmlElement>() {
                 // Applying damage recreates this view and removes the button that had the focus, so
                 // move the focus to the new verdict.
                 let _ = now.focus();
@@ -116,51 +120,58 @@ impl Component for DamageSimulatorView {
 
     fn changed(&mut self, ctx: &Context<Self>, old: &ViewProps) -> bool {
         if old.route.place != ctx.props().route.place {
-            (self.field, self.value) = (None, None);
+            self.field = None;
+            self.value = None;
             self.request_selected_location_details(ctx);
         }
         true
     }
 
+    /// Applies a message, and returns true if the view must be rendered again. Replies about a
+    /// location that is no longer selected are ignored.
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
-        let ViewProps { go, .. } = ctx.props();
+        let ViewProps { on_navigate, .. } = ctx.props();
         match msg {
             Msg::Width(width) => self.width = width,
-            Msg::Point(event) => {
+            Msg::DiagramClicked(event) => {
                 if let Some(offset) = self.offset_at_pointer(ctx, &event) {
                     request_records_around(ctx, offset, move |records| {
-                        Msg::Pointed(offset, records)
+                        Msg::SelectRecordAt(offset, records)
                     });
                 }
                 return false;
             }
-            Msg::Pointed(offset, records) => {
+            Msg::SelectRecordAt(offset, records) => {
                 let starts_before = |record: &&LogRecordSpan| record.log_offset <= offset;
                 if let Some(record) = records.iter().rfind(starts_before) {
-                    go.emit(Navigation::Choose(Some(record.place.clone())));
+                    on_navigate.emit(Navigation::Choose(Some(record.place.clone())));
                 }
                 return false;
             }
-            Msg::Choose(place) => {
-                go.emit(Navigation::Choose(Some(place)));
+            Msg::Select(location) => {
+                on_navigate.emit(Navigation::Choose(Some(location)));
                 return false;
             }
-            Msg::Records(records) => self.records = Some(records),
-            Msg::Inspected(of, inspected) if selected_location(ctx.props()) == Some(&of) => {
+            Msg::RecordsLoaded(records) => self.records = Some(records),
+            Msg::Inspected(location, inspected)
+                if selected_location(ctx.props()) == Some(&location) =>
+            {
                 self.inspected = Some(inspected)
             }
-            Msg::AtRisk(of, at_risk) if selected_location(ctx.props()) == Some(&of) => {
+            Msg::AtRisk(location, at_risk) if selected_location(ctx.props()) == Some(&location) => {
                 self.at_risk = Some(at_risk);
             }
             Msg::Inspected(..) | Msg::AtRisk(..) => return false,
-            Msg::Baseline(before) => self.before = Some(before),
-            Msg::Field(field) => (self.field, self.value) = (Some(field), None),
-            Msg::Value(value) => self.value = Some(value),
-            Msg::With(file) => self.swap_with = Some(file),
+            Msg::Baseline(comparison) => self.baseline = Some(comparison),
+            Msg::SelectField(field) => {
+                self.field = Some(field);
+                self.value = None;
+            }
+            Msg::ValueTyped(value) => self.value = Some(value),
+            Msg::SwapWith(file) => self.swap_with = Some(file),
             Msg::Apply(action) => {
-                go.emit(Navigation::To(Box::new(
-                    route_with_pinned_release(ctx.props()).with_lab_action(action),
-                )));
+                let route = route_with_pinned_release(ctx.props()).with_lab_action(action);
+                on_navigate.emit(Navigation::To(Box::new(route)));
                 return false;
             }
         }
@@ -169,10 +180,12 @@ impl Component for DamageSimulatorView {
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         html! {
-            <div class="view lab-view" id="lab-view" data-happened={ctx.props().loaded.request.actions.len().to_string()}>
+            <div class="view lab-view" id="lab-view"
+                 data-happened={ctx.props().loaded.options.actions.len().to_string()}>
                 <div class="lab-main">
                     { self.render_verdict(ctx.props()) }
-                    <section class="card lab-map" aria-label={ctx.props().language.text("timeline.label")}>
+                    <section class="card lab-map"
+                             aria-label={ctx.props().language.text("timeline.label")}>
                         <div ref={self.drawing.clone()}>{ self.render_log_diagram(ctx) }</div>
                     </section>
                     { self.render_damage_buttons(ctx) }
@@ -186,10 +199,10 @@ impl Component for DamageSimulatorView {
 
 /// Returns the selected location, if its file exists before recovery.
 fn selected_location(props: &ViewProps) -> Option<&Location> {
-    let place = props.route.place.as_ref()?;
+    let location = props.route.place.as_ref()?;
     let mut files = props.loaded.outcome.files.iter();
-    let exists = files.any(|file| file.path == place.file && file.before.is_some());
-    exists.then_some(place)
+    let exists = files.any(|file| file.path == location.file && file.before.is_some());
+    exists.then_some(location)
 }
 
 /// Selects the last record that the broker keeps, as the default location.
@@ -197,7 +210,7 @@ fn select_last_record(ctx: &Context<DamageSimulatorView>) {
     let loaded = &ctx.props().loaded;
     let end = timeline::process_offset(&loaded.replay.last).unwrap_or(loaded.layout.to);
     let last = end.saturating_sub(1).max(loaded.layout.from);
-    request_records_around(ctx, last, move |records| Msg::Pointed(last, records));
+    request_records_around(ctx, last, move |records| Msg::SelectRecordAt(last, records));
 }
 
 fn request_records_around(
@@ -216,36 +229,38 @@ impl DamageSimulatorView {
     /// after it that a power failure could lose.
     fn request_selected_location_details(&mut self, ctx: &Context<Self>) {
         let props = ctx.props();
-        (self.inspected, self.at_risk) = (None, None);
-        let Some(chosen) = selected_location(props).cloned() else {
+        self.inspected = None;
+        self.at_risk = None;
+        let Some(selected) = selected_location(props).cloned() else {
             return;
         };
-        let outcome = &props.loaded.outcome;
-        let in_log = outcome.map.files.iter().find(|file| {
-            let is_log = file.lane == 0;
-            is_log && file.path == chosen.file
-        });
-        if let Some(file) = in_log {
-            let at = i64::try_from(chosen.offset).unwrap_or(0);
-            let around = file.start.saturating_add(at);
+        let mut files = props.loaded.outcome.map.files.iter();
+        if let Some(log_file) =
+            files.find(|file| file.lane == LOG_LANE && file.path == selected.file)
+        {
+            let offset_in_file = i64::try_from(selected.offset).unwrap_or(0);
+            let around = log_file.start.saturating_add(offset_in_file);
             request_records_around(ctx, around, move |records| {
                 let records = Some(Ok(records));
-                Msg::Records(RecordsRequest { around, records })
+                Msg::RecordsLoaded(RecordsRequest { around, records })
             });
-            let of = chosen.clone();
-            let place = chosen.clone();
-            send_query(ctx, query::AtRisk { place }, move |at_risk| {
-                Some(Msg::AtRisk(of.clone(), at_risk.ok()?))
+            let reply_location = selected.clone();
+            let location = selected.clone();
+            send_query(ctx, query::AtRisk { location }, move |at_risk| {
+                Some(Msg::AtRisk(reply_location.clone(), at_risk.ok()?))
             });
         }
-        let of = chosen.clone();
+        let reply_location = selected.clone();
         let query = query::Inspect {
-            place: chosen,
+            location: selected,
             from: None,
             length: 1,
         };
         send_query(ctx, query, move |inspected| {
-            Some(Msg::Inspected(of.clone(), Box::new(inspected.ok()?)))
+            Some(Msg::Inspected(
+                reply_location.clone(),
+                Box::new(inspected.ok()?),
+            ))
         });
     }
 
@@ -254,12 +269,12 @@ impl DamageSimulatorView {
     fn load_undamaged_recovery(&mut self, ctx: &Context<Self>) {
         let props = ctx.props();
         let loaded = &props.loaded;
-        if loaded.request.has_no_store_edits() {
+        if loaded.options.has_no_store_edits() {
             return;
         }
         if let Some(plain) = &props.unmodified {
             let before = RecoveryComparison::new(&loaded.outcome, plain.outcome.clone());
-            self.before = Some(Box::new(before));
+            self.baseline = Some(Box::new(before));
             return;
         }
         let what_if = WhatIf {
@@ -294,29 +309,51 @@ impl DamageSimulatorView {
         } = props;
         let language = *language;
         let headline = consequence(&loaded.outcome, language);
-        let before = self.before.as_ref().map(|before| {
+        let before = self.baseline.as_ref().map(|before| {
             let rows = lab::main_differences(before, language);
-            let row = |row: &ComparedValue| html! { <li><span>{ &row.label }</span>{ " " }<s>{ &row.left }</s>{ " → " }<b>{ &row.right }</b></li> };
+            let row = |row: &ComparedValue| {
+                html! {
+                    <li>
+                        <span>{ &row.label }</span>{ " " }<s>{ &row.left }</s>{ " → " }
+                        <b>{ &row.right }</b>
+                    </li>
+                }
+            };
             html! {
                 <>
-                <p id="lab-before"><b>{ language.text("lab.as-it-was") }</b>{ " " }{ sentence::render_sentence(&consequence(&before.outcome, language)) }</p>
-                if rows.is_empty() { <p class="quiet" id="lab-same">{ language.text("lab.same") }</p> }
-                else { <ul id="lab-differs" data-differs={rows.len().to_string()}>{ for rows.iter().map(row) }</ul> }
+                    <p id="lab-before">
+                        <b>{ language.text("lab.as-it-was") }</b>{ " " }
+                        { sentence::render_sentence(&consequence(&before.outcome, language)) }
+                    </p>
+                    if rows.is_empty() {
+                        <p class="quiet" id="lab-same">{ language.text("lab.same") }</p>
+                    } else {
+                        <ul id="lab-differs" data-differs={rows.len().to_string()}>
+                            { for rows.iter().map(row) }
+                        </ul>
+                    }
                 </>
             }
         });
         html! {
             <section class="card lab-verdict">
-                <p id="lab-now" role="status" tabindex="-1" ref={self.now.clone()}><b>{ language.text("lab.now") }</b>{ " " }{ sentence::render_sentence(&headline) }</p>
-                { before.unwrap_or_else(|| html! { <p class="quiet">{ language.text("lab.lead") }</p> }) }
+                <p id="lab-now" role="status" tabindex="-1" ref={self.verdict_node.clone()}>
+                    <b>{ language.text("lab.now") }</b>{ " " }
+                    { sentence::render_sentence(&headline) }
+                </p>
+                { before.unwrap_or_else(|| html! {
+                    <p class="quiet">{ language.text("lab.lead") }</p>
+                }) }
             </section>
         }
     }
 
+    /// Renders the log after recovery with a marker at each damaged offset, and the records around
+    /// the selected location.
     fn render_log_diagram(&self, ctx: &Context<Self>) -> Html {
         let props = ctx.props();
         let loaded = &props.loaded;
-        let shown = StepRenderContext {
+        let context = StepRenderContext {
             loaded,
             before: &loaded.replay.last,
             now: &loaded.replay.last,
@@ -324,22 +361,26 @@ impl DamageSimulatorView {
             width: self.width,
             language: props.language,
         };
-        let marks = lab::damaged_offsets(&loaded.outcome, &props.route.asked.actions);
-        let over = |scale: &Scale, (y, _): (f64, f64)| {
-            let mark = |offset: &i64| {
-                let x = NAME_COLUMN_WIDTH + scale.x(*offset);
-                html! { <path class="lab-mark" d={format!("M{:.1} {:.1}l-5 -9h10z", x, y)} /> }
-            };
-            marks.iter().map(mark).collect::<Html>()
+        let damaged_offsets = lab::damaged_offsets(&loaded.outcome, &props.route.asked.actions);
+        let markers = |scale: &Scale, (top, _): (f64, f64)| {
+            render_damage_markers(&damaged_offsets, scale, top)
         };
+        let selected = selected_location(props);
         let options = LogDiagramOptions {
-            overlay: &over,
+            overlay: &markers,
             ..LogDiagramOptions::compact("lab-map")
         };
         html! {
             <>
-            <div class="map-area" onclick={ctx.link().callback(Msg::Point)}>{ render_log_diagram(&shown, selected_location(props), &options) }</div>
-            { render_nearby_records_strip(&shown, self.records.as_ref(), selected_location(props), &ctx.link().callback(Msg::Choose)) }
+                <div class="map-area" onclick={ctx.link().callback(Msg::DiagramClicked)}>
+                    { render_log_diagram(&context, selected, &options) }
+                </div>
+                { render_nearby_records_strip(
+                    &context,
+                    self.records.as_ref(),
+                    selected,
+                    &ctx.link().callback(Msg::Select),
+                ) }
             </>
         }
     }
@@ -347,30 +388,37 @@ impl DamageSimulatorView {
     /// Renders the form for selecting a location by file and offset, which works without a mouse,
     /// and for editing the fields at that location.
     fn render_location_form(&self, ctx: &Context<Self>) -> Html {
-        let (props, link) = (ctx.props(), ctx.link());
+        let props = ctx.props();
+        let link = ctx.link();
         let language = props.language;
         let files = file_rows::input_paths(&props.loaded.outcome);
-        let chosen = selected_location(props);
-        let file = chosen.map(|place| place.file.clone());
-        let to_file = link.callback(|event: Event| {
+        let selected = selected_location(props);
+        let file = selected.map(|location| location.file.clone());
+        let on_file_change = link.callback(|event: Event| {
             let file = event.target_unchecked_into::<HtmlSelectElement>().value();
-            Msg::Choose(Location::before(&StorePath::new(&file), 0, 1))
+            Msg::Select(Location::before(&StorePath::new(&file), 0, 1))
         });
-        let to_byte = file.clone().map(|file| {
+        let on_offset_change = file.clone().map(|file| {
             link.batch_callback(move |event: Event| {
                 let typed = event.target_unchecked_into::<HtmlInputElement>().value();
-                let byte = typed.trim().parse().ok()?;
-                Some(Msg::Choose(Location::before(&file, byte, 1)))
+                let offset = typed.trim().parse().ok()?;
+                Some(Msg::Select(Location::before(&file, offset, 1)))
             })
         });
         html! {
             <div class="toolbar lab-place">
-                <label>{ language.text("lab.file") }
-                    <select id="lab-file" onchange={to_file}>
+                <label>
+                    { language.text("lab.file") }
+                    <select id="lab-file" onchange={on_file_change}>
                         { render_file_options(&files, file.as_ref(), shorten_path, language) }
-                    </select></label>
-                <label>{ language.text("lab.bytes") }
-                    <input id="lab-byte" class="short" inputmode="numeric" value={chosen.map(|place| place.offset.to_string())} onchange={to_byte} /></label>
+                    </select>
+                </label>
+                <label>
+                    { language.text("lab.bytes") }
+                    <input id="lab-byte" class="short" inputmode="numeric"
+                           value={selected.map(|location| location.offset.to_string())}
+                           onchange={on_offset_change} />
+                </label>
                 { self.render_field_editor(ctx) }
                 { self.render_file_swap_form(&files, ctx) }
             </div>
@@ -379,73 +427,109 @@ impl DamageSimulatorView {
 
     /// Renders the controls that set a field of the selected record to another value.
     fn render_field_editor(&self, ctx: &Context<Self>) -> Html {
-        let (props, link) = (ctx.props(), ctx.link());
+        let props = ctx.props();
+        let link = ctx.link();
         let language = props.language;
-        let fields = self
-            .inspected
-            .as_ref()
-            .map(|inspected| lab::editable_fields(&inspected.fields));
-        let fields = fields.unwrap_or_default();
-        let named = |name: &String| fields.iter().find(|(field, _)| field == name);
-        let Some(((field, was), place)) = self
-            .field
-            .as_ref()
-            .and_then(named)
-            .or(fields.first())
-            .zip(selected_location(props))
-        else {
+        let (Some(inspected), Some(location)) = (&self.inspected, selected_location(props)) else {
             return html! {};
         };
-        let value = self.value.clone().unwrap_or_else(|| was.clone());
-        let set = SimulatedWriteOrFault::Set {
-            file: place.file.clone(),
-            at: place.offset,
+        let fields = lab::editable_fields(&inspected.fields);
+        let chosen_field = fields
+            .iter()
+            .find(|(name, _)| self.field.as_ref() == Some(name));
+        let Some((field, stored_value)) = chosen_field.or(fields.first()) else {
+            return html! {};
+        };
+        let value = self.value.clone().unwrap_or_else(|| stored_value.clone());
+        let action = SimulatedWriteOrFault::Set {
+            file: location.file.clone(),
+            at: location.offset,
             field: field.clone(),
             value: value.clone(),
         };
         html! {
             <>
-            <label>{ language.text("lab.field") }
-                <select id="lab-field" onchange={link.callback(|event: Event| Msg::Field(event.target_unchecked_into::<HtmlSelectElement>().value()))}>
-                    { for fields.iter().map(|(name, _)| html! { <option value={name.clone()} selected={name == field}>{ name }</option> }) }
-                </select></label>
-            <input id="lab-value" class="short" aria-label={language.text("lab.value")} {value}
-                oninput={link.callback(|event: InputEvent| Msg::Value(event.target_unchecked_into::<HtmlInputElement>().value()))} />
-            <button class="small" id="lab-set" onclick={link.callback(move |_: MouseEvent| Msg::Apply(set.clone()))}>{ language.text("lab.set") }</button>
+                <label>
+                    { language.text("lab.field") }
+                    <select id="lab-field"
+                            onchange={link.callback(|event: Event| {
+                                Msg::SelectField(
+                                    event.target_unchecked_into::<HtmlSelectElement>().value(),
+                                )
+                            })}>
+                        { for fields.iter().map(|(name, _)| html! {
+                            <option value={name.clone()} selected={name == field}>{ name }</option>
+                        }) }
+                    </select>
+                </label>
+                <input id="lab-value" class="short" aria-label={language.text("lab.value")} {value}
+                       oninput={link.callback(|event: InputEvent| {
+                           Msg::ValueTyped(
+                               event.target_unchecked_into::<HtmlInputElement>().value(),
+                           )
+                       })} />
+                <button class="small" id="lab-set"
+                        onclick={link.callback(move |_: MouseEvent| Msg::Apply(action.clone()))}>
+                    { language.text("lab.set") }
+                </button>
             </>
         }
     }
 
     /// Renders the controls that swap the selected file with another one in its folder.
     fn render_file_swap_form(&self, files: &[&StorePath], ctx: &Context<Self>) -> Html {
-        let (props, link) = (ctx.props(), ctx.link());
-        let Some(file) = selected_location(props).map(|place| place.file.clone()) else {
+        let props = ctx.props();
+        let link = ctx.link();
+        let Some(file) = selected_location(props).map(|location| location.file.clone()) else {
             return html! {};
         };
-        let others: Vec<&str> = file_rows::files_listed_in_menu(files, Some(&file))
+        let siblings: Vec<&str> = file_rows::files_listed_in_menu(files, Some(&file))
             .iter()
-            .filter(|other| other.parent() == file.parent() && ***other != file)
-            .map(|other| other.as_str())
+            .copied()
+            .filter(|&other| other.parent() == file.parent() && *other != file)
+            .map(StorePath::as_str)
             .collect();
-        let chosen = self.swap_with.as_deref();
-        let chosen = chosen.filter(|with| others.contains(with));
-        let Some(with) = chosen.or(others.first().copied()) else {
+        let chosen = self
+            .swap_with
+            .as_deref()
+            .filter(|path| siblings.contains(path));
+        let Some(partner) = chosen.or(siblings.first().copied()) else {
             return html! {};
         };
-        let swap = SimulatedWriteOrFault::Swap {
+        let action = SimulatedWriteOrFault::Swap {
             file,
-            with: StorePath::new(with),
+            with: StorePath::new(partner),
         };
         html! {
             <span class="row">
-            <button class="small" id="lab-swap" onclick={link.callback(move |_: MouseEvent| Msg::Apply(swap.clone()))}>{ props.language.text("lab.swap") }</button>
-            <select id="lab-with" aria-label={props.language.text("lab.swap")}
-                onchange={link.callback(|event: Event| Msg::With(event.target_unchecked_into::<HtmlSelectElement>().value()))}>
-                { for others.iter().map(|other| html! {
-                    <option value={(*other).to_owned()} selected={*other == with}>{ short_name(StorePath::new(other).name()) }</option>
-                }) }
-            </select>
+                <button class="small" id="lab-swap"
+                        onclick={link.callback(move |_: MouseEvent| Msg::Apply(action.clone()))}>
+                    { props.language.text("lab.swap") }
+                </button>
+                <select id="lab-with" aria-label={props.language.text("lab.swap")}
+                        onchange={link.callback(|event: Event| {
+                            Msg::SwapWith(
+                                event.target_unchecked_into::<HtmlSelectElement>().value(),
+                            )
+                        })}>
+                    { for siblings.iter().map(|other| html! {
+                        <option value={(*other).to_owned()} selected={*other == partner}>
+                            { short_name(StorePath::new(other).name()) }
+                        </option>
+                    }) }
+                </select>
             </span>
+        }
+    }
+
+    /// Returns the records around the selected location, or none until they have been read.
+    fn nearby_records(&self) -> &[LogRecordSpan] {
+        match &self.records {
+            Some(RecordsRequest {
+                records: Some(Ok(records)),
+                ..
+            }) => records,
+            _ => &[],
         }
     }
 
@@ -453,30 +537,42 @@ impl DamageSimulatorView {
     fn render_damage_buttons(&self, ctx: &Context<Self>) -> Html {
         let props = ctx.props();
         let language = props.language;
-        let Some(place) = selected_location(props) else {
+        let Some(location) = selected_location(props) else {
             return html! { <p class="quiet say">{ language.text("lab.choose") }</p> };
         };
         let fields = self.inspected.as_ref().map(|inspected| &inspected.fields);
-        let damage = lab::lab_actions_at_location(&props.loaded.outcome, place, fields);
-        let power = self
+        let damage_actions = lab::lab_actions_at_location(&props.loaded.outcome, location, fields);
+        let power_loss_actions = self
             .at_risk
-            .map(|at_risk| lab::power_loss_actions(place, at_risk));
-        let records = self.records.as_ref();
-        let records = records.and_then(|fetched| fetched.records.as_ref()?.as_ref().ok());
-        let records = records.map_or(&[][..], Vec::as_slice);
-        let is_message =
-            |record: &LogRecordSpan| record.place == *place && record.kind == RecordKind::Message;
-        let is_message = records.iter().any(is_message);
+            .map(|at_risk| lab::power_loss_actions(location, at_risk));
+        let records = self.nearby_records();
+        let is_message = records
+            .iter()
+            .any(|record| record.place == *location && record.kind == RecordKind::Message);
         html! {
             <section class="lab-do">
-                <h2 id="lab-at">{ sentence::render_sentence(&lab::describe_location(place, records, language)) }</h2>
-                <div class="lab-offers">{ for damage.into_iter().map(|offer| render_damage_button(offer, ctx)) }</div>
-                if let Some(power) = power {
-                    if power.is_empty() {
-                        if is_message { <p class="quiet" id="lab-forced">{ language.text("lab.forced") }</p> }
+                <h2 id="lab-at">
+                    { sentence::render_sentence(&lab::describe_location(
+                        location, records, language,
+                    )) }
+                </h2>
+                <div class="lab-offers">
+                    { for damage_actions
+                        .into_iter()
+                        .map(|action| render_damage_button(action, ctx)) }
+                </div>
+                if let Some(power_loss_actions) = power_loss_actions {
+                    if power_loss_actions.is_empty() {
+                        if is_message {
+                            <p class="quiet" id="lab-forced">{ language.text("lab.forced") }</p>
+                        }
                     } else {
                         <h2>{ language.text("lab.power") }</h2>
-                        <div class="lab-offers">{ for power.into_iter().map(|offer| render_damage_button(offer, ctx)) }</div>
+                        <div class="lab-offers">
+                            { for power_loss_actions
+                                .into_iter()
+                                .map(|action| render_damage_button(action, ctx)) }
+                        </div>
                     }
                 }
             </section>
@@ -486,62 +582,100 @@ impl DamageSimulatorView {
     /// Renders the list of applied actions, with buttons to remove, undo and redo them.
     fn render_action_history(&self, ctx: &Context<Self>) -> Html {
         let props = ctx.props();
-        let ViewProps {
-            route,
-            go,
-            language,
-            ..
-        } = props;
-        let language = *language;
-        let to = |route: Route| {
-            let go = go.clone();
-            Callback::from(move |_: MouseEvent| go.emit(Navigation::To(Box::new(route.clone()))))
-        };
-        let route_button = |id: &'static str, key: &'static str, there: Option<Route>| {
-            html! { <button class="small" {id} disabled={there.is_none()} onclick={there.map(to)}>{ language.text(key) }</button> }
-        };
-        let one = |(number, action): (usize, &SimulatedWriteOrFault)| {
-            let label = language.text("lab.take-out");
+        let route = &props.route;
+        let language = props.language;
+        let outcome = &props.loaded.outcome;
+        let route_button = |id: &'static str, key: &'static str, target: Option<Route>| {
+            let disabled = target.is_none();
+            let onclick = target.map(|target| props.navigate_on_click(target));
             html! {
-                <li data-action={number.to_string()}>
-                    <span>{ sentence::render_sentence(&lab::describe_lab_action(&props.loaded.outcome, action, language)) }</span>
-                    <button class="small" title={label} aria-label={label} onclick={to(route.without_lab_action(number))}>{ "×" }</button>
-                </li>
+                <button class="small" {id} {disabled} {onclick}>{ language.text(key) }</button>
             }
         };
+        let earlier_edits = render_earlier_edits(props);
         let actions = &route.asked.actions;
-        // A lesson or a repair plan may have edited the copy before this view opened. Show all
-        // those edits as the first list entry.
-        let edits = &route.asked.edits;
-        let changed = (!edits.is_empty()).then(|| {
-            let facts = facts! { files = plans::changed_files(edits).join(", ") };
-            let label = language.text("lab.take-out");
-            let without = Route {
-                place: route.place.clone(),
-                ..route.with_options(RecoveryOptions {
-                    edits: Vec::new(),
-                    ..route.asked.clone()
-                })
-            };
-            html! {
-                <li data-action="before">
-                    <span>{ sentence::render_sentence(&language.sentence("lab.changed-before", &facts)) }</span>
-                    <button class="small" title={label} aria-label={label} onclick={to(without)}>{ "×" }</button>
-                </li>
-            }
+        let entries = actions.iter().enumerate().map(|(index, action)| {
+            let description = lab::describe_lab_action(outcome, action, language);
+            render_history_entry(
+                index.to_string(),
+                &description,
+                route.without_lab_action(index),
+                props,
+            )
         });
+        let shutdown_toggle = lab::toggle_shutdown_marker_action(outcome);
+        let timeline_route = Route {
+            place: None,
+            ..route.in_view(View::Recovery)
+        };
         html! {
             <aside class="lab-side" aria-labelledby="lab-happened">
                 <h2 id="lab-happened">{ language.text("lab.happened") }</h2>
-                if actions.is_empty() && changed.is_none() { <p class="quiet">{ language.text("lab.nothing-yet") }</p> }
-                <ol id="lab-actions">{ for changed }{ for actions.iter().enumerate().map(one) }</ol>
-                <div class="row">{ route_button("lab-undo", "lab.undo", route.undone()) }{ route_button("lab-redo", "lab.redo", route.redone()) }</div>
-                { for lab::toggle_shutdown_marker_action(&props.loaded.outcome).map(|offer| render_damage_button(offer, ctx)) }
+                if actions.is_empty() && earlier_edits.is_none() {
+                    <p class="quiet">{ language.text("lab.nothing-yet") }</p>
+                }
+                <ol id="lab-actions">{ for earlier_edits }{ for entries }</ol>
+                <div class="row">
+                    { route_button("lab-undo", "lab.undo", route.undone()) }
+                    { route_button("lab-redo", "lab.redo", route.redone()) }
+                </div>
+                { for shutdown_toggle.map(|action| render_damage_button(action, ctx)) }
                 <WriteMessagesForm ..props.clone() />
-                { route_button("lab-steps", "lab.see-steps", Some(Route { place: None, ..route.in_view(View::Recovery) })) }
+                { route_button("lab-steps", "lab.see-steps", Some(timeline_route)) }
             </aside>
         }
     }
+}
+
+/// Draws a triangle at each offset, with its tip at the height `y`.
+fn render_damage_markers(offsets: &[i64], scale: &Scale, y: f64) -> Html {
+    let marker = |offset: &i64| {
+        let x = NAME_COLUMN_WIDTH + scale.x(*offset);
+        html! { <path class="lab-mark" d={format!("M{x:.1} {y:.1}l-5 -9h10z")} /> }
+    };
+    offsets.iter().map(marker).collect()
+}
+
+/// Renders an entry of the action history, with a button that navigates to the route without it.
+fn render_history_entry(
+    id: String,
+    description: &Sentence,
+    route_without_entry: Route,
+    props: &ViewProps,
+) -> Html {
+    let label = props.language.text("lab.take-out");
+    let onclick = props.navigate_on_click(route_without_entry);
+    html! {
+        <li data-action={id}>
+            <span>{ sentence::render_sentence(description) }</span>
+            <button class="small" title={label} aria-label={label} {onclick}>{ "×" }</button>
+        </li>
+    }
+}
+
+/// Renders one history entry for all the edits that a lesson or a repair plan made to the copy
+/// before this view opened. Returns `None` if there are none.
+fn render_earlier_edits(props: &ViewProps) -> Option<Html> {
+    let route = &props.route;
+    if route.asked.edits.is_empty() {
+        return None;
+    }
+    let facts = facts! { files = plans::changed_files(&route.asked.edits).join(", ") };
+    let description = props.language.sentence("lab.changed-before", &facts);
+    let options = RecoveryOptions {
+        edits: Vec::new(),
+        ..route.asked.clone()
+    };
+    let unedited = Route {
+        place: route.place.clone(),
+        ..route.with_options(options)
+    };
+    Some(render_history_entry(
+        "before".to_owned(),
+        &description,
+        unedited,
+        props,
+    ))
 }
 
 /// Shortens a path to the form `commitlog/…000016384`, because log file names differ only in their

@@ -13,8 +13,10 @@ use crate::landing::preferences;
 use serde_json::Value;
 use storescope::broker::RecoveryOptions;
 use storescope::facts;
-use storescope::language::{Sentence, sentence as template};
-use storescope::lesson::{Lesson as LessonContent, LocalizedText, SuggestedStoreEdits};
+use storescope::language::{Language, Sentence, sentence as template};
+use storescope::lesson::{
+    AnswerChoice, Lesson as LessonContent, LocalizedText, SuggestedStoreEdits,
+};
 use storescope::recovery::Facts;
 use storescope::recovery::replay::map::StoreStateAtStep;
 use storescope::view_model::navigation::route::{Navigation, Route, View};
@@ -61,7 +63,7 @@ impl Component for LessonView {
         send_query(ctx, query::ExportJson, |json| {
             serde_json::from_str(&json).ok().map(Msg::Outcome)
         });
-        if matches!(&loaded.opened.lesson, Some(Ok(lesson)) if lesson.needs_consumer_offsets()) {
+        if matches!(&loaded.summary.lesson, Some(Ok(lesson)) if lesson.needs_consumer_offsets()) {
             send_query(ctx, query::Offsets, |offsets| {
                 serde_json::to_value(*offsets.ok()?)
                     .ok()
@@ -109,7 +111,7 @@ impl Component for LessonView {
                 }
                 let answer = answered.map_or_else(String::new, |at| at.to_string());
                 ctx.props()
-                    .go
+                    .on_navigate
                     .emit(Navigation::Filter(View::Lesson, answer));
             }
         }
@@ -118,12 +120,12 @@ impl Component for LessonView {
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let language = ctx.props().language;
-        match &ctx.props().loaded.opened.lesson {
+        match &ctx.props().loaded.summary.lesson {
             Some(Ok(lesson)) => self.render_lesson(lesson, ctx),
-            Some(Err(why)) => html! {
+            Some(Err(error)) => html! {
                 <div class="lesson">
                     <p class="problem-inline" role="alert">{ language.text("lesson.unread") }</p>
-                    <pre>{ why }</pre>
+                    <pre>{ error }</pre>
                 </div>
             },
             None => html! {},
@@ -132,34 +134,46 @@ impl Component for LessonView {
 }
 
 impl LessonView {
+    /// Renders the description of the crash with its diagram, and the quiz below it.
     fn render_lesson(&self, lesson: &LessonContent, ctx: &Context<Self>) -> Html {
-        let (language, terms) = (ctx.props().language, ctx.props().broker_glossary());
-        let answered = selected_answer(ctx);
-        let choice = |(at, choice): (usize, &storescope::lesson::AnswerChoice)| {
-            let chosen = answered == Some(at);
-            html! {
-                <button class={classes!("choice", chosen.then_some("on"))} data-choice={at.to_string()} aria-pressed={chosen.to_string()}
-                    disabled={answered.is_some() && !chosen} onclick={ctx.link().callback(move |_| Msg::Answer(Some(at)))}>
-                    { sentence::render_sentence(&lesson_sentence(&choice.says, &Facts::new(), ctx)) }
-                </button>
-            }
-        };
+        let language = ctx.props().language;
+        let glossary = ctx.props().broker_glossary();
+        let chosen_index = selected_answer(ctx);
+        let choices = lesson
+            .choices
+            .iter()
+            .enumerate()
+            .map(|(index, choice)| render_choice(index, choice, ctx));
         html! {
             <div class="lesson" id="lesson">
                 <section class="card">
-                    if let Some(place) = &ctx.props().course {
-                        <p id="lesson-number" class="quiet">{ language.plain("lesson.number", &facts! { number = place.number, of = place.of }) }</p>
+                    if let Some(course) = &ctx.props().course {
+                        <p id="lesson-number" class="quiet">
+                            { language.plain(
+                                "lesson.number",
+                                &facts! { number = course.number, of = course.of },
+                            ) }
+                        </p>
                     }
                     <h2>{ lesson.title.in_language(language).to_owned() }</h2>
-                    <p>{ render_with_glossary_tooltips(&lesson_sentence(&lesson.happened, &Facts::new(), ctx), &terms) }</p>
+                    <p>
+                        { render_with_glossary_tooltips(
+                            &lesson_sentence(&lesson.happened, ctx),
+                            &glossary,
+                        ) }
+                    </p>
                     <div ref={self.node.clone()}>{ self.render_log_diagram(ctx) }</div>
                     { render_step_legend(language) }
                 </section>
                 <section class="card" aria-labelledby="lesson-ask">
-                    <h2 id="lesson-ask">{ sentence::render_sentence(&lesson_sentence(&lesson.ask, &Facts::new(), ctx)) }</h2>
-                    <div class="choices">{ for lesson.choices.iter().enumerate().map(choice) }</div>
+                    <h2 id="lesson-ask">
+                        { sentence::render_sentence(&lesson_sentence(&lesson.ask, ctx)) }
+                    </h2>
+                    <div class="choices">{ for choices }</div>
                     <div role="status" ref={self.explanation.clone()}>
-                        { answered.map(|answered| self.render_explanation(lesson, answered, ctx)) }
+                        { chosen_index.map(|chosen_index| {
+                            self.render_explanation(lesson, chosen_index, ctx)
+                        }) }
                     </div>
                 </section>
             </div>
@@ -176,7 +190,7 @@ impl LessonView {
             None => &self.initial_map,
             Some(_) => &loaded.replay.last,
         };
-        let shown = StepRenderContext {
+        let context = StepRenderContext {
             loaded,
             before: now,
             now,
@@ -188,110 +202,146 @@ impl LessonView {
             previews_process_offset: false,
             ..LogDiagramOptions::compact("lesson-map")
         };
-        render_log_diagram(&shown, None, &options)
+        render_log_diagram(&context, None, &options)
     }
 
     /// Renders whether the answer was right, and the explanation.
     fn render_explanation(
         &self,
         lesson: &LessonContent,
-        answered: usize,
+        chosen_index: usize,
         ctx: &Context<Self>,
     ) -> Html {
-        let ViewProps {
-            loaded,
-            language,
-            route,
-            go,
-            ..
-        } = ctx.props();
-        let (language, terms) = (*language, ctx.props().broker_glossary());
+        let language = ctx.props().language;
+        let glossary = ctx.props().broker_glossary();
         let Some(outcome) = &self.outcome else {
             return html! {};
         };
         let Some(answer) = lesson.correct_answer(outcome, &self.consumer_offsets) else {
-            let path = facts! { path = lesson.answer.clone() };
-            return html! { <p class="problem-inline">{ sentence::render_sentence(&language.sentence("lesson.no-answer", &path)) }</p> };
+            let error =
+                language.sentence("lesson.no-answer", &facts! { path = lesson.answer.clone() });
+            return html! { <p class="problem-inline">{ sentence::render_sentence(&error) }</p> };
         };
-        let is = |at: usize| {
-            lesson
-                .choices
-                .get(at)
-                .is_some_and(|choice| choice.is == answer)
+        let is_correct = lesson
+            .choices
+            .get(chosen_index)
+            .is_some_and(|choice| choice.is == answer);
+        let answer_text = match lesson.choices.iter().find(|choice| choice.is == answer) {
+            Some(choice) => choice.says.in_language(language).to_owned(),
+            None => answer.to_string(),
         };
-        let right = lesson.choices.iter().find(|choice| choice.is == answer);
-        let correct_answer = right.map_or_else(
-            || answer.to_string(),
-            |choice| choice.says.in_language(language).to_owned(),
-        );
-        let verdict = if is(answered) {
+        let verdict_key = if is_correct {
             "lesson.right"
         } else {
             "lesson.other"
         };
-        let verdict = language.sentence(verdict, &facts! { answer = correct_answer });
-        let rule = lesson.rule.as_deref();
-        let step = loaded
-            .outcome
-            .trace
-            .steps
-            .iter()
-            .find(|step| Some(&*step.rule) == rule);
-        let source = rule.and_then(|rule| outcome.pointer(&format!("/rules/{rule}/source")));
-        let source = source.and_then(Value::as_str).map(|source| {
-            language.sentence("lesson.source", &facts! { source = source.to_owned() })
-        });
-        let see = step.map(|step| {
-            let (to, go) = (route.at_step(step.number), go.clone());
-            html! {
-                <button class="small primary" id="lesson-see" onclick={move |_| go.emit(Navigation::To(Box::new(to.clone())))}>{ language.text("lesson.see") }</button>
-            }
-        });
-        let next = ctx
-            .props()
-            .course
-            .as_ref()
-            .and_then(|place| place.next.as_deref());
-        let next = next.map(|fragment| {
-            let onclick = ctx.props().navigate_on_click(Route::parse(fragment));
-            html! { <button class="small" id="lesson-next" {onclick}>{ language.text("lesson.next") }</button> }
-        });
-        let again = ctx.link().callback(|_| Msg::Answer(None));
+        let verdict = language.sentence(verdict_key, &facts! { answer = answer_text });
+        let with_tooltips =
+            |text| render_with_glossary_tooltips(&lesson_sentence(text, ctx), &glossary);
         html! {
             <>
-            <p id="lesson-verdict" data-right={is(answered).to_string()}>
-                { sentence::render_sentence(&verdict) }</p>
-            <p>{ render_with_glossary_tooltips(&lesson_sentence(&lesson.why, &Facts::new(), ctx), &terms) }{ " " }{ source.as_ref().map(sentence::render_sentence) }</p>
-            { lesson.claim.as_ref().map(|claim| html! {
-                <p class="claim"><b>{ language.text("lesson.claim") }</b>{ " " }{ render_with_glossary_tooltips(&lesson_sentence(claim, &Facts::new(), ctx), &terms) }</p>
-            }) }
-            <p class="row">{ see }<button class="small" id="lesson-again" onclick={again}>{ language.text("lesson.again") }</button>{ next }</p>
-            if !lesson.tries.is_empty() {
-                <h3>{ language.text("lesson.try") }</h3>
-                <div class="row">{ for lesson.tries.iter().map(|then| render_experiment_button(then, ctx)) }</div>
-            }
+                <p id="lesson-verdict" data-right={is_correct.to_string()}>
+                    { sentence::render_sentence(&verdict) }
+                </p>
+                <p>
+                    { with_tooltips(&lesson.why) }{ " " }
+                    { render_rule_source(lesson, outcome, language) }
+                </p>
+                if let Some(claim) = &lesson.claim {
+                    <p class="claim">
+                        <b>{ language.text("lesson.claim") }</b>{ " " }{ with_tooltips(claim) }
+                    </p>
+                }
+                { render_follow_up_buttons(lesson, ctx) }
+                if !lesson.tries.is_empty() {
+                    <h3>{ language.text("lesson.try") }</h3>
+                    <div class="row">
+                        { for lesson
+                            .tries
+                            .iter()
+                            .map(|edits| render_experiment_button(edits, ctx)) }
+                    </div>
+                }
             </>
         }
     }
 }
 
-/// Renders a button that opens the timeline of an edited copy, next to the unmodified recovery.
-fn render_experiment_button(then: &SuggestedStoreEdits, ctx: &Context<LessonView>) -> Html {
-    let ViewProps { route, go, .. } = ctx.props();
-    let options = RecoveryOptions {
-        edits: then.edits.clone(),
-        ..route.asked.clone()
-    };
-    let to = route.with_options(options).in_view(Default::default());
-    let go = go.clone();
+/// Renders one answer of the quiz. Once the user has answered, the other answers are disabled.
+fn render_choice(index: usize, choice: &AnswerChoice, ctx: &Context<LessonView>) -> Html {
+    let chosen_index = selected_answer(ctx);
+    let is_chosen = chosen_index == Some(index);
     html! {
-        <button class="small" data-try="true" onclick={move |_| go.emit(Navigation::To(Box::new(to.clone())))}>
-            { sentence::render_sentence(&lesson_sentence(&then.says, &Facts::new(), ctx)) }
+        <button class={classes!("choice", is_chosen.then_some("on"))}
+                data-choice={index.to_string()} aria-pressed={is_chosen.to_string()}
+                disabled={chosen_index.is_some() && !is_chosen}
+                onclick={ctx.link().callback(move |_| Msg::Answer(Some(index)))}>
+            { sentence::render_sentence(&lesson_sentence(&choice.says, ctx)) }
         </button>
     }
 }
 
-fn lesson_sentence(text: &LocalizedText, facts: &Facts, ctx: &Context<LessonView>) -> Sentence {
+/// Names the broker code that the lesson's rule reproduces, if the outcome's JSON lists it.
+fn render_rule_source(lesson: &LessonContent, outcome: &Value, language: Language) -> Option<Html> {
+    let rule = lesson.rule.as_deref()?;
+    let source = outcome
+        .pointer(&format!("/rules/{rule}/source"))?
+        .as_str()?;
+    let text = language.sentence("lesson.source", &facts! { source = source.to_owned() });
+    Some(sentence::render_sentence(&text))
+}
+
+/// Renders the buttons that show the lesson's step, repeat the quiz, and open the next lesson.
+fn render_follow_up_buttons(lesson: &LessonContent, ctx: &Context<LessonView>) -> Html {
+    let props = ctx.props();
+    let language = props.language;
+    let steps = &props.loaded.outcome.trace.steps;
+    let step = steps
+        .iter()
+        .find(|step| Some(&*step.rule) == lesson.rule.as_deref());
+    let show_step = step.map(|step| props.navigate_on_click(props.route.at_step(step.number)));
+    let ask_again = ctx.link().callback(|_| Msg::Answer(None));
+    let next_fragment = props
+        .course
+        .as_ref()
+        .and_then(|course| course.next.as_deref());
+    let open_next = next_fragment.map(|fragment| props.navigate_on_click(Route::parse(fragment)));
+    html! {
+        <p class="row">
+            if let Some(onclick) = show_step {
+                <button class="small primary" id="lesson-see" {onclick}>
+                    { language.text("lesson.see") }
+                </button>
+            }
+            <button class="small" id="lesson-again" onclick={ask_again}>
+                { language.text("lesson.again") }
+            </button>
+            if let Some(onclick) = open_next {
+                <button class="small" id="lesson-next" {onclick}>
+                    { language.text("lesson.next") }
+                </button>
+            }
+        </p>
+    }
+}
+
+/// Renders a button that opens the timeline of an edited copy, next to the unmodified recovery.
+fn render_experiment_button(experiment: &SuggestedStoreEdits, ctx: &Context<LessonView>) -> Html {
+    let props = ctx.props();
+    let options = RecoveryOptions {
+        edits: experiment.edits.clone(),
+        ..props.route.asked.clone()
+    };
+    let onclick =
+        props.navigate_on_click(props.route.with_options(options).in_view(View::default()));
+    html! {
+        <button class="small" data-try="true" {onclick}>
+            { sentence::render_sentence(&lesson_sentence(&experiment.says, ctx)) }
+        </button>
+    }
+}
+
+fn lesson_sentence(text: &LocalizedText, ctx: &Context<LessonView>) -> Sentence {
     let language = ctx.props().language;
-    template::fill(text.in_language(language), facts, language)
+    template::fill(text.in_language(language), &Facts::new(), language)
 }

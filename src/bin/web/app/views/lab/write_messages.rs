@@ -2,119 +2,151 @@
 //! for choosing when that broker crashes.
 
 use crate::app::views::ViewProps;
+use crate::app::views::widgets::form::input_value;
 use storescope::broker::RecoveryOptions;
 use storescope::recovery::lab_action::{SimulatedMessageSpec, SimulatedWriteOrFault, WriteStage};
 use storescope::view_model::navigation::lab;
-use storescope::view_model::navigation::route::{Navigation, Route};
-use web_sys::HtmlInputElement;
+use storescope::view_model::navigation::route::Route;
 use yew::prelude::*;
 
-/// A form field: its id, its current value, and the function that applies typed text to the
-/// message.
-type FormField = (&'static str, String, fn(&mut SimulatedMessageSpec, String));
+/// A text field of the form.
+struct FormField {
+    id: &'static str,
+    /// Returns the field's text.
+    get: fn(&SimulatedMessageSpec) -> String,
+    /// Applies typed text to the message.
+    set: fn(&mut SimulatedMessageSpec, String),
+}
+
+/// The fields that both brokers have.
+const COMMON_FIELDS: &[FormField] = &[
+    FormField {
+        id: "topic",
+        get: |message| message.topic.clone(),
+        set: |message, text| message.topic = text,
+    },
+    FormField {
+        id: "queue",
+        get: |message| message.queue.to_string(),
+        set: |message, text| message.queue = text.trim().parse().unwrap_or(0),
+    },
+    FormField {
+        id: "body",
+        get: |message| message.body.clone(),
+        set: |message, text| message.body = text,
+    },
+    FormField {
+        id: "keys",
+        get: |message| message.keys.clone(),
+        set: |message, text| message.keys = text,
+    },
+    FormField {
+        id: "count",
+        get: |message| message.count.to_string(),
+        set: |message, text| message.count = text.trim().parse().unwrap_or(1),
+    },
+];
+
+/// The fields that only RocketMQ has.
+const ROCKETMQ_FIELDS: &[FormField] = &[
+    FormField {
+        id: "tag",
+        get: |message| message.tag.clone(),
+        set: |message, text| message.tag = text,
+    },
+    FormField {
+        id: "delay",
+        get: |message| message.delay.to_string(),
+        set: |message, text| message.delay = text.trim().parse().unwrap_or(0),
+    },
+];
 
 /// The component of the form.
 #[component]
 pub fn WriteMessagesForm(props: &ViewProps) -> Html {
-    let ViewProps {
-        loaded,
-        language,
-        route,
-        go,
-        ..
-    } = props;
-    let language = *language;
-    // Prefill the form with the message that the user wrote last, if there is one.
-    let message = use_state(|| {
-        let last = route.asked.actions.iter().rev();
-        let written = last.filter_map(|action| match action {
-            SimulatedWriteOrFault::Live { message, .. } => Some(message.clone()),
-            _ => None,
-        });
-        let mut written = written;
-        written
-            .next()
-            .unwrap_or_else(|| lab::default_message_to_write(&loaded.outcome))
-    });
-    let outcome = &loaded.outcome;
-    let mut fields: Vec<FormField> = vec![
-        ("topic", message.topic.clone(), |message, typed| {
-            message.topic = typed;
-        }),
-        ("queue", message.queue.to_string(), |message, typed| {
-            message.queue = typed.trim().parse().unwrap_or(0);
-        }),
-        ("body", message.body.clone(), |message, typed| {
-            message.body = typed;
-        }),
-        ("keys", message.keys.clone(), |message, typed| {
-            message.keys = typed;
-        }),
-        ("count", message.count.to_string(), |message, typed| {
-            message.count = typed.trim().parse().unwrap_or(1);
-        }),
-    ];
+    let language = props.language;
+    let outcome = &props.loaded.outcome;
+    let message = use_state(|| initial_message(props));
     let has_records = outcome.broker.has_records();
-    if !has_records {
-        fields.push(("tag", message.tag.clone(), |message, typed| {
-            message.tag = typed;
-        }));
-        fields.push(("delay", message.delay.to_string(), |message, typed| {
-            message.delay = typed.trim().parse().unwrap_or(0);
-        }));
-    }
-    let field = |(word, value, take): FormField| {
-        let message = message.clone();
-        let oninput = move |event: InputEvent| {
-            let typed = event.target_unchecked_into::<HtmlInputElement>().value();
-            let mut next = (*message).clone();
-            take(&mut next, typed);
-            message.set(next);
-        };
-        let label = lab::write_form_label(outcome, word, language);
-        html! { <label>{ label }<input data-write={word} {value} {oninput} spellcheck="false" /></label> }
-    };
-    let half = {
+    let extra_fields = if has_records { &[] } else { ROCKETMQ_FIELDS };
+    let inputs = COMMON_FIELDS
+        .iter()
+        .chain(extra_fields)
+        .map(|field| render_field(field, &message, props));
+    let write_buttons = lab::write_stages(outcome)
+        .into_iter()
+        .map(|(id, stage)| render_write_button(id, stage, &message, props));
+    let toggle_half = {
         let message = message.clone();
         move |_: Event| {
-            let half = !message.half;
             message.set(SimulatedMessageSpec {
-                half,
+                half: !message.half,
                 ..(*message).clone()
-            });
+            })
         }
     };
-    let run = |(word, until): (&'static str, WriteStage)| {
-        let action = SimulatedWriteOrFault::Live {
-            message: (*message).clone(),
-            until,
-        };
-        let (go, to) = (
-            go.clone(),
-            route_with_pinned_release(props).with_lab_action(action),
-        );
-        let onclick = move |_: MouseEvent| go.emit(Navigation::To(Box::new(to.clone())));
-        html! { <button type="button" class="small" data-until={word} {onclick}>{ lab::write_form_label(outcome, word, language) }</button> }
-    };
-    let empty = {
-        let (go, to) = (
-            go.clone(),
-            route_with_pinned_release(props).emptied(outcome),
-        );
-        move |_: MouseEvent| go.emit(Navigation::To(Box::new(to.clone())))
-    };
+    let empty_store = props.navigate_on_click(route_with_pinned_release(props).emptied(outcome));
     html! {
         <section class="lab-write" aria-labelledby="lab-write">
             <h2 id="lab-write">{ language.text("lab.write") }</h2>
-            <button type="button" class="small" id="lab-empty" onclick={empty}>{ language.text("lab.write.empty") }</button>
-            <div class="lab-fields">{ for fields.into_iter().map(field) }</div>
+            <button type="button" class="small" id="lab-empty" onclick={empty_store}>
+                { language.text("lab.write.empty") }
+            </button>
+            <div class="lab-fields">{ for inputs }</div>
             if !has_records {
-                <label><input type="checkbox" data-write="half" checked={message.half} onchange={half} />{ language.text("lab.write.half") }</label>
+                <label>
+                    <input type="checkbox" data-write="half" checked={message.half}
+                           onchange={toggle_half} />
+                    { language.text("lab.write.half") }
+                </label>
             }
             <p class="quiet">{ language.text("lab.write.lead") }</p>
-            <div class="lab-until">{ for lab::write_stages(outcome).into_iter().map(run) }</div>
+            <div class="lab-until">{ for write_buttons }</div>
         </section>
     }
+}
+
+/// Returns the message that prefills the form: the one that the user wrote last, if there is one.
+fn initial_message(props: &ViewProps) -> SimulatedMessageSpec {
+    for action in props.route.asked.actions.iter().rev() {
+        if let SimulatedWriteOrFault::Live { message, .. } = action {
+            return message.clone();
+        }
+    }
+    lab::default_message_to_write(&props.loaded.outcome)
+}
+
+fn render_field(
+    field: &FormField,
+    message: &UseStateHandle<SimulatedMessageSpec>,
+    props: &ViewProps,
+) -> Html {
+    let FormField { id, get, set } = *field;
+    let value = get(message);
+    let message = message.clone();
+    let oninput = move |event: InputEvent| {
+        let mut edited = (*message).clone();
+        set(&mut edited, input_value(&event));
+        message.set(edited);
+    };
+    let label = lab::write_form_label(&props.loaded.outcome, id, props.language);
+    html! { <label>{ label }<input data-write={id} {value} {oninput} spellcheck="false" /></label> }
+}
+
+/// Renders a button that writes the message up to the stage `until`.
+fn render_write_button(
+    id: &'static str,
+    until: WriteStage,
+    message: &SimulatedMessageSpec,
+    props: &ViewProps,
+) -> Html {
+    let action = SimulatedWriteOrFault::Live {
+        message: message.clone(),
+        until,
+    };
+    let onclick = props.navigate_on_click(route_with_pinned_release(props).with_lab_action(action));
+    let label = lab::write_form_label(&props.loaded.outcome, id, props.language);
+    html! { <button type="button" class="small" data-until={id} {onclick}>{ label }</button> }
 }
 
 /// Returns the current route with the detected release filled in, so that damage to the copy cannot

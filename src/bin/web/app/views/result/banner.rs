@@ -13,7 +13,7 @@ use storescope::recovery::result::basis::Basis;
 use storescope::view_model::Tone;
 use storescope::view_model::common::broker_terms::broker_specific_text_key;
 use storescope::view_model::compare::release_chips;
-use storescope::view_model::navigation::route::{Navigation, View};
+use storescope::view_model::navigation::route::View;
 use storescope::view_model::summary::{self, Summary};
 use yew::prelude::*;
 
@@ -25,7 +25,7 @@ pub fn summary_with_recommendation(view: &ViewProps) -> Option<Summary> {
     } = view;
     let is_known =
         background.plans.is_some() || background.is_stopped || !recovery_reached_verdict(loaded);
-    (is_known && loaded.request.has_no_store_edits()).then(|| {
+    (is_known && loaded.options.has_no_store_edits()).then(|| {
         summary::summary(
             &loaded.outcome,
             view.repair_plans(),
@@ -40,45 +40,78 @@ pub fn render_full_banner(view: &ViewProps, summary: Option<&Summary>) -> Html {
     let Some(summary) = summary else {
         return render_banner_without_advice(view);
     };
-    let language = view.language;
-    let line = |id: &'static str, label: &'static str, text: Option<&Sentence>| {
-        text.map(|text| html! { <p {id}><b>{ language.text(label) }</b>{ " " }{ sentence::render_sentence(text) }</p> })
+    let button = if summary.is_fix_export {
+        view.loaded
+            .has_file_contents()
+            .then(|| render_export_button(view))
+    } else {
+        // Omit the button for the best repair plan if the analysis is incomplete, because no plan
+        // is recommended then.
+        (summary.action != AdvisedAction::Unknown).then(|| render_plan_button(view))
     };
+    render_banner_frame(
+        summary,
+        render_banner_details(summary, view),
+        button.unwrap_or_default(),
+    )
+}
+
+/// Renders everything below the headline: the cause, the fix, their conditions, the questions to
+/// the user, and the folded assumptions.
+fn render_banner_details(summary: &Summary, view: &ViewProps) -> Html {
+    let language = view.language;
+    let labelled =
+        |id: &'static str, label_key: &'static str, text: Option<&Sentence>| {
+            text.map(|text| html! {
+                <p {id}>
+                    <b>{ language.text(label_key) }</b>{ " " }{ sentence::render_sentence(text) }
+                </p>
+            })
+        };
     let basis = Basis::of(&view.loaded.outcome, view.repair_plans());
-    // What a crash may have kept from the disk qualifies the advice to start. Beside any other
-    // advice it is background.
-    let unflushed = basis
-        .unflushed_after
-        .filter(|_| summary.action != AdvisedAction::Start)
-        .map(|time| {
-            let key = broker_specific_text_key(&view.loaded.outcome, "basis.unflushed", language);
-            language.sentence(&key, &facts! { time = time })
-        });
-    let (background, conditions): (Vec<_>, Vec<_>) =
-        (summary.conditions.iter()).partition(|condition| Some(*condition) == unflushed.as_ref());
-    let details = html! {
+    let minor_condition = unflushed_data_as_background(summary, &basis, view);
+    let (folded, conditions): (Vec<_>, Vec<_>) = summary
+        .conditions
+        .iter()
+        .partition(|condition| Some(*condition) == minor_condition.as_ref());
+    let assumptions = [&summary.basis].into_iter().chain(folded);
+    html! {
         <>
             <div class="branches">
-                if let Some(branches) = &summary.branches { <p id="branches">{ sentence::render_sentence(branches) }</p> }
+                if let Some(branches) = &summary.branches {
+                    <p id="branches">{ sentence::render_sentence(branches) }</p>
+                }
                 { render_replicas_prompt(view, &basis) }
             </div>
-            { line("cause", "banner.cause", summary.cause.as_ref()) }
-            { line("fix", "banner.fix", summary.fix.as_ref()) }
-            { for conditions.into_iter().map(|condition| html! { <p class="condition">{ sentence::render_sentence(condition) }</p> }) }
+            { labelled("cause", "banner.cause", summary.cause.as_ref()) }
+            { labelled("fix", "banner.fix", summary.fix.as_ref()) }
+            { for conditions.into_iter().map(|condition| html! {
+                <p class="condition">{ sentence::render_sentence(condition) }</p>
+            }) }
             { render_release_prompt(view) }
             <details id="basis">
                 <summary>{ language.text("banner.assumptions") }</summary>
-                { for [&summary.basis].into_iter().chain(background).map(|line| html! { <p>{ sentence::render_sentence(line) }</p> }) }
+                { for assumptions.map(|assumption| html! {
+                    <p>{ sentence::render_sentence(assumption) }</p>
+                }) }
             </details>
         </>
-    };
-    // Omit the button for the best repair plan if the analysis is incomplete, because no plan is
-    // recommended then.
-    let button = match summary.is_fix_export {
-        true => (view.loaded.has_file_contents()).then(|| render_export_button(view)),
-        false => (summary.action != AdvisedAction::Unknown).then(|| render_plan_button(view)),
-    };
-    render_banner_frame(summary, details, button.unwrap_or_default())
+    }
+}
+
+/// Returns the condition about data that a crash may have kept from the disk, if it is only
+/// background. It qualifies the advice to start, and is background beside any other advice.
+fn unflushed_data_as_background(
+    summary: &Summary,
+    basis: &Basis,
+    view: &ViewProps,
+) -> Option<Sentence> {
+    if summary.action == AdvisedAction::Start {
+        return None;
+    }
+    let time = basis.unflushed_after?;
+    let key = broker_specific_text_key(&view.loaded.outcome, "basis.unflushed", view.language);
+    Some(view.language.sentence(&key, &facts! { time = time }))
 }
 
 /// Renders a short banner with only the recommended action, and a button that opens the Result view
@@ -88,14 +121,17 @@ pub fn render_compact_banner(view: &ViewProps) -> Html {
         return render_banner_without_advice(view);
     };
     let button = html! {
-        <button id="to-result" onclick={view.navigate_on_click(view.route.in_view(View::Result))}>{ view.language.text("banner.to-result") }</button>
+        <button id="to-result" onclick={view.navigate_on_click(view.route.in_view(View::Result))}>
+            { view.language.text("banner.to-result") }
+        </button>
     };
     render_banner_frame(&summary, html! {}, button)
 }
 
 fn render_banner_frame(summary: &Summary, details: Html, button: Html) -> Html {
     html! {
-        <section id="advice" class={banner_classes(summary.tone)} data-action={summary.action.as_str()} aria-labelledby="verdict">
+        <section id="advice" class={banner_classes(summary.tone)}
+                 data-action={summary.action.as_str()} aria-labelledby="verdict">
             <div class="words">
                 <h1 id="verdict">{ sentence::render_sentence(&summary.headline) }</h1>
                 { details }
@@ -113,14 +149,15 @@ fn render_banner_without_advice(view: &ViewProps) -> Html {
     let ViewProps {
         loaded, language, ..
     } = view;
-    let headline = match loaded.request.has_no_store_edits() {
-        true => Sentence::plain(language.text("advice.working")),
-        false => summary::consequence(&loaded.outcome, *language),
+    let headline = if loaded.options.has_no_store_edits() {
+        Sentence::plain(language.text("advice.working"))
+    } else {
+        summary::consequence(&loaded.outcome, *language)
     };
     html! {
         <section class={banner_classes(Tone::Plain)} aria-labelledby="verdict">
             <div class="words"><h1 id="verdict">{ sentence::render_sentence(&headline) }</h1></div>
-            if loaded.request.has_no_store_edits() { <progress aria-labelledby="verdict" /> }
+            if loaded.options.has_no_store_edits() { <progress aria-labelledby="verdict" /> }
         </section>
     }
 }
@@ -130,7 +167,11 @@ fn render_export_button(view: &ViewProps) -> Html {
     let onclick = view
         .open_dialog
         .reform(|_: MouseEvent| Dialog::ExportLostMessages);
-    html! { <button id="to-export" class="primary" aria-haspopup="dialog" {onclick}>{ view.language.text("banner.export") }</button> }
+    html! {
+        <button id="to-export" class="primary" aria-haspopup="dialog" {onclick}>
+            { view.language.text("banner.export") }
+        </button>
+    }
 }
 
 /// Renders a button that opens the best repair plan, and its script if it has one.
@@ -142,15 +183,20 @@ fn render_plan_button(view: &ViewProps) -> Html {
     else {
         return html! {};
     };
-    let (route, label) = match best.needs_a_backup() || !view.loaded.has_file_contents() {
-        true => (view.route.in_view(View::Plans), "plans.see"),
-        false => (
+    let (route, label) = if best.needs_a_backup() || !view.loaded.has_file_contents() {
+        (view.route.in_view(View::Plans), "plans.see")
+    } else {
+        (
             view.route
                 .in_filtered(View::Plans, SCRIPT_FILTER.to_owned()),
             "banner.script",
-        ),
+        )
     };
-    html! { <button id="to-plans" class="primary" onclick={view.navigate_on_click(route)}>{ view.language.text(label) }</button> }
+    html! {
+        <button id="to-plans" class="primary" onclick={view.navigate_on_click(route)}>
+            { view.language.text(label) }
+        </button>
+    }
 }
 
 /// Offers to say whether the node has replicas, if the answer decides the action or has already
@@ -167,14 +213,16 @@ fn render_replicas_prompt(view: &ViewProps, basis: &Basis) -> Html {
             ..view.route.asked.clone()
         };
         html! {
-            <button {id} class="small" aria-pressed={is_chosen.to_string()} onclick={view.navigate_on_click(view.route.with_options(options))}>
+            <button {id} class="small" aria-pressed={is_chosen.to_string()}
+                    onclick={view.navigate_on_click(view.route.with_options(options))}>
                 { view.language.text(label) }
             </button>
         }
     };
     html! {
         <p id="which-role">
-            { button("only-copy", "ask.replicas.none", 1) }{ " " }{ button("has-replicas", "ask.replicas.some", 2) }
+            { button("only-copy", "ask.replicas.none", 1) }{ " " }
+            { button("has-replicas", "ask.replicas.some", 2) }
         </p>
     }
 }
@@ -186,39 +234,45 @@ fn render_release_prompt(view: &ViewProps) -> Html {
         loaded,
         language,
         route,
-        go,
         background,
         ..
     } = view;
-    let all = background
+    let differences = background
         .all_release_differences(loaded)
         .unwrap_or_default();
     let choices = release_chips::release_options(
         &loaded.outcome,
         &background.release_groups,
-        &all,
+        &differences,
         *language,
     );
     if choices.is_empty() {
         return html! {};
     }
     let broker = &loaded.outcome.broker;
-    let release = format!("{} {}", broker.family, broker.release);
-    let choose = |release: &str| {
+    let guessed_release = format!("{} {}", broker.family, broker.release);
+    let question = language.sentence("ask.release", &facts! { release = guessed_release });
+    let choose_on_click = |release: &str| {
         let options = RecoveryOptions {
             release: Some(broker.release_option(release)),
             ..route.asked.clone()
         };
-        let (go, to) = (go.clone(), route.with_options(options));
-        Callback::from(move |_: MouseEvent| go.emit(Navigation::To(Box::new(to.clone()))))
+        view.navigate_on_click(route.with_options(options))
     };
     html! {
         <div id="which-release" class="words">
-            <p>{ sentence::render_sentence(&language.sentence("ask.release", &facts! { release = release })) }</p>
-            <ul>{ for choices.iter().map(|choice| html! {
-                <li><button class="small" data-choose={choice.release.clone()} onclick={choose(&choice.release)}>{ &choice.names }</button>
-                    { " " }{ &choice.what }</li>
-            }) }</ul>
+            <p>{ sentence::render_sentence(&question) }</p>
+            <ul>
+                { for choices.iter().map(|choice| html! {
+                    <li>
+                        <button class="small" data-choose={choice.release.clone()}
+                                onclick={choose_on_click(&choice.release)}>
+                            { &choice.names }
+                        </button>
+                        { " " }{ &choice.what }
+                    </li>
+                }) }
+            </ul>
         </div>
     }
 }

@@ -38,6 +38,8 @@ fn format_count(value: Option<u64>, view: &ViewProps) -> String {
     )
 }
 
+/// Renders the table of the ways to start the broker: the advised one, starting without repairs,
+/// and the best other repairs.
 fn render_startup_options_card(view: &ViewProps, summary: &Summary) -> Html {
     if summary.options.is_empty() {
         return html! {};
@@ -59,17 +61,34 @@ fn render_startup_options_card(view: &ViewProps, summary: &Summary) -> Html {
         <section class="card" id="options">
             <h2>{ text("result.options") }</h2>
             <table>
-                <thead><tr><td></td><th scope="col">{ text("diagram.lost") }</th><th scope="col">{ text("result.redelivered") }</th></tr></thead>
-                <tbody>{ for shown.map(|(_, option)| html! {
-                    <tr class={classes!(option.is_advised.then_some("advised"))}>
-                        <th scope="row">{ sentence::render_sentence(&option.label) }
-                            if let Some(drawback) = &option.drawback { <small class="quiet">{ format!(" · {drawback}") }</small> }</th>
-                        <td class={classes!((option.lost > Some(0) && !option.is_advised).then_some("tone-lost"))}>{ format_count(option.lost, view) }</td>
-                        <td>{ format_count(option.redelivered, view) }</td>
+                <thead>
+                    <tr>
+                        <td></td>
+                        <th scope="col">{ text("diagram.lost") }</th>
+                        <th scope="col">{ text("result.redelivered") }</th>
                     </tr>
-                }) }</tbody>
+                </thead>
+                <tbody>{ for shown.map(|(_, option)| render_startup_option(option, view)) }</tbody>
             </table>
         </section>
+    }
+}
+
+fn render_startup_option(option: &PlanComparisonRow, view: &ViewProps) -> Html {
+    let highlights_loss = option.lost > Some(0) && !option.is_advised;
+    html! {
+        <tr class={classes!(option.is_advised.then_some("advised"))}>
+            <th scope="row">
+                { sentence::render_sentence(&option.label) }
+                if let Some(drawback) = &option.drawback {
+                    <small class="quiet">{ format!(" · {drawback}") }</small>
+                }
+            </th>
+            <td class={classes!(highlights_loss.then_some("tone-lost"))}>
+                { format_count(option.lost, view) }
+            </td>
+            <td>{ format_count(option.redelivered, view) }</td>
+        </tr>
     }
 }
 
@@ -80,47 +99,74 @@ fn render_impact_card(view: &ViewProps, summary: &Summary) -> Html {
     html! {
         <section class="card" id="impact">
             <h2>{ view.language.text("result.impact") }</h2>
-            <table><tbody>{ for summary.numbers.iter().take(MAX_NUMBERS).map(|(label, value)| html! {
-                <tr><th scope="row">{ sentence::render_sentence(label) }</th><td>{ format_count(Some(*value), view) }</td></tr>
-            }) }</tbody></table>
+            <table>
+                <tbody>
+                    { for summary.numbers.iter().take(MAX_NUMBERS).map(|(label, value)| html! {
+                        <tr>
+                            <th scope="row">{ sentence::render_sentence(label) }</th>
+                            <td>{ format_count(Some(*value), view) }</td>
+                        </tr>
+                    }) }
+                </tbody>
+            </table>
         </section>
     }
 }
 
+/// Renders the first warnings with the others folded below them, and a link to the Consumers view
+/// if it shows serious incidents.
 fn render_warnings_card(view: &ViewProps, summary: &Summary) -> Html {
     let language = view.language;
-    let groups = view.loaded_consumer_offsets().map_or(0, |offsets| {
-        consumer_offsets::serious_incident_labels(offsets, language).len()
+    let has_consumer_incidents = view.loaded_consumer_offsets().is_some_and(|offsets| {
+        !consumer_offsets::serious_incident_labels(offsets, language).is_empty()
     });
-    if summary.warnings.is_empty() && groups == 0 {
+    if summary.warnings.is_empty() && !has_consumer_incidents {
         return html! {};
     }
-    let in_full = |warning: &Warning| html! { <p data-finding={warning.finding.id.clone()}>{ sentence::render_sentence(&language.finding(&warning.finding)) }</p> };
-    let mut words = 0;
-    let fitting = summary
+    let full_text = |warning: &Warning| {
+        html! {
+            <p data-finding={warning.finding.id.clone()}>
+                { sentence::render_sentence(&language.finding(&warning.finding)) }
+            </p>
+        }
+    };
+    let (visible, folded) = summary
         .warnings
-        .iter()
-        .take(MAX_WARNINGS)
-        .take_while(|warning| {
-            let is_first = words == 0;
-            words += warning.short.to_string().split_whitespace().count();
-            is_first || words <= WARNING_WORDS
-        });
-    let (first, more) = summary.warnings.split_at(fitting.count());
+        .split_at(visible_warning_count(&summary.warnings));
     html! {
         <section class="card" id="warnings">
             <h2>{ language.text("result.warnings") }</h2>
-            { for first.iter().map(|warning| html! {
-                <details><summary>{ sentence::render_sentence(&warning.short) }</summary>{ in_full(warning) }</details>
+            { for visible.iter().map(|warning| html! {
+                <details>
+                    <summary>{ sentence::render_sentence(&warning.short) }</summary>
+                    { full_text(warning) }
+                </details>
             }) }
-            if !more.is_empty() {
-                <details><summary>{ language.plain("result.more-warnings", &facts! { n = more.len() }) }</summary>{ for more.iter().map(in_full) }</details>
+            if !folded.is_empty() {
+                <details>
+                    <summary>
+                        { language.plain("result.more-warnings", &facts! { n = folded.len() }) }
+                    </summary>
+                    { for folded.iter().map(full_text) }
+                </details>
             }
-            if groups > 0 {
-                <button id="to-positions" class="plain link" onclick={view.navigate_on_click(view.route.in_view(View::Positions))}>
+            if has_consumer_incidents {
+                <button id="to-positions" class="plain link"
+                        onclick={view.navigate_on_click(view.route.in_view(View::Positions))}>
                     { language.text("result.consumers") }
                 </button>
             }
         </section>
     }
+}
+
+/// Returns the number of warnings that fit within the word limit. The first one always fits.
+fn visible_warning_count(warnings: &[Warning]) -> usize {
+    let mut words = 0;
+    let fitting = warnings.iter().take(MAX_WARNINGS).take_while(|warning| {
+        let is_first = words == 0;
+        words += warning.short.to_string().split_whitespace().count();
+        is_first || words <= WARNING_WORDS
+    });
+    fitting.count()
 }

@@ -7,8 +7,8 @@ use crate::app::views::widgets::view_links::render_show_in_view_buttons;
 use crate::app::views::{ViewProps, send_query, sentence};
 use storescope::facts;
 use storescope::recovery::result::check_report::CheckReport;
-use storescope::recovery::{Finding, Hazard, Severity};
-use storescope::view_model::navigation::route::Navigation;
+use storescope::recovery::{Finding, Hazard, Severity, Step};
+use storescope::view_model::text::check_totals;
 use yew::prelude::*;
 
 /// The maximum number of findings shown.
@@ -21,7 +21,7 @@ pub enum Msg {
 
 /// The component of the Check view.
 pub struct IntegrityCheckView {
-    checked: Option<CheckReport>,
+    report: Option<CheckReport>,
 }
 
 impl Component for IntegrityCheckView {
@@ -30,82 +30,135 @@ impl Component for IntegrityCheckView {
 
     fn create(ctx: &Context<Self>) -> Self {
         send_query(ctx, query::Check, Msg::Checked);
-        Self { checked: None }
+        Self { report: None }
     }
 
     fn update(&mut self, _: &Context<Self>, Msg::Checked(checked): Msg) -> bool {
-        self.checked = Some(*checked);
+        self.report = Some(*checked);
         true
     }
 
+    /// Renders the totals and the findings, or a notice while the check is running.
     fn view(&self, ctx: &Context<Self>) -> Html {
         let language = ctx.props().language;
-        // List the findings of the recovery simulation too, in addition to those of the full check.
-        let recovery_findings = &ctx.props().loaded.outcome.findings;
-        let (Some(checked), recovery_findings) = (&self.checked, recovery_findings) else {
+        let Some(report) = &self.report else {
             return html! {
-                <div class="view check-view" id="check-view"><p class="quiet say" role="status">{ language.text("check.running") }</p></div>
+                <div class="view check-view" id="check-view">
+                    <p class="quiet say" role="status">{ language.text("check.running") }</p>
+                </div>
             };
         };
-        let all: Vec<&Finding> = checked
-            .findings
-            .iter()
-            .chain(recovery_findings.iter().filter(|one| {
-                let is_same = |two: &Finding| two.id == one.id && two.place == one.place;
-                !checked.findings.iter().any(is_same)
-            }))
-            .collect();
-        let hidden = all.len().saturating_sub(MAX_FINDINGS);
+        let findings = merge_findings(&report.findings, &ctx.props().loaded.outcome.findings);
+        let hidden_count = findings.len().saturating_sub(MAX_FINDINGS);
         html! {
-            <div class="view check-view" id="check-view" data-findings={checked.findings.len().to_string()}>
-                <p class="say">{ sentence::render_sentence(&storescope::view_model::text::check_totals(checked, language)) }</p>
-                if let Some(unread) = &checked.unread { <p class="problem-inline" role="alert">{ unread.to_string() }</p> }
-                if all.is_empty() { <p class="say"><b>{ language.text("check.nothing") }</b></p> }
+            <div class="view check-view" id="check-view"
+                 data-findings={report.findings.len().to_string()}>
+                <p class="say">{ sentence::render_sentence(&check_totals(report, language)) }</p>
+                if let Some(read_error) = &report.unread {
+                    <p class="problem-inline" role="alert">{ read_error.to_string() }</p>
+                }
+                if findings.is_empty() {
+                    <p class="say"><b>{ language.text("check.nothing") }</b></p>
+                }
                 <ul class="findings-list" tabindex="0" data-own-keys="true">
-                    { for all.iter().take(MAX_FINDINGS).map(|finding| render_finding(finding, None, ctx.props())) }
+                    { for findings
+                        .iter()
+                        .take(MAX_FINDINGS)
+                        .map(|finding| render_untitled_finding(finding, ctx.props())) }
                 </ul>
-                if hidden > 0 { <p class="quiet say">{ language.plain("check.more", &facts! { n = hidden }) }</p> }
+                if hidden_count > 0 {
+                    <p class="quiet say">
+                        { language.plain("check.more", &facts! { n = hidden_count }) }
+                    </p>
+                }
                 <ServerLogComparison ..ctx.props().clone() />
             </div>
         }
     }
 }
 
+/// Returns the findings of the full check, and then those that only the recovery simulation has.
+fn merge_findings<'f>(from_check: &'f [Finding], from_recovery: &'f [Finding]) -> Vec<&'f Finding> {
+    let is_new = |finding: &&Finding| {
+        !from_check
+            .iter()
+            .any(|known| known.id == finding.id && known.place == finding.place)
+    };
+    from_check
+        .iter()
+        .chain(from_recovery.iter().filter(is_new))
+        .collect()
+}
+
+/// Returns the step that a finding affects. For a decisive finding that names none, this is the
+/// last step in the same file.
+fn related_step(finding: &Finding, steps: &[Step]) -> Option<u32> {
+    if let Some(dependency) = &finding.depends_on {
+        return Some(dependency.step);
+    }
+    if !finding.decisive {
+        return None;
+    }
+    let file = &finding.place.as_ref()?.file;
+    let step = steps.iter().rfind(|step| {
+        step.place
+            .as_ref()
+            .is_some_and(|location| location.file == *file)
+    })?;
+    Some(step.number)
+}
+
+/// Renders one finding without a title.
+pub fn render_untitled_finding(finding: &Finding, props: &ViewProps) -> Html {
+    render_finding(finding, None, props)
+}
+
 /// Renders one finding with its severity and its links to the step and the bytes.
 pub fn render_finding(finding: &Finding, title: Option<String>, props: &ViewProps) -> Html {
     let language = props.language;
-    let (word, key) = match finding.severity {
+    let (severity, severity_key) = match finding.severity {
         Severity::Error => ("error", "check.error"),
         Severity::Warning => ("warning", "check.warning"),
         Severity::Info => ("info", "check.info"),
     };
     let text = language.finding(finding);
-    let dependent_step = finding.depends_on.as_ref().map(|on| on.step);
-    let step = dependent_step.map(Some).or(finding.decisive.then(|| {
-        let places = props.loaded.outcome.trace.steps.iter();
-        let same = |step: &&storescope::recovery::Step| match (&step.place, &finding.place) {
-            (Some(of_step), Some(place)) => of_step.file == place.file,
-            _ => false,
-        };
-        places.rev().find(same).map(|step| step.number)
-    }));
-    let go = props.go.clone();
-    let route = props.route.clone();
+    let step = related_step(finding, &props.loaded.outcome.trace.steps);
     html! {
-        <li class={format!("finding {word}")} data-finding={finding.id.clone()}>
-            <span class={format!("badge severity-{word}")}>{ language.text(key) }</span>
+        <li class={format!("finding {severity}")} data-finding={finding.id.clone()}>
+            <span class={format!("badge severity-{severity}")}>
+                { language.text(severity_key) }
+            </span>
             <div>
-                <p>{ for title.map(|title| html! { <><b>{ title }</b><br /></> }) }{ sentence::render_sentence(&text) }</p>
-                <p class="quiet"><code>{ &finding.id }</code>
-                    if finding.decisive { { " · " }{ language.text("check.decisive") } }
-                    if let Some(Some(step)) = step {
-                        { " " }<button class="small" data-step={step.to_string()} onclick={move |_| go.emit(Navigation::To(Box::new(route.at_step(step))))}>
-                            { language.plain("check.step", &facts! { step = step }) }</button>
-                    }
-                    if let Some(place) = &finding.place { { " · " }<code>{ format!("{} @ {}+{}", place.file, place.offset, place.length) }</code> }
+                <p>
+                    { for title.map(|title| html! { <><b>{ title }</b><br /></> }) }
+                    { sentence::render_sentence(&text) }
                 </p>
-                if let Some(place) = &finding.place { { render_show_in_view_buttons(place, props) } }
-                if let Some(hazard) = &finding.hazard { { render_affected_messages(hazard, props) } }
+                <p class="quiet">
+                    <code>{ &finding.id }</code>
+                    if finding.decisive { { " · " }{ language.text("check.decisive") } }
+                    if let Some(step) = step {
+                        { " " }
+                        <button class="small" data-step={step.to_string()}
+                                onclick={props.navigate_on_click(props.route.at_step(step))}>
+                            { language.plain("check.step", &facts! { step = step }) }
+                        </button>
+                    }
+                    if let Some(location) = &finding.place {
+                        { " · " }
+                        <code>
+                            { format!(
+                                "{} @ {}+{}",
+                                location.file, location.offset, location.length
+                            ) }
+                        </code>
+                    }
+                </p>
+                if let Some(location) = &finding.place {
+                    { render_show_in_view_buttons(location, props) }
+                }
+                if let Some(hazard) = &finding.hazard {
+                    { render_affected_messages(hazard, props) }
+                }
             </div>
         </li>
     }
@@ -122,8 +175,13 @@ fn render_affected_messages(hazard: &Hazard, props: &ViewProps) -> Html {
     html! {
         <details class="concerned">
             <summary>{ props.language.plain("check.concerned", &facts) }</summary>
-            { for others.iter().map(|place| html! {
-                <p class="quiet"><code>{ format!("{} @ {}+{}", place.file, place.offset, place.length) }</code>{ render_show_in_view_buttons(place, props) }</p>
+            { for others.iter().map(|location| html! {
+                <p class="quiet">
+                    <code>
+                        { format!("{} @ {}+{}", location.file, location.offset, location.length) }
+                    </code>
+                    { render_show_in_view_buttons(location, props) }
+                </p>
             }) }
         </details>
     }

@@ -32,14 +32,14 @@ use yew::prelude::*;
 pub enum Msg {
     Filter(String),
     /// The user has asked to scan a log that is too large to scan automatically.
-    Read,
-    Rows(u32, u64, Result<LostRows, ReadError>),
-    Topics(Vec<LostTopic>),
+    StartScan,
+    RowsLoaded(u32, u64, Result<LostRows, ReadError>),
+    TopicsLoaded(Vec<LostTopic>),
     Scrolled(ScrollState),
-    Step(virtual_table::RowMove),
-    Choose(u64),
+    MoveSelection(virtual_table::RowMove),
+    SelectRow(u64),
     /// Changes the state of the download.
-    Export(DownloadState),
+    SetDownloadState(DownloadState),
     Save(ExportFormat),
 }
 
@@ -62,11 +62,11 @@ pub struct LossesView {
     topics: Vec<LostTopic>,
     /// A counter that is incremented whenever the filter is applied. Replies that carry an earlier
     /// value are stale and ignored.
-    search: u32,
-    total: u64,
+    search_id: u32,
+    row_count: u64,
     cached_rows: RowCache<Loss>,
     scroll: ScrollState,
-    at: Option<u64>,
+    selected_row: Option<u64>,
     export: DownloadState,
     node: NodeRef,
 }
@@ -93,14 +93,14 @@ impl Component for LossesView {
         let mut view = Self {
             parsed: ParsedLossFilter::default(),
             is_scan_enabled: outcome.ledger.total.bytes <= LARGE_LOG_BYTES
-                || ctx.props().loaded.opened.capsule.is_some() && outcome.losses.is_some(),
+                || ctx.props().loaded.summary.capsule.is_some() && outcome.losses.is_some(),
             read_error: None,
             topics: Vec::new(),
-            search: 0,
-            total: 0,
+            search_id: 0,
+            row_count: 0,
             cached_rows: RowCache::default(),
             scroll: ScrollState::default(),
-            at: None,
+            selected_row: None,
             export: DownloadState::No,
             node: NodeRef::default(),
         };
@@ -124,53 +124,52 @@ impl Component for LossesView {
         }
     }
 
+    /// Applies a message, and returns true if the view must be rendered again.
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         match msg {
             Msg::Filter(text) => {
-                ctx.props().go.emit(Navigation::Filter(View::Losses, text));
+                ctx.props()
+                    .on_navigate
+                    .emit(Navigation::Filter(View::Losses, text));
                 return false;
             }
-            Msg::Rows(search, ..) if search != self.search => return false,
-            Msg::Read => {
+            Msg::RowsLoaded(search, ..) if search != self.search_id => return false,
+            Msg::StartScan => {
                 self.is_scan_enabled = true;
                 self.request_losses(ctx);
             }
-            Msg::Topics(topics) => self.topics = topics,
-            Msg::Rows(_, _, Err(read_error)) => {
+            Msg::TopicsLoaded(topics) => self.topics = topics,
+            Msg::RowsLoaded(_, _, Err(read_error)) => {
                 self.read_error = Some(read_error);
                 // Forget the cached rows and pending requests, so that the next scroll repeats the
                 // failed query.
                 self.cached_rows = RowCache::default();
             }
-            Msg::Rows(_, from, Ok(rows)) => {
-                let has_changed = self.read_error.take().is_some()
-                    || self.total != rows.total
-                    || !self.cached_rows.has(self.scroll.visible_rows(self.total));
-                self.total = rows.total;
+            Msg::RowsLoaded(_, from, Ok(rows)) => {
+                let needs_render = self.read_error.take().is_some()
+                    || self.row_count != rows.total
+                    || !self
+                        .cached_rows
+                        .has(self.scroll.visible_rows(self.row_count));
+                self.row_count = rows.total;
                 self.cached_rows.put(from, rows.rows);
                 self.request_visible_rows(ctx);
-                return has_changed;
+                return needs_render;
             }
             Msg::Scrolled(scroll) => {
                 self.scroll = scroll;
                 self.request_visible_rows(ctx);
             }
-            Msg::Step(step) => {
-                self.at = step.target_row(self.at, self.total);
-                if let Some(row) = self.at {
-                    virtual_table::scroll_to_row(&self.node, row, self.total);
+            Msg::MoveSelection(step) => {
+                self.selected_row = step.target_row(self.selected_row, self.row_count);
+                if let Some(row) = self.selected_row {
+                    virtual_table::scroll_to_row(&self.node, row, self.row_count);
                 }
             }
-            Msg::Choose(row) => self.at = Some(row),
-            Msg::Export(export) => self.export = export,
+            Msg::SelectRow(row) => self.selected_row = Some(row),
+            Msg::SetDownloadState(state) => self.export = state,
             Msg::Save(format) => {
-                let filter = self.filter();
-                send_query(ctx, query::ExportLosses { filter, format }, move |file| {
-                    Msg::Export(match file {
-                        Ok(address) => download_losses(&address, format),
-                        Err(why) => DownloadState::Failed(why),
-                    })
-                });
+                self.export_losses(ctx, format);
                 return false;
             }
         }
@@ -182,15 +181,29 @@ impl Component for LossesView {
             loaded, language, ..
         } = ctx.props();
         let Some(count) = &loaded.outcome.losses else {
-            return html! { <div class="view losses-view" id="losses-view"><p class="say">{ self.render_scan_status(ctx) }</p></div> };
+            return html! {
+                <div class="view losses-view" id="losses-view">
+                    <p class="say">{ self.render_scan_status(ctx) }</p>
+                </div>
+            };
         };
         html! {
             <div class="view losses-view" id="losses-view" data-lost={count.lost().to_string()}>
-                <p class="say" id="losses-sum">{ sentence::render_sentence(&losses::describe_totals(Some(count), &loaded.outcome.broker, *language)) }</p>
+                <p class="say" id="losses-sum">
+                    { sentence::render_sentence(&losses::describe_totals(
+                        Some(count),
+                        &loaded.outcome.broker,
+                        *language,
+                    )) }
+                </p>
                 { render_other_startup_side_effects(ctx.props()) }
                 { render_losses_by_topic(ctx.props(), &self.topics, self.lists_user_messages(ctx)) }
                 { self.render_toolbar(ctx) }
-                if let Some(error) = &self.read_error { <p class="say problem-inline" role="alert">{ describe_read_error(error, *language) }</p> }
+                if let Some(error) = &self.read_error {
+                    <p class="say problem-inline" role="alert">
+                        { describe_read_error(error, *language) }
+                    </p>
+                }
                 { self.render_table(ctx) }
                 { self.render_selected_loss(ctx) }
             </div>
@@ -206,7 +219,11 @@ impl LossesView {
         } = ctx.props();
         let outcome = &loaded.outcome;
         if let Some(error) = &self.read_error {
-            return html! { <span class="problem-inline" role="alert">{ describe_read_error(error, *language) }</span> };
+            return html! {
+                <span class="problem-inline" role="alert">
+                    { describe_read_error(error, *language) }
+                </span>
+            };
         }
         if !outcome.end.is_loaded() {
             return sentence::render_sentence(&losses::describe_totals(
@@ -216,11 +233,15 @@ impl LossesView {
             ));
         }
         if self.is_scan_enabled {
-            return html! { <span class="quiet" role="status">{ language.text("losses.counting") }</span> };
+            return html! {
+                <span class="quiet" role="status">{ language.text("losses.counting") }</span>
+            };
         }
         let read = facts! { bytes = outcome.ledger.total.bytes };
         html! {
-            <button id="losses-read" onclick={ctx.link().callback(|_| Msg::Read)}>{ language.plain("losses.read", &read) }</button>
+            <button id="losses-read" onclick={ctx.link().callback(|_| Msg::StartScan)}>
+                { language.plain("losses.read", &read) }
+            </button>
         }
     }
 
@@ -229,7 +250,7 @@ impl LossesView {
         if self.is_scan_enabled {
             // An error is ignored here, because the query for the rows reports it too.
             send_query(ctx, query::LostTopics, |topics| {
-                topics.ok().map(Msg::Topics)
+                topics.ok().map(Msg::TopicsLoaded)
             });
         }
     }
@@ -238,8 +259,8 @@ impl LossesView {
         let ViewProps { loaded, route, .. } = ctx.props();
         let count = loaded.outcome.losses.unwrap_or_default();
         self.parsed = loss_filter::parse_for_view(route.filter(View::Losses), &count);
-        self.search = self.search.wrapping_add(1);
-        self.at = None;
+        self.search_id = self.search_id.wrapping_add(1);
+        self.selected_row = None;
         self.cached_rows = RowCache::default();
         if self.is_scan_enabled {
             let count = self.scroll.visible_rows(ASSUMED_ROWS).count;
@@ -260,47 +281,74 @@ impl LossesView {
     fn request_visible_rows(&mut self, ctx: &Context<Self>) {
         if let Some((from, count)) = self
             .cached_rows
-            .next_range_to_request(self.scroll.visible_rows(self.total))
+            .next_range_to_request(self.scroll.visible_rows(self.row_count))
         {
             self.request_rows(ctx, from, count);
         }
     }
 
     fn request_rows(&self, ctx: &Context<Self>, from: u64, count: u64) {
-        let search = self.search;
+        let search = self.search_id;
         let filter = self.filter();
         let query = query::Losses {
             filter,
             from,
             count,
         };
-        send_query(ctx, query, move |rows| Msg::Rows(search, from, rows));
+        send_query(ctx, query, move |rows| Msg::RowsLoaded(search, from, rows));
     }
 
+    /// Asks the worker for a file of the losses that match the filter, and downloads it.
+    fn export_losses(&self, ctx: &Context<Self>, format: ExportFormat) {
+        let filter = self.filter();
+        send_query(ctx, query::ExportLosses { filter, format }, move |reply| {
+            Msg::SetDownloadState(match reply {
+                Ok(url) => download_losses(&url, format),
+                Err(error) => DownloadState::Failed(error),
+            })
+        });
+    }
+
+    /// Renders the filter field and its toggles, the number of matches, and the download button.
     fn render_toolbar(&self, ctx: &Context<Self>) -> Html {
-        let (link, language) = (ctx.link(), ctx.props().language);
-        let text = ctx.props().route.filter(View::Losses).to_owned();
+        let link = ctx.link();
+        let language = ctx.props().language;
+        let filter = ctx.props().route.filter(View::Losses).to_owned();
         let onchange = link.callback(|event: Event| {
             let input: HtmlInputElement = event.target_unchecked_into();
             Msg::Filter(input.value())
         });
-        let only =
-            |word: String, label: &str| render_filter_toggle(&[word], html! { label }, ctx.props());
+        let toggle =
+            |term: String, label: &str| render_filter_toggle(&[term], html! { label }, ctx.props());
         let count = ctx.props().loaded.outcome.losses.unwrap_or_default();
         let fates = LossFate::ALL
             .into_iter()
             .filter(|fate| count.count_for_fate(*fate) > 0);
         html! {
             <div class="toolbar">
-                <input id="losses-filter" type="search" value={text.clone()} {onchange} spellcheck="false"
-                    placeholder={language.text("losses.filter.example")} aria-label={language.text("messages.filter")} />
-                { for fates.map(|fate| only(format!("fate:{}", fate.as_str()), losses::loss_kind_label(fate, language))) }
-                if count.readable > 0 { { only("is:readable".to_owned(), language.text("losses.whole")) } }
-                <span id="losses-count" class="quiet" aria-live="polite" data-rows={self.total.to_string()}>
-                    { language.plain("messages.found", &facts! { n = self.total }) }
+                <input id="losses-filter" type="search" value={filter.clone()} {onchange}
+                       spellcheck="false" placeholder={language.text("losses.filter.example")}
+                       aria-label={language.text("messages.filter")} />
+                { for fates.map(|fate| {
+                    toggle(
+                        format!("fate:{}", fate.as_str()),
+                        losses::loss_kind_label(fate, language),
+                    )
+                }) }
+                if count.readable > 0 {
+                    { toggle("is:readable".to_owned(), language.text("losses.whole")) }
+                }
+                <span id="losses-count" class="quiet" aria-live="polite"
+                      data-rows={self.row_count.to_string()}>
+                    { language.plain("messages.found", &facts! { n = self.row_count }) }
                 </span>
                 if !self.parsed.unknown.is_empty() {
-                    <span class="problem-inline" role="alert">{ language.plain("messages.unknown", &facts! { words = self.parsed.unknown.join(", ") }) }</span>
+                    <span class="problem-inline" role="alert">
+                        { language.plain(
+                            "messages.unknown",
+                            &facts! { words = self.parsed.unknown.join(", ") },
+                        ) }
+                    </span>
                 }
                 { self.render_download_button(ctx) }
             </div>
@@ -310,32 +358,52 @@ impl LossesView {
     /// Renders the download button. It asks for confirmation first, because the file contains real
     /// topics and keys.
     fn render_download_button(&self, ctx: &Context<Self>) -> Html {
-        let (link, language) = (ctx.link(), ctx.props().language);
-        let to =
-            |export: DownloadState| link.callback(move |_: MouseEvent| Msg::Export(export.clone()));
+        let link = ctx.link();
+        let language = ctx.props().language;
+        let to = |export: DownloadState| {
+            link.callback(move |_: MouseEvent| Msg::SetDownloadState(export.clone()))
+        };
         let save = |lines: ExportFormat| link.callback(move |_: MouseEvent| Msg::Save(lines));
         match &self.export {
             DownloadState::Confirming => html! {
                 <span class="ask" role="group" aria-label={language.text("losses.export")}>
                     { language.text("losses.export.names") }{ " " }
-                    <button id="losses-csv" class="small primary" onclick={save(ExportFormat::Csv)}>{ "CSV" }</button>
-                    <button id="losses-json" class="small primary" onclick={save(ExportFormat::Json)}>{ "JSON Lines" }</button>
-                    <button class="small" onclick={to(DownloadState::No)}>{ language.text("action.cancel") }</button>
+                    <button id="losses-csv" class="small primary" onclick={save(ExportFormat::Csv)}>
+                        { "CSV" }
+                    </button>
+                    <button id="losses-json" class="small primary"
+                            onclick={save(ExportFormat::Json)}>
+                        { "JSON Lines" }
+                    </button>
+                    <button class="small" onclick={to(DownloadState::No)}>
+                        { language.text("action.cancel") }
+                    </button>
                 </span>
             },
             other => html! {
                 <>
-                <button id="losses-export" class="small" disabled={self.total == 0 || !self.lists_user_messages(ctx)} onclick={to(DownloadState::Confirming)}>{ language.text("losses.export") }</button>
-                if *other == DownloadState::Saved { <span class="quiet" role="status">{ language.text("losses.exported") }</span> }
-                if let DownloadState::Failed(why) = other { <span class="problem-inline" role="alert">{ why }</span> }
+                    <button id="losses-export" class="small"
+                            disabled={self.row_count == 0 || !self.lists_user_messages(ctx)}
+                            onclick={to(DownloadState::Confirming)}>
+                        { language.text("losses.export") }
+                    </button>
+                    if *other == DownloadState::Saved {
+                        <span class="quiet" role="status">
+                            { language.text("losses.exported") }
+                        </span>
+                    }
+                    if let DownloadState::Failed(reason) = other {
+                        <span class="problem-inline" role="alert">{ reason }</span>
+                    }
                 </>
             },
         }
     }
 
     fn render_table(&self, ctx: &Context<Self>) -> Html {
-        let (link, language) = (ctx.link(), ctx.props().language);
-        let slice = self.scroll.visible_rows(self.total);
+        let link = ctx.link();
+        let language = ctx.props().language;
+        let slice = self.scroll.visible_rows(self.row_count);
         let rows =
             (slice.first..slice.first + slice.count).map(|number| self.render_row(number, ctx));
         let columns = COLUMNS
@@ -347,25 +415,34 @@ impl LossesView {
                 label: language.text("nav.losses"),
                 columns: columns.collect(),
                 widths: Vec::new(),
-                total: self.total,
+                total: self.row_count,
                 slice,
                 node: &self.node,
                 scrolled: link.callback(Msg::Scrolled),
-                stepped: link.callback(Msg::Step),
+                stepped: link.callback(Msg::MoveSelection),
             },
             rows.collect(),
         )
     }
 
+    /// Renders one lost message, or a placeholder until it has been fetched.
     fn render_row(&self, number: u64, ctx: &Context<Self>) -> Html {
         let language = ctx.props().language;
-        let index = (number + 1).to_string();
+        let aria_index = (number + 1).to_string();
         let Some(loss) = self.cached_rows.row(number) else {
-            return html! { <tr key={self.cached_rows.key(number)} aria-rowindex={index} class="coming"><td colspan={COLUMNS.len().to_string()}>{ "…" }</td></tr> };
+            return html! {
+                <tr key={self.cached_rows.key(number)} aria-rowindex={aria_index} class="coming">
+                    <td colspan={COLUMNS.len().to_string()}>{ "…" }</td>
+                </tr>
+            };
         };
-        let is_on = self.at == Some(number);
-        let keys = [&loss.keys, &loss.uniq_key];
-        let keys: Vec<&str> = keys.into_iter().flatten().map(String::as_str).collect();
+        let is_selected = self.selected_row == Some(number);
+        let keys: Vec<&str> = loss
+            .keys
+            .iter()
+            .chain(&loss.uniq_key)
+            .map(String::as_str)
+            .collect();
         let time = loss.store_timestamp.map(numbers::time).unwrap_or_default();
         let readable_key = if loss.readable {
             "losses.yes"
@@ -373,14 +450,26 @@ impl LossesView {
             "losses.no"
         };
         html! {
-            <tr key={self.cached_rows.key(number)} class={classes!(is_on.then_some("on"))} aria-rowindex={index} aria-selected={is_on.to_string()}
-                data-fate={loss.fate.as_str()} data-loss={losses::message_label(loss)} onclick={ctx.link().callback(move |_| Msg::Choose(number))}>
+            <tr key={self.cached_rows.key(number)} class={classes!(is_selected.then_some("on"))}
+                aria-rowindex={aria_index} aria-selected={is_selected.to_string()}
+                data-fate={loss.fate.as_str()} data-loss={losses::message_label(loss)}
+                onclick={ctx.link().callback(move |_| Msg::SelectRow(number))}>
                 <td class="c-topic" title={loss.topic.clone()}>{ &loss.topic }</td>
-                <td class="c-queue">{ loss.slot.queue_number() }<span class="quiet">{ " # " }</span>{ numbers::offset(loss.slot.offset()) }</td>
-                <td class="c-fate"><span class={classes!("badge", format!("loss-{}", loss.fate.as_str()))}>{ losses::loss_kind_label(loss.fate, language) }</span></td>
+                <td class="c-queue">
+                    { loss.slot.queue_number() }
+                    <span class="quiet">{ " # " }</span>
+                    { numbers::offset(loss.slot.offset()) }
+                </td>
+                <td class="c-fate">
+                    <span class={classes!("badge", format!("loss-{}", loss.fate.as_str()))}>
+                        { losses::loss_kind_label(loss.fate, language) }
+                    </span>
+                </td>
                 <td class="c-readable">{ language.text(readable_key) }</td>
                 <td class="c-time">{ time.trim_end_matches(" UTC") }</td>
-                <td class="c-tag" title={loss.tag.clone()}>{ loss.tag.as_deref().unwrap_or("") }</td>
+                <td class="c-tag" title={loss.tag.clone()}>
+                    { loss.tag.as_deref().unwrap_or("") }
+                </td>
                 <td class="c-keys" title={keys.join(" ")}>{ keys.join(" ") }</td>
             </tr>
         }
@@ -388,13 +477,22 @@ impl LossesView {
 
     /// Renders the reason why the selected message is lost, with links to its bytes.
     fn render_selected_loss(&self, ctx: &Context<Self>) -> Html {
-        let Some(loss) = self.at.and_then(|at| self.cached_rows.row(at)) else {
+        let Some(loss) = self.selected_row.and_then(|at| self.cached_rows.row(at)) else {
             return html! {};
         };
         html! {
             <div class="chosen" id="loss" data-loss={losses::message_label(loss)}>
-                <p><b>{ losses::message_label(loss) }</b>{ " " }{ losses::explain_loss(loss, &ctx.props().loaded.outcome.broker, ctx.props().language) }</p>
-                if let Some(place) = &loss.place { { render_show_in_view_buttons(place, ctx.props()) } }
+                <p>
+                    <b>{ losses::message_label(loss) }</b>{ " " }
+                    { losses::explain_loss(
+                        loss,
+                        &ctx.props().loaded.outcome.broker,
+                        ctx.props().language,
+                    ) }
+                </p>
+                if let Some(location) = &loss.place {
+                    { render_show_in_view_buttons(location, ctx.props()) }
+                }
             </div>
         }
     }
@@ -403,23 +501,32 @@ impl LossesView {
 /// Lists the harmful side effects of startup that the broker does not report, other than the
 /// messages counted as lost.
 fn render_other_startup_side_effects(view: &ViewProps) -> Html {
-    let (language, terms) = (view.language, view.broker_glossary());
+    let language = view.language;
+    let glossary = view.broker_glossary();
     let costs = view.loaded.outcome.hazards();
     let costs = costs.filter(|hazard| !hazard.blocks_startup());
     let items = costs.map(|hazard| {
-        html! { <li data-finding={hazard.id.clone()}>{ render_with_glossary_tooltips(&language.finding(hazard), &terms) }</li> }
+        html! {
+            <li data-finding={hazard.id.clone()}>
+                { render_with_glossary_tooltips(&language.finding(hazard), &glossary) }
+            </li>
+        }
     });
     let items: Vec<Html> = items.collect();
     let unlisted = describe_unlisted_losses(view.repair_plans().unwrap_or_default(), language);
     html! {
         <>
-        { for unlisted.map(|note| html! { <p class="say">{ sentence::render_sentence(&note) }</p> }) }
-        if !items.is_empty() {
-            <details id="besides" class="say">
-                <summary>{ language.plain("losses.side-effects", &facts! { n = items.len() }) }</summary>
-                <ul>{ for items }</ul>
-            </details>
-        }
+            { for unlisted.map(|note| html! {
+                <p class="say">{ sentence::render_sentence(&note) }</p>
+            }) }
+            if !items.is_empty() {
+                <details id="besides" class="say">
+                    <summary>
+                        { language.plain("losses.side-effects", &facts! { n = items.len() }) }
+                    </summary>
+                    <ul>{ for items }</ul>
+                </details>
+            }
         </>
     }
 }

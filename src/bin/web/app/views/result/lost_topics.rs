@@ -17,56 +17,80 @@ const MAX_TOPICS: usize = 200;
 /// The maximum number of hours that are listed separately for a topic.
 const MAX_HOURS: usize = 12;
 
-/// Renders the lost user messages of each topic, or else its other lost records. `topics` counts
-/// both kinds together.
-pub fn render_losses_by_topic(view: &ViewProps, topics: &[LostTopic], of_users: bool) -> Html {
-    let (loaded, language) = (&view.loaded, view.language);
-    let mut counts = loaded.diagram.user_losses_by_topic(&loaded.outcome);
-    if !of_users {
-        let user = |topic: &str| {
-            counts
-                .iter()
-                .find(|(name, _)| *name == topic)
-                .map_or(0, |(_, lost)| *lost)
-        };
-        let others = topics.iter().map(|one| {
-            (
-                one.topic.as_str(),
-                one.lost.saturating_sub(user(&one.topic)),
-            )
-        });
-        counts = others.filter(|(_, lost)| *lost > 0).collect();
-    }
-    let button = |(topic, lost): &(&str, u64)| {
+/// Renders the lost user messages of each topic if `lists_user_messages` is true, or else its other
+/// lost records. `topics` counts both kinds together.
+pub fn render_losses_by_topic(
+    view: &ViewProps,
+    topics: &[LostTopic],
+    lists_user_messages: bool,
+) -> Html {
+    let loaded = &view.loaded;
+    let language = view.language;
+    let user_counts = loaded.diagram.user_losses_by_topic(&loaded.outcome);
+    let counts = if lists_user_messages {
+        user_counts
+    } else {
+        other_losses_by_topic(topics, &user_counts)
+    };
+    let topic_button = |(topic, lost): &(&str, u64)| {
         let label = html! { <>{ *topic }{ " " }<b>{ numbers::grouped(long_of(*lost)) }</b></> };
         render_filter_toggle(&[topic_term(topic)], label, view)
     };
-    let (first, more) = counts.split_at(counts.len().min(MAX_UNFOLDED_TOPICS));
-    let count = loaded.outcome.losses.unwrap_or_default();
-    let others = count.lost().saturating_sub(count.lost_user_messages());
-    let filter = view.route.filter(View::Losses);
-    let chosen = counts
-        .iter()
-        .find(|(topic, _)| loss_filter::has_terms(filter, &[topic_term(topic)]));
-    let hours = chosen.and_then(|(name, lost)| {
-        let topic = topics.iter().find(|one| one.topic == *name)?;
-        Some(render_hours(topic, topic.lost == *lost, view))
-    });
+    let (unfolded, folded) = counts.split_at(counts.len().min(MAX_UNFOLDED_TOPICS));
+    let totals = loaded.outcome.losses.unwrap_or_default();
+    let internal_count = totals.lost().saturating_sub(totals.lost_user_messages());
+    let has_both_kinds = (1..totals.lost()).contains(&internal_count);
+    let internal_label = language.plain("losses.internal", &facts! { n = internal_count });
     html! {
-        <div class="lost-topics" id="lost-topics" role="group" aria-label={language.text("losses.topics")}>
-            { for first.iter().map(button) }
-            if (1..count.lost()).contains(&others) {
-                { render_filter_toggle(&["is:internal".to_owned()], html! { language.plain("losses.internal", &facts! { n = others }) }, view) }
+        <div class="lost-topics" id="lost-topics" role="group"
+             aria-label={language.text("losses.topics")}>
+            { for unfolded.iter().map(topic_button) }
+            if has_both_kinds {
+                { render_filter_toggle(&["is:internal".to_owned()], internal_label.into(), view) }
             }
-            if !more.is_empty() {
+            if !folded.is_empty() {
                 <details>
-                    <summary>{ language.plain("diagram.more", &facts! { n = more.len() }) }</summary>
-                    <div>{ for more.iter().take(MAX_TOPICS).map(button) }</div>
+                    <summary>
+                        { language.plain("diagram.more", &facts! { n = folded.len() }) }
+                    </summary>
+                    <div>{ for folded.iter().take(MAX_TOPICS).map(topic_button) }</div>
                 </details>
             }
-            { hours }
+            { render_hours_of_filtered_topic(&counts, topics, view) }
         </div>
     }
+}
+
+/// Returns the number of lost records that are not user messages, for each topic that has any.
+fn other_losses_by_topic<'t>(
+    topics: &'t [LostTopic],
+    user_counts: &[(&str, u64)],
+) -> Vec<(&'t str, u64)> {
+    let mut counts = Vec::new();
+    for topic in topics {
+        let user_count = user_counts
+            .iter()
+            .find(|(name, _)| *name == topic.topic)
+            .map_or(0, |(_, lost)| *lost);
+        if topic.lost > user_count {
+            counts.push((topic.topic.as_str(), topic.lost - user_count));
+        }
+    }
+    counts
+}
+
+/// Renders the hours of the first topic in `counts` that the filter selects, if there is one.
+fn render_hours_of_filtered_topic(
+    counts: &[(&str, u64)],
+    topics: &[LostTopic],
+    view: &ViewProps,
+) -> Option<Html> {
+    let filter = view.route.filter(View::Losses);
+    let (name, listed_count) = counts
+        .iter()
+        .find(|(name, _)| loss_filter::has_terms(filter, &[topic_term(name)]))?;
+    let topic = topics.iter().find(|topic| topic.topic == *name)?;
+    Some(render_hours(topic, topic.lost == *listed_count, view))
 }
 
 fn topic_term(topic: &str) -> String {
@@ -79,7 +103,10 @@ fn render_hours(topic: &LostTopic, is_all_listed: bool, view: &ViewProps) -> Htm
     let hours = topic.hours.iter().take(MAX_HOURS).map(|(hour, lost)| {
         let time = numbers::time(*hour);
         let label = html! {
-            <>{ time.get(..16).unwrap_or(&time) }{ " UTC " }if is_all_listed { <b>{ numbers::grouped(long_of(*lost)) }</b> }</>
+            <>
+                { time.get(..16).unwrap_or(&time) }{ " UTC " }
+                if is_all_listed { <b>{ numbers::grouped(long_of(*lost)) }</b> }
+            </>
         };
         render_filter_toggle(&[loss_filter::hour_term(*hour)], label, view)
     });
@@ -87,7 +114,9 @@ fn render_hours(topic: &LostTopic, is_all_listed: bool, view: &ViewProps) -> Htm
     html! {
         <div id="lost-hours">
             { for hours }
-            if let Some(rest) = rest.filter(|_| is_all_listed) { <span class="quiet">{ rest }</span> }
+            if let Some(rest) = rest.filter(|_| is_all_listed) {
+                <span class="quiet">{ rest }</span>
+            }
         </div>
     }
 }
@@ -97,9 +126,12 @@ pub fn render_filter_toggle(terms: &[String], label: Html, view: &ViewProps) -> 
     let text = view.route.filter(View::Losses);
     let next = loss_filter::toggle_terms(text, terms);
     let onclick = view
-        .go
+        .on_navigate
         .reform(move |_: MouseEvent| Navigation::Filter(View::Losses, next.clone()));
     html! {
-        <button class="small" aria-pressed={loss_filter::has_terms(text, terms).to_string()} data-only={terms.join(" ")} {onclick}>{ label }</button>
+        <button class="small" aria-pressed={loss_filter::has_terms(text, terms).to_string()}
+                data-only={terms.join(" ")} {onclick}>
+            { label }
+        </button>
     }
 }

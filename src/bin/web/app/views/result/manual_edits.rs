@@ -6,6 +6,7 @@ use crate::app::views::ViewProps;
 use crate::app::views::compare::background_runs::{BackgroundJob, BackgroundRunMsg};
 use crate::app::views::compare::run_progress::{BackgroundRunProps, render_run_progress};
 use crate::app::views::compare::side_by_side_table::{ComparedRecovery, render_side_by_side};
+use crate::app::views::widgets::form::input_value;
 use crate::app::views::widgets::release_picker::ReleasePicker;
 use std::collections::BTreeSet;
 use storescope::recovery::edit::Edit;
@@ -13,7 +14,6 @@ use storescope::recovery::result::plan::Repair;
 use storescope::store::StorePath;
 use storescope::view_model::results::plans as plan_text;
 use storescope::what_if::WhatIf;
-use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 /// An edit of the form, or its submission.
@@ -45,7 +45,7 @@ impl Component for ManualEditsForm {
 
     fn create(ctx: &Context<Self>) -> Self {
         Self {
-            release: ctx.props().view.loaded.request.release.clone(),
+            release: ctx.props().view.loaded.options.release.clone(),
             ..Self::default()
         }
     }
@@ -71,6 +71,7 @@ impl Component for ManualEditsForm {
         true
     }
 
+    /// Renders the form once the repairs are listed, and until then a button or the progress.
     fn view(&self, ctx: &Context<Self>) -> Html {
         let props = ctx.props();
         let ViewProps {
@@ -79,14 +80,20 @@ impl Component for ManualEditsForm {
             ..
         } = &props.view;
         let content = match &background.repairs {
-            Some(Ok(remedies)) => self.render_form(remedies, ctx),
-            Some(Err(why)) => html! { <p class="problem-inline" role="alert">{ why }</p> },
+            Some(Ok(repairs)) => self.render_form(repairs, ctx),
+            Some(Err(error)) => html! { <p class="problem-inline" role="alert">{ error }</p> },
             None if background.is_pending(&BackgroundJob::Repairs) => {
                 html! { <div class="toolbar">{ render_run_progress(props) }</div> }
             }
             None => {
-                let open = props.run.reform(|_: MouseEvent| BackgroundRunMsg::Repairs);
-                html! { <p><button class="small" id="by-hand-open" onclick={open}>{ language.text("by-hand.open") }</button></p> }
+                let list_repairs = props.run.reform(|_: MouseEvent| BackgroundRunMsg::Repairs);
+                html! {
+                    <p>
+                        <button class="small" id="by-hand-open" onclick={list_repairs}>
+                            { language.text("by-hand.open") }
+                        </button>
+                    </p>
+                }
             }
         };
         html! {
@@ -124,67 +131,90 @@ impl ManualEditsForm {
         }
     }
 
-    fn render_form(&self, remedies: &[Repair], ctx: &Context<Self>) -> Html {
-        let (props, link) = (ctx.props(), ctx.link());
-        let ViewProps {
-            loaded,
-            language,
-            background,
-            ..
-        } = &props.view;
-        let language = *language;
-        let typed = |event: InputEvent| event.target_unchecked_into::<HtmlInputElement>().value();
+    /// Renders the form, and below it the result of the latest simulation.
+    fn render_form(&self, repairs: &[Repair], ctx: &Context<Self>) -> Html {
+        let props = ctx.props();
+        let link = ctx.link();
+        let loaded = &props.view.loaded;
+        let language = props.view.language;
         let onsubmit = link.callback(|event: SubmitEvent| {
             event.prevent_default();
             Msg::Run
         });
-        let one = |remedy: &Repair| {
-            let id = remedy.id.clone();
-            let is_on = self.chosen.contains(&id);
-            html! {
-                <label><input type="checkbox" data-remedy={id.clone()} checked={is_on}
-                    onchange={link.callback(move |_: Event| Msg::Toggle(id.clone()))} />{ plan_text::repair_instruction(remedy, language).to_string() }</label>
-            }
-        };
-        let paths = loaded.outcome.files.iter().take(MAX_SUGGESTED_PATHS);
-        let is_running = background
-            .running
-            .as_ref()
-            .is_some_and(|run| matches!(run, BackgroundJob::WhatIf(_)));
+        let on_path_input = link.callback(|event: InputEvent| Msg::Delete(input_value(&event)));
+        let on_settings_input =
+            link.callback(|event: InputEvent| Msg::Settings(input_value(&event)));
+        let suggested_paths = loaded
+            .outcome
+            .files
+            .iter()
+            .take(MAX_SUGGESTED_PATHS)
+            .map(|file| html! { <option value={file.path.as_str().to_owned()} /> });
+        let is_running = matches!(
+            props.view.background.running,
+            Some(BackgroundJob::WhatIf(_))
+        );
         html! {
             <>
-            <form {onsubmit}>
-                { for remedies.iter().map(one) }
-                <label>{ language.text("by-hand.delete") }
-                    <input id="by-hand-delete" list="by-hand-paths" value={self.deleted.clone()} spellcheck="false"
-                        oninput={link.callback(move |event| Msg::Delete(typed(event)))} />
-                    <datalist id="by-hand-paths">{ for paths.map(|file| html! { <option value={file.path.as_str().to_owned()} /> }) }</datalist>
-                </label>
-                <label>{ language.text("settings.release") }
-                    <ReleasePicker id="by-hand-release" loaded={loaded.clone()} chosen={self.release.clone()} {language} choose={link.callback(Msg::Release)} />
-                </label>
-                <label>{ language.text("by-hand.settings") }
-                    <input id="by-hand-settings" value={self.settings.clone()} spellcheck="false" placeholder="name=value"
-                        oninput={link.callback(move |event| Msg::Settings(typed(event)))} />
-                </label>
-                <p class="row">
-                    <button type="submit" class="small primary" id="by-hand-run">{ language.text("by-hand.run") }</button>
-                    if is_running { { render_run_progress(props) } }
-                </p>
-            </form>
-            { match &background.tried {
-                Some((what_if, Ok(comparison))) => {
-                    let other = ComparedRecovery {
-                        name: language.text("start.changed").to_owned(),
-                        comparison,
-                        route: Some(props.view.route.with_options(plan_text::options_with_edits(what_if.edits.iter(), &what_if.asked))),
-                    };
-                    render_side_by_side(language.text("start.as-it-is"), &other, &props.view)
-                }
-                Some((_, Err(why))) => html! { <p class="problem-inline" role="alert">{ why }</p> },
-                None => html! {},
-            } }
+                <form {onsubmit}>
+                    { for repairs.iter().map(|repair| self.render_repair_checkbox(repair, ctx)) }
+                    <label>
+                        { language.text("by-hand.delete") }
+                        <input id="by-hand-delete" list="by-hand-paths" value={self.deleted.clone()}
+                               spellcheck="false" oninput={on_path_input} />
+                        <datalist id="by-hand-paths">{ for suggested_paths }</datalist>
+                    </label>
+                    <label>
+                        { language.text("settings.release") }
+                        <ReleasePicker id="by-hand-release" loaded={loaded.clone()}
+                            chosen={self.release.clone()} {language}
+                            choose={link.callback(Msg::Release)} />
+                    </label>
+                    <label>
+                        { language.text("by-hand.settings") }
+                        <input id="by-hand-settings" value={self.settings.clone()}
+                               spellcheck="false" placeholder="name=value"
+                               oninput={on_settings_input} />
+                    </label>
+                    <p class="row">
+                        <button type="submit" class="small primary" id="by-hand-run">
+                            { language.text("by-hand.run") }
+                        </button>
+                        if is_running { { render_run_progress(props) } }
+                    </p>
+                </form>
+                { render_latest_simulation(&props.view) }
             </>
         }
+    }
+
+    fn render_repair_checkbox(&self, repair: &Repair, ctx: &Context<Self>) -> Html {
+        let id = repair.id.clone();
+        let onchange = ctx.link().callback(move |_: Event| Msg::Toggle(id.clone()));
+        let instruction = plan_text::repair_instruction(repair, ctx.props().view.language);
+        html! {
+            <label>
+                <input type="checkbox" data-remedy={repair.id.clone()}
+                       checked={self.chosen.contains(&repair.id)} {onchange} />
+                { instruction.to_string() }
+            </label>
+        }
+    }
+}
+
+/// Renders the recovery with the user's latest edits next to the unmodified one.
+fn render_latest_simulation(view: &ViewProps) -> Html {
+    match &view.background.tried {
+        Some((what_if, Ok(comparison))) => {
+            let options = plan_text::options_with_edits(what_if.edits.iter(), &what_if.asked);
+            let edited = ComparedRecovery {
+                name: view.language.text("start.changed").to_owned(),
+                comparison,
+                route: Some(view.route.with_options(options)),
+            };
+            render_side_by_side(view.language.text("start.as-it-is"), &edited, view)
+        }
+        Some((_, Err(error))) => html! { <p class="problem-inline" role="alert">{ error }</p> },
+        None => html! {},
     }
 }

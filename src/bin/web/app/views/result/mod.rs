@@ -31,57 +31,73 @@ pub fn ResultScreen(view: &ViewProps) -> Html {
     let summary = banner::summary_with_recommendation(view);
     html! {
         <div class="result" id="result">
-            if view.loaded.opened.stores.len() > 1 { <replicas::ReplicaComparisonCard ..view.clone() /> }
+            if view.loaded.summary.stores.len() > 1 {
+                <replicas::ReplicaComparisonCard ..view.clone() />
+            }
             { banner::render_full_banner(view, summary.as_ref()) }
             <ResultDiagram ..view.clone() />
-            <div class="result-cards">{ summary.map(|summary| cards::render_result_summary_cards(view, &summary)) }</div>
+            <div class="result-cards">
+                { summary.map(|summary| cards::render_result_summary_cards(view, &summary)) }
+            </div>
         </div>
     }
 }
 
+/// Draws what recovery keeps and loses, or shows the same data as a table.
 #[component]
 fn ResultDiagram(view: &ViewProps) -> Html {
     let language = view.language;
     let area = use_node_ref();
     let width = use_state_eq(|| 0.0);
-    let folds = use_state(ExpandedRowGroups::default);
+    let expanded_groups = use_state(ExpandedRowGroups::default);
     let shows_table = use_state(|| false);
     use_effect_with((area.clone(), width.setter()), |(area, width)| {
         let width = width.clone();
-        let observer = area.cast::<Element>().and_then(|area| {
-            WidthObserver::observe(area, Callback::from(move |pixels| width.set(pixels)))
-        });
+        let on_resize = Callback::from(move |pixels| width.set(pixels));
+        let observer = area
+            .cast::<Element>()
+            .and_then(|area| WidthObserver::observe(area, on_resize));
         move || drop(observer)
     });
-    let subject = view.loaded.diagram_input(language);
-    let drawn =
-        (*width > 0.0 && !*shows_table).then(|| diagram::draw_result(&subject, *folds, *width));
+    let input = view.loaded.diagram_input(language);
+    // The width is zero until the area has been measured.
+    let drawing = (*width > 0.0 && !*shows_table)
+        .then(|| diagram::draw_result(&input, *expanded_groups, *width));
     let on_command = Callback::from(move |command| {
-        if let DiagramClickAction::Toggle(fold) = command {
-            folds.set(folds.toggled(fold));
+        if let DiagramClickAction::Toggle(group) = command {
+            expanded_groups.set(expanded_groups.toggled(group));
         }
     });
-    let terms = view.broker_glossary();
+    let glossary = view.broker_glossary();
     let interaction = DiagramInteraction {
         on_command: Some(&on_command),
-        terms: Some(&terms),
+        terms: Some(&glossary),
     };
-    let happened = what_happened(&view.loaded.outcome, language);
+    let description = what_happened(&view.loaded.outcome, language);
     let is_table = *shows_table;
     html! {
         <section class="card result-diagram" aria-labelledby="diagram-head">
             <header>
-                <h2 id="diagram-head" class={happened.is_some().then_some("visually-hidden")}>{ language.text("result.diagram") }</h2>
-                if let Some(happened) = &happened { <p id="happened">{ sentence::render_sentence(happened) }</p> }
-                <button id="result-table-toggle" class="small" aria-pressed={is_table.to_string()} onclick={move |_| shows_table.set(!is_table)}>
+                <h2 id="diagram-head" class={description.is_some().then_some("visually-hidden")}>
+                    { language.text("result.diagram") }
+                </h2>
+                if let Some(description) = &description {
+                    <p id="happened">{ sentence::render_sentence(description) }</p>
+                }
+                <button id="result-table-toggle" class="small" aria-pressed={is_table.to_string()}
+                        onclick={move |_| shows_table.set(!is_table)}>
                     { language.text("table.show") }
                 </button>
             </header>
             <div ref={area}>
-                if let Some(drawn) = &drawn { { svg::render_diagram("result-map", drawn, interaction, html! {}) } }
-                if is_table { { render_diagram_table(&subject) } }
+                if let Some(drawing) = &drawing {
+                    { svg::render_diagram("result-map", drawing, interaction, html! {}) }
+                }
+                if is_table { { render_diagram_table(&input) } }
             </div>
-            if let Some(drawn) = &drawn { { legend::render_fill_style_legend(&drawn.fills_needing_legend(), language) } }
+            if let Some(drawing) = &drawing {
+                { legend::render_fill_style_legend(&drawing.fills_needing_legend(), language) }
+            }
         </section>
     }
 }
@@ -92,12 +108,32 @@ fn render_diagram_table(subject: &DiagramInput<'_>) -> Html {
     html! {
         <div class="table-area" tabindex="0" role="region" aria-labelledby="diagram-head">
             <table id="result-table">
-                <thead><tr>{ for table.headings.iter().map(|heading| html! { <th scope="col">{ *heading }</th> }) }</tr></thead>
-                <tbody>{ for table.rows.iter().take(MAX_TABLE_ROWS).filter_map(|row| row.split_first()).map(|(name, cells)| html! {
-                    <tr><th scope="row">{ name }</th>{ for cells.iter().map(|cell| html! { <td>{ cell }</td> }) }</tr>
-                }) }</tbody>
+                <thead>
+                    <tr>
+                        { for table.headings.iter().map(|heading| html! {
+                            <th scope="col">{ *heading }</th>
+                        }) }
+                    </tr>
+                </thead>
+                <tbody>
+                    { for table
+                        .rows
+                        .iter()
+                        .take(MAX_TABLE_ROWS)
+                        .filter_map(|row| row.split_first())
+                        .map(|(name, cells)| html! {
+                            <tr>
+                                <th scope="row">{ name }</th>
+                                { for cells.iter().map(|cell| html! { <td>{ cell }</td> }) }
+                            </tr>
+                        }) }
+                </tbody>
             </table>
-            if more > 0 { <p class="quiet">{ subject.language.plain("map.more-queues", &facts! { n = more }) }</p> }
+            if more > 0 {
+                <p class="quiet">
+                    { subject.language.plain("map.more-queues", &facts! { n = more }) }
+                </p>
+            }
         </div>
     }
 }

@@ -19,13 +19,17 @@ const MAX_ROWS: usize = 60;
 pub fn ReplicaComparisonCard(view: &ViewProps) -> Html {
     let language = view.language;
     let comparison = use_state(|| None::<Result<Rc<ReplicaComparison>, Explanation>>);
-    let (ask, setter) = (view.ask.clone(), comparison.setter());
+    let queries = view.queries.clone();
+    let setter = comparison.setter();
     use_effect_with(
-        (view.route.source.clone(), view.loaded.opened.stores.clone()),
+        (
+            view.route.source.clone(),
+            view.loaded.summary.stores.clone(),
+        ),
         move |_| {
             setter.set(None);
-            ask.send(query::CompareReplicas, move |compared| {
-                setter.set(Some(compared.map(Rc::from)));
+            queries.send(query::CompareReplicas, move |reply| {
+                setter.set(Some(reply.map(Rc::from)));
             });
         },
     );
@@ -36,46 +40,88 @@ pub fn ReplicaComparisonCard(view: &ViewProps) -> Html {
         };
         let is_shown = view.route.asked.store.as_ref() == Some(store);
         html! {
-            <button class="small" data-store={store.clone()} aria-pressed={is_shown.to_string()} onclick={view.navigate_on_click(view.route.with_options(options))}>{ store }</button>
+            <button class="small" data-store={store.clone()} aria-pressed={is_shown.to_string()}
+                    onclick={view.navigate_on_click(view.route.with_options(options))}>
+                { store }
+            </button>
         }
     };
-    let stores = html! {
-        <p class="row">{ language.text("replicas.analyse") }{ for view.loaded.opened.stores.iter().map(store_button) }</p>
+    let store_buttons = html! {
+        <p class="row">
+            { language.text("replicas.analyse") }
+            { for view.loaded.summary.stores.iter().map(store_button) }
+        </p>
     };
     match &*comparison {
-        Some(Ok(comparison)) => render_comparison_card(comparison, stores, view),
-        Some(Err(why)) => {
-            html! { <section class="card replicas"><p>{ nodes::explain_why_not_comparable(why, language) }</p>{ stores }</section> }
+        Some(Ok(comparison)) => render_comparison_card(comparison, store_buttons, view),
+        Some(Err(error)) => {
+            html! {
+                <section class="card replicas">
+                    <p>{ nodes::explain_why_not_comparable(error, language) }</p>
+                    { store_buttons }
+                </section>
+            }
         }
         None => {
-            html! { <section class="card replicas"><p role="status">{ language.text("replicas.working") }</p>{ stores }</section> }
+            html! {
+                <section class="card replicas">
+                    <p role="status">{ language.text("replicas.working") }</p>
+                    { store_buttons }
+                </section>
+            }
         }
     }
 }
 
-fn render_comparison_card(comparison: &ReplicaComparison, stores: Html, view: &ViewProps) -> Html {
+/// Renders the advice on which replica should lead, the table of the replicas, and the buttons that
+/// open their stores.
+fn render_comparison_card(
+    comparison: &ReplicaComparison,
+    store_buttons: Html,
+    view: &ViewProps,
+) -> Html {
     let language = view.language;
     let advice = replicas::replica_advice(comparison, language);
     let (headings, rows) = replicas::table(comparison, language);
-    let more = rows.len().saturating_sub(MAX_ROWS);
+    let hidden_count = rows.len().saturating_sub(MAX_ROWS);
     let leader = advice
         .leader
         .and_then(|leader| comparison.nodes.get(leader))
         .map(|node| node.name.clone());
+    let steps = advice
+        .steps
+        .iter()
+        .map(|step| html! { <li>{ sentence::render_sentence(step) }</li> });
+    let heading_cells = headings
+        .iter()
+        .map(|heading| html! { <th scope="col">{ *heading }</th> });
+    let table_rows = rows
+        .iter()
+        .take(MAX_ROWS)
+        .map(|row| html! { <tr>{ for row.iter().map(|cell| html! { <td>{ cell }</td> }) }</tr> });
     html! {
-        <section id="replicas" class={classes!("card", "banner", "replicas", format!("verdict-{}", advice.tone.id()))}
-            data-action={advice.action.as_str()} data-leader={leader} aria-labelledby="replicas-head">
+        <section id="replicas"
+                 class={classes!(
+                     "card",
+                     "banner",
+                     "replicas",
+                     format!("verdict-{}", advice.tone.id())
+                 )}
+                 data-action={advice.action.as_str()} data-leader={leader}
+                 aria-labelledby="replicas-head">
             <div class="words">
                 <h2 id="replicas-head">{ sentence::render_sentence(&advice.headline) }</h2>
-                if !advice.steps.is_empty() { <ol>{ for advice.steps.iter().map(|step| html! { <li>{ sentence::render_sentence(step) }</li> }) }</ol> }
+                if !advice.steps.is_empty() { <ol>{ for steps }</ol> }
                 if !rows.is_empty() {
                     <table id="replica-table">
-                        <thead><tr>{ for headings.iter().map(|heading| html! { <th scope="col">{ *heading }</th> }) }</tr></thead>
-                        <tbody>{ for rows.iter().take(MAX_ROWS).map(|row| html! { <tr>{ for row.iter().map(|cell| html! { <td>{ cell }</td> }) }</tr> }) }</tbody>
+                        <thead><tr>{ for heading_cells }</tr></thead>
+                        <tbody>{ for table_rows }</tbody>
                     </table>
                 }
-                if more > 0 { <p>{ language.plain("replicas.more-rows", &facts! { n = more }) }</p> }
-                { stores }
+                if hidden_count > 0 {
+                    <p>{ language.plain("replicas.more-rows", &facts! { n = hidden_count }) }</p>
+                }
+                { store_buttons }
             </div>
         </section>
     }

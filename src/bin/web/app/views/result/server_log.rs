@@ -7,7 +7,6 @@ use crate::app::views::{ViewProps, sentence};
 use std::rc::Rc;
 use storescope::facts;
 use storescope::recovery::server_log::{LineMatch, MatchedLine, ServerLogCheck};
-use storescope::view_model::navigation::route::Navigation;
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
@@ -18,16 +17,17 @@ const MAX_LINES: usize = 300;
 #[component]
 pub fn ServerLogComparison(props: &ViewProps) -> Html {
     let pasted = use_state(|| None::<String>);
-    let matched = use_state(|| None::<Rc<ServerLogCheck>>);
-    let (ask, set) = (props.ask.clone(), matched.clone());
+    let log_check = use_state(|| None::<Rc<ServerLogCheck>>);
+    let queries = props.queries.clone();
+    let check_setter = log_check.setter();
     use_effect_with((*pasted).clone(), move |pasted| {
         let pasted = pasted.clone();
-        ask.send(query::CheckServerLog { pasted }, move |check| {
-            set.set(check.map(Rc::from))
+        queries.send(query::CheckServerLog { pasted }, move |check| {
+            check_setter.set(check.map(Rc::from))
         });
     });
     let language = props.language;
-    let is_from_input = pasted.is_none() && matched.is_some();
+    let is_from_input = pasted.is_none() && log_check.is_some();
     let oninput = move |event: InputEvent| {
         let text = event.target_unchecked_into::<HtmlTextAreaElement>().value();
         pasted.set(Some(text).filter(|text| !text.is_empty()));
@@ -35,34 +35,57 @@ pub fn ServerLogComparison(props: &ViewProps) -> Html {
     html! {
         <section id="own-log">
             if is_from_input { <p class="say">{ language.text("own-log.dropped") }</p> }
-            <label>{ language.text("own-log.paste") }
-                <textarea id="own-log-pasted" rows="4" spellcheck="false" data-own-keys="true" {oninput} /></label>
-            if let Some(matched) = matched.as_deref() {
-                <p class="say" id="own-log-held" data-same={matched.same.to_string()} data-others={matched.others.to_string()}
-                    data-before={matched.before.to_string()} role="status">
-                    { language.plain("own-log.held", &facts! { same = matched.same, others = matched.others, before = matched.before }) }</p>
-                <ol class="log">{ for matched.lines.iter().take(MAX_LINES).map(|matched| render_log_line(matched, props)) }</ol>
-            }
+            <label>
+                { language.text("own-log.paste") }
+                <textarea id="own-log-pasted" rows="4" spellcheck="false" data-own-keys="true"
+                          {oninput} />
+            </label>
+            if let Some(check) = log_check.as_deref() { { render_check(check, props) } }
         </section>
     }
 }
 
+/// Renders how many log lines match the simulation, and the first lines.
+fn render_check(check: &ServerLogCheck, props: &ViewProps) -> Html {
+    let counts = facts! { same = check.same, others = check.others, before = check.before };
+    let lines = check
+        .lines
+        .iter()
+        .take(MAX_LINES)
+        .map(|line| render_log_line(line, props));
+    html! {
+        <>
+            <p class="say" id="own-log-held" data-same={check.same.to_string()}
+               data-others={check.others.to_string()} data-before={check.before.to_string()}
+               role="status">
+                { props.language.plain("own-log.held", &counts) }
+            </p>
+            <ol class="log">{ for lines }</ol>
+        </>
+    }
+}
+
+/// Renders a log line with a link to its simulated step, and an explanation unless they match.
 fn render_log_line(matched: &MatchedLine, props: &ViewProps) -> Html {
     let language = props.language;
-    let at = |step: u32| {
-        let to = props.route.at_step(step);
-        let go = props
-            .go
-            .reform(move |_: MouseEvent| Navigation::To(Box::new(to.clone())));
+    let step_button = |step: u32| {
+        let onclick = props.navigate_on_click(props.route.at_step(step));
         html! {
-            <><button class="small" data-step={step.to_string()} onclick={go}>{ language.plain("check.step", &facts! { step = step }) }</button>{ " " }</>
+            <>
+                <button class="small" data-step={step.to_string()} {onclick}>
+                    { language.plain("check.step", &facts! { step = step }) }
+                </button>
+                { " " }
+            </>
         }
     };
-    let (step, explanation) = match &matched.says {
-        LineMatch::Same { step } => (at(*step), Html::default()),
+    let (button, explanation) = match &matched.says {
+        LineMatch::Same { step } => (step_button(*step), Html::default()),
         LineMatch::Other { step, expected } => {
-            let explanation = html! { <>{ language.text("own-log.expected") }{ " " }<code>{ expected }</code></> };
-            (at(*step), explanation)
+            let explanation = html! {
+                <>{ language.text("own-log.expected") }{ " " }<code>{ expected }</code></>
+            };
+            (step_button(*step), explanation)
         }
         LineMatch::Alone => (Html::default(), html! { language.text("own-log.alone") }),
         LineMatch::Before { id, facts } => {
@@ -73,7 +96,8 @@ fn render_log_line(matched: &MatchedLine, props: &ViewProps) -> Html {
     let differs = matches!(matched.says, LineMatch::Other { .. } | LineMatch::Alone);
     html! {
         <li class={differs.then_some("tone-lost")}>
-            { step }<code>{ &matched.line }</code>
+            { button }
+            <code>{ &matched.line }</code>
             if !matches!(matched.says, LineMatch::Same { .. }) { <br />{ explanation } }
         </li>
     }

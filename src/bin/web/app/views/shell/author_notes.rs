@@ -27,7 +27,10 @@ pub fn render_author_notes(notes: &UseStateHandle<AuthorNotes>, language: Langua
             notes.set(next);
         };
         html! {
-            <label>{ language.text(key) }<textarea id={key.replace('.', "-")} rows="2" value={text} {oninput} /></label>
+            <label>
+                { language.text(key) }
+                <textarea id={key.replace('.', "-")} rows="2" value={text} {oninput} />
+            </label>
         }
     };
     html! {

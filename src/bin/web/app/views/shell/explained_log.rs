@@ -21,13 +21,13 @@ pub fn render_log_screen(
     language: Language,
     link: &Scope<App>,
 ) -> Option<Html> {
-    let log = input.opened.explained_log.as_ref();
+    let log = input.summary.explained_log.as_ref();
     let is_pasted = matches!(input.files.as_slice(), [(name, _)] if name == PASTED_FILE);
     if log.is_none() && !is_pasted {
         return None;
     }
     let on_files = link.callback(AppMsg::FilesPicked);
-    let needs = log.map(|log| log.needs.join(", ")).unwrap_or_default();
+    let needed_paths = log.map(|log| log.needs.join(", ")).unwrap_or_default();
     Some(html! {
         <main id="explained" class="explained">
             <section class="card work" role="status">
@@ -40,12 +40,18 @@ pub fn render_log_screen(
             <section id="log-next" class="drop">
                 <b>{ language.text("drop.here") }</b>
                 if log.is_some() { <p>{ language.text("explain.next.page") }</p> }
-                if !needs.is_empty() {
-                    <p id="log-needs">{ render_sentence(&language.sentence("explain.needs", &facts! { paths = needs })) }</p>
+                if !needed_paths.is_empty() {
+                    <p id="log-needs">
+                        { render_sentence(
+                            &language.sentence("explain.needs", &facts! { paths = needed_paths }),
+                        ) }
+                    </p>
                 }
                 { render_file_pickers(language, &on_files) }
                 { render_paste_box(language, &on_files) }
-                <button onclick={link.callback(|_| AppMsg::StartOver)}>{ language.text("action.start-over") }</button>
+                <button onclick={link.callback(|_| AppMsg::StartOver)}>
+                    { language.text("action.start-over") }
+                </button>
             </section>
         </main>
     })
@@ -57,39 +63,45 @@ fn render_lines(log: &LogExplanation, samples: &[Sample], language: Language) ->
     html! {
         <>
             <h1>{ explained_log::headline(log, language).to_string() }</h1>
-            <ul class="log-events">{ for events.map(|event| render_event(event, samples, language)) }</ul>
-            { for limits.iter().map(|limit| html! { <p class="quiet">{ render_sentence(limit) }</p> }) }
+            <ul class="log-events">
+                { for events.map(|event| render_event(event, samples, language)) }
+            </ul>
+            { for limits.iter().map(|limit| html! {
+                <p class="quiet">{ render_sentence(limit) }</p>
+            }) }
         </>
     }
 }
 
+/// Renders one explained log line, with a link to a sample that shows the same problem.
 fn render_event(event: &ExplainedLine, samples: &[Sample], language: Language) -> Html {
     let class = match event.severity {
         Severity::Error => "error",
         Severity::Warning => "warning",
         Severity::Info => "info",
     };
-    let mut samples = samples.iter();
-    let sample = samples.find(|sample| Some(&sample.id) == event.sample.as_ref());
-    // The example opens in a new tab, so that the explanation and its list of files stay.
-    let example = sample.map(|sample| {
-        let lesson = sample
-            .lesson
-            .as_ref()
-            .map(|title| title.in_language(language));
-        let title = lesson.or_else(|| language.find(&format!("sample.{}.title", sample.id)));
-        let text = language.plain(
-            "explain.sample",
-            &facts! { title = title.unwrap_or(&sample.id).to_owned() },
-        );
-        html! { <a href={format!("#{}", sample.url_fragment())} target="_blank">{ text }</a> }
-    });
+    let sample = samples
+        .iter()
+        .find(|sample| Some(&sample.id) == event.sample.as_ref());
     html! {
         <li {class} data-id={event.id.clone()}>
             <b>{ explained_log::label(event, language) }</b>
             <samp>{ &event.quote }</samp>
             <p>{ render_sentence(&explained_log::meaning(event, language)) }</p>
-            { example }
+            { sample.map(|sample| render_sample_link(sample, language)) }
         </li>
     }
+}
+
+/// Renders a link to a sample. It opens in a new tab, so that the explanation and its list of files
+/// stay.
+fn render_sample_link(sample: &Sample, language: Language) -> Html {
+    let title = match &sample.lesson {
+        Some(title) => title.in_language(language),
+        None => language
+            .find(&format!("sample.{}.title", sample.id))
+            .unwrap_or(&sample.id),
+    };
+    let text = language.plain("explain.sample", &facts! { title = title.to_owned() });
+    html! { <a href={format!("#{}", sample.url_fragment())} target="_blank">{ text }</a> }
 }

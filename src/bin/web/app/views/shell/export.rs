@@ -6,6 +6,7 @@ use super::export_messages::MessageExportForm;
 use super::notices;
 use crate::app::fetch_outcome_json;
 use crate::app::query;
+use crate::app::query_sender::QuerySender;
 use crate::app::views::widgets::{clipboard, download};
 use crate::app::views::{ViewProps, sentence};
 use crate::js;
@@ -66,129 +67,212 @@ enum CopyButton {
 pub fn ExportDialog(props: &ExportProps) -> Html {
     let status = use_state(|| ExportStatus::Nothing);
     let notes = use_state(AuthorNotes::default);
-    let names = use_state(|| false);
+    let with_names = use_state(|| false);
     if !props.is_open {
         return html! {};
     }
-    let (view, with_names) = (&props.view, *names);
+    let view = &props.view;
     let language = view.language;
-    let text = |key| language.text(key);
+    let exporter = Exporter {
+        status: status.clone(),
+        queries: view.queries.clone(),
+        language,
+        with_names: *with_names,
+    };
     let toggle_names = {
         let status = status.clone();
         move |_: Event| {
             // Discard any text that is still waiting to be copied, because it was generated with
             // the previous redaction setting.
             status.set(ExportStatus::Nothing);
-            names.set(!with_names);
+            with_names.set(!*with_names);
         }
-    };
-    let waiting = *status == ExportStatus::Waiting;
-    let link = {
-        let (status, ask) = (status.clone(), view.ask.clone());
-        move |_: MouseEvent| {
-            if let ExportStatus::PressAgain(CopyButton::Link, link) = &*status {
-                return copy_and_set_export_status(CopyButton::Link, link.clone(), status.clone());
-            }
-            status.set(ExportStatus::Waiting);
-            let status = status.clone();
-            ask.send(query::ExportLink, move |capsule| match capsule {
-                Ok(capsule) if capsule.len() > MAX_INLINE_CAPSULE => {
-                    status.set(ExportStatus::TooLong(capsule.len()));
-                }
-                Ok(capsule) => copy_and_set_export_status(
-                    CopyButton::Link,
-                    link_with_embedded_analysis(&capsule),
-                    status.clone(),
-                ),
-                Err(why) => status.set(ExportStatus::Failed(why)),
-            });
-        }
-    };
-    let choose = |format: Format| {
-        let (status, ask, notes) = (status.clone(), view.ask.clone(), notes.clone());
-        Callback::from(move |_: MouseEvent| {
-            if let ExportStatus::PressAgain(CopyButton::Report, text) = &*status
-                && format == Format::Markdown
-            {
-                return copy_and_set_export_status(
-                    CopyButton::Report,
-                    text.clone(),
-                    status.clone(),
-                );
-            }
-            status.set(ExportStatus::Waiting);
-            let status = status.clone();
-            let options = report_options(format, language, with_names, &notes);
-            ask.send(query::ExportReport { options }, move |report| {
-                copy_or_download_report(report, format, &status)
-            });
-        })
-    };
-    let export_capsule = |name: &'static str| {
-        let (status, ask) = (status.clone(), view.ask.clone());
-        Callback::from(move |_: MouseEvent| {
-            status.set(ExportStatus::Waiting);
-            let (status, ask) = (status.clone(), ask.clone());
-            wasm_bindgen_futures::spawn_local(async move {
-                let page = match name {
-                    CAPSULE_HTML_FILE => fetch::fetch_text("alone.html").await.map(Some),
-                    _ => Ok(None),
-                };
-                match page {
-                    Ok(page) => {
-                        ask.send(query::ExportCapsule { with_names, page }, move |capsule| {
-                            status.set(download_exported_analysis(capsule, name));
-                        })
-                    }
-                    Err(why) => status.set(ExportStatus::Failed(why)),
-                }
-            });
-        })
-    };
-    let with_view = |act: fn(&ViewProps)| {
-        let view = view.clone();
-        move |_: MouseEvent| act(&view)
     };
     html! {
         <div class="veil">
-            <section id="export-dialog" class="card dialog export" role="dialog" aria-modal="true" aria-labelledby="export-head">
-                <h2 id="export-head">{ text("export.open") }</h2>
-                if let Some(edits) = notices::describe_edits(view) { <p class="notice edited">{ sentence::render_sentence(&edits) }</p> }
-                <label><input id={INITIAL_FOCUS_ID} type="checkbox" checked={with_names} onchange={toggle_names} />{ text("export.names") }</label>
-                <section>
-                    <h3>{ text("export.report") }</h3>
-                    <p>{ text("export.report.holds") }</p>
-                    { render_author_notes(&notes, language) }
-                    <div class="row">
-                        <button id="report-save" class="primary" disabled={waiting} onclick={choose(Format::Html)}>{ text("report.save") }</button>
-                        <button id="report-copy" disabled={waiting} onclick={choose(Format::Markdown)}>{ text("report.copy") }</button>
-                    </div>
-                </section>
-                <section>
-                    <h3>{ text("export.capsule") }</h3>
-                    <p>{ text("export.capsule.holds") }</p>
-                    <div class="row">
-                        <button id="capsule-save" disabled={waiting} onclick={export_capsule(CAPSULE_ZIP_FILE)}>{ text("capsule.save") }</button>
-                        <button id="capsule-page" disabled={waiting} onclick={export_capsule(CAPSULE_HTML_FILE)}>{ text("capsule.page") }</button>
-                        if is_page_shareable() && !with_names { <button id="capsule-link" disabled={waiting} onclick={link}>{ text("capsule.link") }</button> }
-                        { render_save_name_mapping_button(&status, language) }
-                    </div>
-                </section>
-                if view.loaded.opened.capsule.as_ref().is_none_or(|capsule| capsule.is_whole) { <MessageExportForm ..view.clone() /> }
-                <section>
-                    <h3>{ text("export.raw") }</h3>
-                    <p>{ text("export.raw.holds") }</p>
-                    <div class="row">
-                        <button id="copy-link" onclick={with_view(copy_current_page_link)}>{ text("action.copy-link") }</button>
-                        <button id="copy-json" onclick={with_view(copy_outcome_json)}>{ text("action.copy-json") }</button>
-                    </div>
-                </section>
+            <section id="export-dialog" class="card dialog export" role="dialog" aria-modal="true"
+                     aria-labelledby="export-head">
+                <h2 id="export-head">{ language.text("export.open") }</h2>
+                if let Some(edits) = notices::describe_edits(view) {
+                    <p class="notice edited">{ sentence::render_sentence(&edits) }</p>
+                }
+                <label>
+                    <input id={INITIAL_FOCUS_ID} type="checkbox" checked={exporter.with_names}
+                           onchange={toggle_names} />
+                    { language.text("export.names") }
+                </label>
+                { render_report_section(&exporter, &notes) }
+                { render_capsule_section(&exporter) }
+                if view.loaded.has_file_contents() { <MessageExportForm ..view.clone() /> }
+                { render_raw_section(view) }
                 <div class="dialog-buttons">
-                    <p id="report-said" class="quiet grow" aria-live="polite">{ status_text(&status, language) }</p>
-                    <button id="export-close" onclick={props.close.reform(|_| ())}>{ text("action.close") }</button>
+                    <p id="report-said" class="quiet grow" aria-live="polite">
+                        { status_text(&status, language) }
+                    </p>
+                    <button id="export-close" onclick={props.close.reform(|_| ())}>
+                        { language.text("action.close") }
+                    </button>
                 </div>
             </section>
         </div>
+    }
+}
+
+/// Renders the author's notes, and the buttons that save and copy the report.
+fn render_report_section(exporter: &Exporter, notes: &UseStateHandle<AuthorNotes>) -> Html {
+    let language = exporter.language;
+    let disabled = exporter.is_waiting();
+    let export_as = |format| {
+        let notes = notes.clone();
+        exporter.on_click(move |exporter| exporter.export_report(format, &notes))
+    };
+    html! {
+        <section>
+            <h3>{ language.text("export.report") }</h3>
+            <p>{ language.text("export.report.holds") }</p>
+            { render_author_notes(notes, language) }
+            <div class="row">
+                <button id="report-save" class="primary" {disabled}
+                        onclick={export_as(Format::Html)}>
+                    { language.text("report.save") }
+                </button>
+                <button id="report-copy" {disabled} onclick={export_as(Format::Markdown)}>
+                    { language.text("report.copy") }
+                </button>
+            </div>
+        </section>
+    }
+}
+
+/// Renders the buttons that export the analysis as a file, as a page, or inside a link.
+fn render_capsule_section(exporter: &Exporter) -> Html {
+    let language = exporter.language;
+    let disabled = exporter.is_waiting();
+    let save_as = |file_name| exporter.on_click(move |exporter| exporter.save_capsule(file_name));
+    let copy_link = exporter.on_click(Exporter::copy_capsule_link);
+    html! {
+        <section>
+            <h3>{ language.text("export.capsule") }</h3>
+            <p>{ language.text("export.capsule.holds") }</p>
+            <div class="row">
+                <button id="capsule-save" {disabled} onclick={save_as(CAPSULE_ZIP_FILE)}>
+                    { language.text("capsule.save") }
+                </button>
+                <button id="capsule-page" {disabled} onclick={save_as(CAPSULE_HTML_FILE)}>
+                    { language.text("capsule.page") }
+                </button>
+                if is_page_shareable() && !exporter.with_names {
+                    <button id="capsule-link" {disabled} onclick={copy_link}>
+                        { language.text("capsule.link") }
+                    </button>
+                }
+                { render_save_name_mapping_button(&exporter.status, language) }
+            </div>
+        </section>
+    }
+}
+
+/// Renders the buttons that copy the page's link and the outcome's JSON.
+fn render_raw_section(view: &ViewProps) -> Html {
+    let language = view.language;
+    let on_click = |action: fn(&ViewProps)| {
+        let view = view.clone();
+        move |_: MouseEvent| action(&view)
+    };
+    html! {
+        <section>
+            <h3>{ language.text("export.raw") }</h3>
+            <p>{ language.text("export.raw.holds") }</p>
+            <div class="row">
+                <button id="copy-link" onclick={on_click(copy_current_page_link)}>
+                    { language.text("action.copy-link") }
+                </button>
+                <button id="copy-json" onclick={on_click(copy_outcome_json)}>
+                    { language.text("action.copy-json") }
+                </button>
+            </div>
+        </section>
+    }
+}
+
+/// Runs the exports that a worker generates, and keeps the dialog's status up to date.
+#[derive(Clone)]
+struct Exporter {
+    status: UseStateHandle<ExportStatus>,
+    queries: QuerySender,
+    language: Language,
+    with_names: bool,
+}
+
+impl Exporter {
+    fn is_waiting(&self) -> bool {
+        *self.status == ExportStatus::Waiting
+    }
+
+    fn on_click(&self, action: impl Fn(&Self) + 'static) -> Callback<MouseEvent> {
+        let exporter = self.clone();
+        Callback::from(move |_| action(&exporter))
+    }
+
+    /// Downloads the report, or copies it if the format is Markdown.
+    fn export_report(&self, format: Format, notes: &AuthorNotes) {
+        let status = self.status.clone();
+        if let ExportStatus::PressAgain(CopyButton::Report, text) = &*self.status
+            && format == Format::Markdown
+        {
+            return copy_and_set_export_status(CopyButton::Report, text.clone(), status);
+        }
+        status.set(ExportStatus::Waiting);
+        let options = report_options(format, self.language, self.with_names, notes);
+        self.queries
+            .send(query::ExportReport { options }, move |report| {
+                copy_or_download_report(report, format, &status)
+            });
+    }
+
+    /// Copies a link that contains the exported analysis, unless that is too long.
+    fn copy_capsule_link(&self) {
+        let status = self.status.clone();
+        if let ExportStatus::PressAgain(CopyButton::Link, link) = &*self.status {
+            return copy_and_set_export_status(CopyButton::Link, link.clone(), status);
+        }
+        status.set(ExportStatus::Waiting);
+        self.queries
+            .send(query::ExportLink, move |reply| match reply {
+                Ok(capsule) if capsule.len() > MAX_INLINE_CAPSULE => {
+                    status.set(ExportStatus::TooLong(capsule.len()));
+                }
+                Ok(capsule) => {
+                    let link = link_with_embedded_analysis(&capsule);
+                    copy_and_set_export_status(CopyButton::Link, link, status.clone());
+                }
+                Err(error) => status.set(ExportStatus::Failed(error)),
+            });
+    }
+
+    /// Downloads the exported analysis. The HTML file also contains the page that shows it.
+    fn save_capsule(&self, file_name: &'static str) {
+        let Self {
+            status,
+            queries,
+            with_names,
+            ..
+        } = self.clone();
+        status.set(ExportStatus::Waiting);
+        wasm_bindgen_futures::spawn_local(async move {
+            let page = match file_name {
+                CAPSULE_HTML_FILE => fetch::fetch_text("alone.html").await.map(Some),
+                _ => Ok(None),
+            };
+            match page {
+                Ok(page) => {
+                    queries.send(query::ExportCapsule { with_names, page }, move |capsule| {
+                        status.set(download_exported_analysis(capsule, file_name));
+                    })
+                }
+                Err(error) => status.set(ExportStatus::Failed(error)),
+            }
+        });
     }
 }
 
@@ -199,7 +283,8 @@ pub fn copy_current_page_link(view: &ViewProps) {
 
 /// Fetches the outcome's JSON and copies it.
 pub fn copy_outcome_json(view: &ViewProps) {
-    let (json, copy) = (fetch_outcome_json(view.ask.clone()), view.copy.clone());
+    let json = fetch_outcome_json(view.queries.clone());
+    let copy = view.copy.clone();
     wasm_bindgen_futures::spawn_local(async move {
         if let Some(json) = json.await {
             copy.emit(json);
@@ -265,7 +350,7 @@ fn status_text(status: &ExportStatus, language: Language) -> String {
             language.plain("capsule.too-long", &facts! { bytes = letters / 4 * 3 })
         }
         ExportStatus::PressAgain(..) => text("report.press-again"),
-        ExportStatus::Failed(why) => language.plain("report.failed", &facts! { why = why }),
+        ExportStatus::Failed(reason) => language.plain("report.failed", &facts! { why = reason }),
     }
 }
 

@@ -5,6 +5,7 @@ use crate::app::views::widgets::download;
 use crate::app::views::{ViewProps, sentence};
 use storescope::broker::salvage::{ExportSelection, ExportSummary};
 use storescope::facts;
+use storescope::language::Language;
 use storescope::view_model::browse::message_filter;
 use storescope::view_model::results::export;
 use web_sys::HtmlInputElement;
@@ -21,61 +22,96 @@ enum MessageExportStatus {
     Failed(String),
 }
 
+/// Which of the messages that match the filter are exported.
+#[derive(Clone, Copy, PartialEq)]
+enum ExportScope {
+    Lost,
+    All,
+}
+
 /// Saves the lost messages, or all messages, that match an optional filter.
 #[component]
 pub fn MessageExportForm(view: &ViewProps) -> Html {
     let status = use_state(|| MessageExportStatus::Idle);
     let filter_input = use_node_ref();
     let language = view.language;
-    let save = |only_lost: bool| {
-        let (status, filter_input, view) = (status.clone(), filter_input.clone(), view.clone());
+    let save = |scope: ExportScope| {
+        let status = status.clone();
+        let filter_input = filter_input.clone();
+        let view = view.clone();
         move |_: MouseEvent| {
-            let text = filter_input
+            let filter = filter_input
                 .cast::<HtmlInputElement>()
                 .map(|input| input.value());
-            let parsed =
-                message_filter::parse(&text.unwrap_or_default(), view.message_filter_fields());
-            if let Some(word) = parsed.unknown.first() {
-                return status.set(MessageExportStatus::Failed(
-                    language.plain("exported.bad-filter", &facts! { word = word }),
-                ));
-            }
-            status.set(MessageExportStatus::Exporting);
-            let status = status.clone();
-            let selection = ExportSelection {
-                only_lost,
-                filter: parsed.filter,
-            };
-            view.ask
-                .send(query::ExportMessages { selection }, move |file| {
-                    status.set(download_messages(file));
-                });
+            export_messages(scope, &filter.unwrap_or_default(), &status, &view);
         }
     };
     let is_busy = *status == MessageExportStatus::Exporting;
-    let report = match &*status {
-        MessageExportStatus::Idle => html! {},
-        MessageExportStatus::Exporting => html! { language.text("export.working") },
-        MessageExportStatus::Saved(summary) => html! {
-            <span id="messages-saved" data-count={summary.exported.to_string()}>
-                { for export::sentences(summary, language).iter().map(|text| html! { <>{ sentence::render_sentence(text) }{ " " }</> }) }
-            </span>
-        },
-        MessageExportStatus::Failed(why) => {
-            html! { language.plain("report.failed", &facts! { why = why }) }
-        }
-    };
+
     html! {
         <section>
             <h3>{ language.text("export.messages") }</h3>
             <p>{ language.text("export.messages.holds") }</p>
             <div class="row">
-                <button id={SAVE_LOST_BUTTON_ID} disabled={is_busy} onclick={save(true)}>{ language.text("export.messages.lost") }</button>
-                <button id="messages-all" disabled={is_busy} onclick={save(false)}>{ language.text("export.messages.all") }</button>
-                <input id="messages-filter" ref={filter_input.clone()} type="text" placeholder="topic:orders" aria-label={language.text("export.messages.filter")} />
+                <button id={SAVE_LOST_BUTTON_ID} disabled={is_busy}
+                        onclick={save(ExportScope::Lost)}>
+                    { language.text("export.messages.lost") }
+                </button>
+                <button id="messages-all" disabled={is_busy} onclick={save(ExportScope::All)}>
+                    { language.text("export.messages.all") }
+                </button>
+                <input id="messages-filter" ref={filter_input.clone()} type="text"
+                       placeholder="topic:orders"
+                       aria-label={language.text("export.messages.filter")} />
             </div>
-            <p class="quiet" aria-live="polite">{ report }</p>
+            <p class="quiet" aria-live="polite">{ render_status(&status, language) }</p>
         </section>
+    }
+}
+
+/// Starts the export, unless the filter has an unknown term.
+fn export_messages(
+    scope: ExportScope,
+    filter: &str,
+    status: &UseStateHandle<MessageExportStatus>,
+    view: &ViewProps,
+) {
+    let parsed = message_filter::parse(filter, view.message_filter_fields());
+    if let Some(word) = parsed.unknown.first() {
+        let error = view
+            .language
+            .plain("exported.bad-filter", &facts! { word = word });
+        return status.set(MessageExportStatus::Failed(error));
+    }
+    status.set(MessageExportStatus::Exporting);
+    let status = status.clone();
+    let selection = ExportSelection {
+        only_lost: scope == ExportScope::Lost,
+        filter: parsed.filter,
+    };
+    view.queries
+        .send(query::ExportMessages { selection }, move |file| {
+            status.set(download_messages(file));
+        });
+}
+
+fn render_status(status: &MessageExportStatus, language: Language) -> Html {
+    match status {
+        MessageExportStatus::Idle => html! {},
+        MessageExportStatus::Exporting => html! { language.text("export.working") },
+        MessageExportStatus::Saved(summary) => {
+            let sentences = export::sentences(summary, language);
+            html! {
+                <span id="messages-saved" data-count={summary.exported.to_string()}>
+                    { for sentences.iter().map(|text| html! {
+                        <>{ sentence::render_sentence(text) }{ " " }</>
+                    }) }
+                </span>
+            }
+        }
+        MessageExportStatus::Failed(reason) => {
+            html! { language.plain("report.failed", &facts! { why = reason }) }
+        }
     }
 }
 

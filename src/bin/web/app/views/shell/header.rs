@@ -26,8 +26,9 @@ pub fn render_header(
     link: &Scope<App>,
 ) -> Html {
     let text = |key| language.text(key);
-    let home = link.callback(|_: MouseEvent| AppMsg::StartOver);
-    let switches = render_language_and_theme_buttons(
+    let start_over = link.callback(|_: MouseEvent| AppMsg::StartOver);
+    let open_export = link.callback(|_: MouseEvent| AppMsg::SetDialog(Some(Dialog::Export)));
+    let preference_buttons = render_language_and_theme_buttons(
         language,
         theme,
         &link.callback(AppMsg::SetLanguage),
@@ -35,33 +36,40 @@ pub fn render_header(
     );
     html! {
         <header class="bar">
-            <button class="logo" onclick={home.clone()} title={text("action.start-over")}>{ icons::logo() }<span>{ "storescope" }</span></button>
+            <button class="logo" onclick={start_over.clone()} title={text("action.start-over")}>
+                { icons::logo() }
+                <span>{ "storescope" }</span>
+            </button>
             if let Some(loaded) = loaded {
                 { render_store_name(loaded, language) }
                 { render_store_selector(loaded, language, link) }
                 { render_section_tabs(loaded, route, language, link) }
                 <div class="grow"></div>
                 { render_version_picker(loaded, route, language, link) }
-                <button id="export" aria-haspopup="dialog" onclick={link.callback(|_| AppMsg::SetDialog(Some(Dialog::Export)))}>{ text("export.open") }</button>
-                <button id="open-other" onclick={home} title={text("action.open.title")}>{ text("action.open") }</button>
-                { render_menu(loaded, switches, language, link) }
+                <button id="export" aria-haspopup="dialog" onclick={open_export}>
+                    { text("export.open") }
+                </button>
+                <button id="open-other" onclick={start_over} title={text("action.open.title")}>
+                    { text("action.open") }
+                </button>
+                { render_menu(loaded, preference_buttons, language, link) }
             } else {
                 <div class="grow"></div>
-                { switches }
+                { preference_buttons }
             }
         </header>
     }
 }
 
 fn render_store_name(loaded: &LoadedStore, language: Language) -> Html {
-    let name = match loaded.opened.name.as_str() {
+    let name = match loaded.summary.name.as_str() {
         "" => language.text("header.loose"),
         name => name,
     };
-    let files = language.plain("header.files", &facts! { n = loaded.opened.files });
+    let files = language.plain("header.files", &facts! { n = loaded.summary.files });
     let title = format!(
         "{name} · {files} · {}",
-        numbers::bytes(long_of(loaded.opened.bytes))
+        numbers::bytes(long_of(loaded.summary.bytes))
     );
     html! { <div class="crumb" {title}>{ name.to_owned() }</div> }
 }
@@ -81,12 +89,18 @@ fn render_section_tabs(
     let tab = |section: PageSection| {
         let view = loaded.available_views_in_section(section).next()?;
         Some(html! {
-            <button data-section={section.id()} aria-current={(current == Some(section)).then_some("page")} onclick={view_click_handler(route, view, link)}>
+            <button data-section={section.id()}
+                    aria-current={(current == Some(section)).then_some("page")}
+                    onclick={view_click_handler(route, view, link)}>
                 { language.text(section.title()) }
             </button>
         })
     };
-    html! { <nav class="sections" aria-label={language.text("section.label")}>{ for PageSection::ALL.into_iter().filter_map(tab) }</nav> }
+    html! {
+        <nav class="sections" aria-label={language.text("section.label")}>
+            { for PageSection::ALL.into_iter().filter_map(tab) }
+        </nav>
+    }
 }
 
 fn render_version_picker(
@@ -97,9 +111,15 @@ fn render_version_picker(
 ) -> Html {
     html! {
         <div class="version-picker">
-            <ReleasePicker id="release-switch" loaded={loaded.clone()} chosen={loaded.request.release.clone()} {language} choose={link.callback(AppMsg::OpenRelease)} />
-            <button data-view="releases" aria-current={(route.view == View::Releases).then_some("page")} title={language.text("nav.releases")}
-                onclick={view_click_handler(route, View::Releases, link)}>{ language.text("header.compare") }</button>
+            <ReleasePicker id="release-switch" loaded={loaded.clone()}
+                chosen={loaded.options.release.clone()} {language}
+                choose={link.callback(AppMsg::OpenRelease)} />
+            <button data-view="releases"
+                    aria-current={(route.view == View::Releases).then_some("page")}
+                    title={language.text("nav.releases")}
+                    onclick={view_click_handler(route, View::Releases, link)}>
+                { language.text("header.compare") }
+            </button>
         </div>
     }
 }
@@ -111,14 +131,25 @@ fn render_menu(
     link: &Scope<App>,
 ) -> Html {
     let item = |id: &'static str, label: &'static str, key: &'static str, dialog: Dialog| {
-        html! { <button {id} onclick={link.callback(move |_| AppMsg::SetDialog(Some(dialog)))}>{ language.text(label) }if !key.is_empty() { <kbd>{ key }</kbd> }</button> }
+        html! {
+            <button {id} onclick={link.callback(move |_| AppMsg::SetDialog(Some(dialog)))}>
+                { language.text(label) }
+                if !key.is_empty() { <kbd>{ key }</kbd> }
+            </button>
+        }
     };
     html! {
-        <details class="menu" onkeydown={|event: KeyboardEvent| if event.key() == "Escape" { close_menu() }}>
-            <summary id="menu" class="button" aria-label={language.text("header.menu")} title={language.text("header.menu")}>{ "⋯" }</summary>
+        <details class="menu"
+                 onkeydown={|event: KeyboardEvent| if event.key() == "Escape" { close_menu() }}>
+            <summary id="menu" class="button" aria-label={language.text("header.menu")}
+                     title={language.text("header.menu")}>
+                { "⋯" }
+            </summary>
             <div class="card" onclick={|_| close_menu()}>
                 { item("inventory-open", "inventory.open", "", Dialog::Files) }
-                if loaded.has_file_contents() { { item("settings-open", "settings.open", "s", Dialog::Settings) } }
+                if loaded.has_file_contents() {
+                    { item("settings-open", "settings.open", "s", Dialog::Settings) }
+                }
                 { item("palette-open", "header.palette", "Ctrl K", Dialog::Palette) }
                 { item("keys", "action.keys", "?", Dialog::Help) }
                 <div class="switches">{ switches }</div>
@@ -142,11 +173,11 @@ fn close_menu() {
 
 /// Renders the store selector, if the input contains several stores.
 fn render_store_selector(loaded: &LoadedStore, language: Language, link: &Scope<App>) -> Html {
-    let stores = &loaded.opened.stores;
+    let stores = &loaded.summary.stores;
     if stores.len() < 2 {
         return html! {};
     }
-    let chosen = loaded.request.store.as_ref().or(stores.first());
+    let chosen = loaded.options.store.as_ref().or(stores.first());
     let onchange = link.callback(|event: Event| {
         let select: HtmlSelectElement = event.target_unchecked_into();
         AppMsg::OpenStore(select.value())

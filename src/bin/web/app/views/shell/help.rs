@@ -31,12 +31,20 @@ pub const CLOSE_BUTTON_ID: &str = "help-close";
 pub fn render_shortcuts_dialog(language: Language, close: Callback<MouseEvent>) -> Html {
     html! {
         <div class="veil">
-            <section class="card dialog help" role="dialog" aria-modal="true" aria-labelledby="help-head">
+            <section class="card dialog help" role="dialog" aria-modal="true"
+                     aria-labelledby="help-head">
                 <h2 id="help-head">{ language.text("help.head") }</h2>
-                <dl>{ for SHORTCUTS.iter().map(|(keys, key)| html! {
-                    <><dt>{ for keys.split(' ').map(|key| html! { <kbd>{ key }</kbd> }) }</dt><dd>{ language.text(key) }</dd></>
-                }) }</dl>
-                <button id={CLOSE_BUTTON_ID} onclick={close}>{ language.text("action.close") }</button>
+                <dl>
+                    { for SHORTCUTS.iter().map(|(keys, key)| html! {
+                        <>
+                            <dt>{ for keys.split(' ').map(|key| html! { <kbd>{ key }</kbd> }) }</dt>
+                            <dd>{ language.text(key) }</dd>
+                        </>
+                    }) }
+                </dl>
+                <button id={CLOSE_BUTTON_ID} onclick={close}>
+                    { language.text("action.close") }
+                </button>
             </section>
         </div>
     }

@@ -32,33 +32,44 @@ pub fn render_inventory_notice(
     actions: &FileActions,
     set_dialog: &Callback<Option<Dialog>>,
 ) -> Html {
-    let (outcome, language) = (&view.loaded.outcome, view.language);
+    let outcome = &view.loaded.outcome;
+    let language = view.language;
     let is_partial = actions.add.is_some() && Inventory::is_partial(outcome);
     if !is_partial && actions.latest.is_none() {
         return html! {};
     }
     let shows_kinds = is_partial || actions.latest == Some(DropAction::Add);
     let inventory = shows_kinds.then(|| Inventory::of(outcome));
-    let kind = |kind: &FileKind| {
-        html! {
-            <li data-kind={kind.id} data-state={kind.state.id()} title={view.broker_specific_text(&format!("inventory.{}.adds", kind.id))}>
-                { view.broker_specific_text(&format!("inventory.{}", kind.id)) }{ " " }{ render_state(kind.state, language) }
-            </li>
-        }
-    };
+    let open_dialog = set_dialog.reform(|_: MouseEvent| Some(Dialog::Files));
     html! {
         <div class="notice" id="inventory" role="note">
             if let Some(inventory) = &inventory {
                 <ul class="kinds">
-                    { for inventory.kinds.iter().map(kind) }
-                    if !inventory.unrecognised.is_empty() { <li data-state="unplaced">{ unrecognised_label(inventory, language) }</li> }
+                    { for inventory.kinds.iter().map(|kind| render_file_kind(kind, view)) }
+                    if !inventory.unrecognised.is_empty() {
+                        <li data-state="unplaced">{ unrecognised_label(inventory, language) }</li>
+                    }
                 </ul>
             }
             { render_latest_drop(actions, language) }
             if inventory.is_some() {
-                <button id="inventory-add" class="small" aria-haspopup="dialog" onclick={set_dialog.reform(|_| Some(Dialog::Files))}>{ language.text("inventory.add") }</button>
+                <button id="inventory-add" class="small" aria-haspopup="dialog"
+                        onclick={open_dialog}>
+                    { language.text("inventory.add") }
+                </button>
             }
         </div>
+    }
+}
+
+/// Renders the name of a kind of file, and whether the input has it.
+fn render_file_kind(kind: &FileKind, view: &ViewProps) -> Html {
+    let name = view.broker_specific_text(&format!("inventory.{}", kind.id));
+    let title = view.broker_specific_text(&format!("inventory.{}.adds", kind.id));
+    html! {
+        <li data-kind={kind.id} data-state={kind.state.id()} {title}>
+            { name }{ " " }{ render_state(kind.state, view.language) }
+        </li>
     }
 }
 
@@ -72,8 +83,12 @@ pub fn render_latest_drop(actions: &FileActions, language: Language) -> Html {
     let is_evident = actions.latest == Some(DropAction::Add);
     html! {
         <>
-            <p role="status" class={is_evident.then_some("visually-hidden")}>{ language.text(done) }</p>
-            <button id="drop-instead" class="small" onclick={actions.reverse.reform(|_| ())}>{ language.text(other) }</button>
+            <p role="status" class={is_evident.then_some("visually-hidden")}>
+                { language.text(done) }
+            </p>
+            <button id="drop-instead" class="small" onclick={actions.reverse.reform(|_| ())}>
+                { language.text(other) }
+            </button>
         </>
     }
 }
@@ -104,14 +119,22 @@ pub fn render_inventory_table(
     ];
     html! {
         <table id="inventory-table" class="list">
-            <thead><tr>{ for headings.map(|key| html! { <th scope="col">{ language.text(key) }</th> }) }</tr></thead>
-            <tbody>{ for inventory.kinds.iter().map(|kind| html! {
-                <tr data-kind={kind.id} data-state={kind.state.id()}>
-                    <th scope="row">{ text(&format!("inventory.{}", kind.id)) }</th>
-                    <td><b>{ text(&format!("inventory.state.{}", kind.state.id())) }</b></td>
-                    <td>{ text(&format!("inventory.{}.adds", kind.id)) }</td>
+            <thead>
+                <tr>
+                    { for headings.map(|key| html! {
+                        <th scope="col">{ language.text(key) }</th>
+                    }) }
                 </tr>
-            }) }</tbody>
+            </thead>
+            <tbody>
+                { for inventory.kinds.iter().map(|kind| html! {
+                    <tr data-kind={kind.id} data-state={kind.state.id()}>
+                        <th scope="row">{ text(&format!("inventory.{}", kind.id)) }</th>
+                        <td><b>{ text(&format!("inventory.state.{}", kind.state.id())) }</b></td>
+                        <td>{ text(&format!("inventory.{}.adds", kind.id)) }</td>
+                    </tr>
+                }) }
+            </tbody>
         </table>
     }
 }
@@ -127,18 +150,27 @@ pub fn render_files_dialog(
     let unrecognised = inventory.unrecognised.iter().take(MAX_LISTED_FILES);
     html! {
         <div class="veil">
-            <section id="inventory-dialog" class="card dialog inventory" role="dialog" aria-modal="true" aria-labelledby="inventory-head">
+            <section id="inventory-dialog" class="card dialog inventory" role="dialog"
+                     aria-modal="true" aria-labelledby="inventory-head">
                 <h2 id="inventory-head">{ language.text("inventory.head") }</h2>
-                { render_inventory_table(&inventory, language, |key| view.broker_specific_text(key)) }
+                { render_inventory_table(&inventory, language, |key| {
+                    view.broker_specific_text(key)
+                }) }
                 if !inventory.unrecognised.is_empty() {
                     <p>{ unrecognised_label(&inventory, language) }</p>
-                    <ul class="listing">{ for unrecognised.map(|path| html! { <li><code>{ path.as_str() }</code></li> }) }</ul>
+                    <ul class="listing">
+                        { for unrecognised.map(|path| html! {
+                            <li><code>{ path.as_str() }</code></li>
+                        }) }
+                    </ul>
                 }
                 if let Some(add) = &actions.add {
                     <p class="quiet">{ language.text("inventory.hint") }</p>
                     { render_file_pickers(language, add) }
                 }
-                <button id={CLOSE_BUTTON_ID} onclick={close}>{ language.text("action.close") }</button>
+                <button id={CLOSE_BUTTON_ID} onclick={close}>
+                    { language.text("action.close") }
+                </button>
             </section>
         </div>
     }

@@ -4,6 +4,7 @@
 
 use crate::app::state::{LoadedStore, PtrEqRc};
 use crate::app::views::timeline::map::diagram::{LogDiagramOptions, render_log_diagram};
+use crate::app::views::widgets::form::input_value;
 use crate::app::views::widgets::width_observer::WidthObserver;
 use crate::app::views::{StepRenderContext, icons, sentence};
 use gloo::events::EventListener;
@@ -14,7 +15,7 @@ use storescope::recovery::replay::map::StoreStateAtStep;
 use storescope::view_model::common::steps;
 use storescope::view_model::common::steps::StepRow;
 use storescope::view_model::layout::selection;
-use web_sys::{Element, HtmlInputElement};
+use web_sys::Element;
 use yew::prelude::*;
 
 /// The recovered sample, and the callback that opens it in full.
@@ -57,21 +58,16 @@ impl Component for LandingPageRecoveryDemo {
     type Message = Msg;
     type Properties = LandingExampleProps;
 
+    /// Shows the final state, and starts playback after a pause unless the user prefers less
+    /// motion.
     fn create(ctx: &Context<Self>) -> Self {
         let loaded = &ctx.props().loaded;
-        let link = ctx.link();
-        let input_listeners = match web_sys::window() {
-            Some(window) if !prefers_less_motion() => ["pointerdown", "keydown", "wheel"]
-                .into_iter()
-                .map(|event_name| {
-                    let link = link.clone();
-                    EventListener::new(&window, event_name, move |_| {
-                        link.send_message(Msg::UserInput)
-                    })
-                })
-                .collect(),
-            _ => Vec::new(),
+        let input_listeners = if prefers_less_motion() {
+            Vec::new()
+        } else {
+            listen_for_user_input(ctx)
         };
+        let plays_automatically = !input_listeners.is_empty();
         let mut example = Self {
             node: NodeRef::default(),
             width: 0.0,
@@ -82,7 +78,7 @@ impl Component for LandingPageRecoveryDemo {
             playing: None,
             _input_listeners: input_listeners,
         };
-        if !example._input_listeners.is_empty() {
+        if plays_automatically {
             example.schedule_tick(ctx, END_PAUSE_MS / 2);
         }
         example
@@ -101,17 +97,7 @@ impl Component for LandingPageRecoveryDemo {
                 self.playing = None;
                 self.show_step(ctx, step);
             }
-            Msg::Tick => {
-                let trace = &ctx.props().loaded.outcome.trace;
-                let next = self.step.and_then(|step| {
-                    selection::step_after_move(trace, &self.rows, step, selection::StepMove::Next)
-                });
-                let next = next.or_else(|| self.rows.first().map(StepRow::selected_step));
-                let Some(next) = next else { return false };
-                self.show_step(ctx, next);
-                let is_last = self.rows.last().is_some_and(|row| row.contains_step(next));
-                self.schedule_tick(ctx, if is_last { END_PAUSE_MS } else { STEP_MS });
-            }
+            Msg::Tick => return self.play_next_step(ctx),
             Msg::UserInput => {
                 self._input_listeners.clear();
                 return self.playing.take().is_some();
@@ -122,26 +108,20 @@ impl Component for LandingPageRecoveryDemo {
         true
     }
 
+    /// Renders the player, the diagram at the current step, and that step's sentence as a caption.
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let playing = self.playing.is_some();
-        let play = if playing {
-            "player.pause"
-        } else {
-            "player.play"
-        };
         let LandingExampleProps {
             loaded,
             language,
             on_open,
         } = ctx.props();
         let language = *language;
-        let last = loaded.step_count();
-        let step = self.step.unwrap_or(last);
+        let step = self.step.unwrap_or(loaded.step_count());
         let caption_step = self.step.unwrap_or(loaded.basis.deciding);
         let caption = steps::step(&loaded.outcome.trace, caption_step)
             .map(|step| steps::sentence(step, language))
             .unwrap_or_default();
-        let shown = StepRenderContext {
+        let context = StepRenderContext {
             loaded,
             before: &self.now,
             now: &self.now,
@@ -149,30 +129,66 @@ impl Component for LandingPageRecoveryDemo {
             width: self.width,
             language,
         };
-        let options = LogDiagramOptions::compact("map");
-        let oninput = ctx.link().batch_callback(|event: InputEvent| {
-            let input: HtmlInputElement = event.target_unchecked_into();
-            input.value().parse().ok().map(Msg::Step)
-        });
+        let highlighted = selection::step_location(&loaded.outcome, caption_step);
+        let diagram = render_log_diagram(&context, highlighted, &LogDiagramOptions::compact("map"));
         html! {
-            <section class="card picture" aria-labelledby="picture-head" data-step={step.to_string()} data-playing={playing.to_string()}>
+            <section class="card picture" aria-labelledby="picture-head"
+                     data-step={step.to_string()} data-playing={self.playing.is_some().to_string()}>
                 <h2 id="picture-head">{ language.text("first.picture") }</h2>
-                <div class="picture-player">
-                <button id="picture-play" class="icon-button" aria-label={language.text(play)} title={language.text(play)}
-                    aria-pressed={playing.to_string()} onclick={ctx.link().callback(|_| Msg::Play)}>
-                    if playing { { icons::pause() } } else { { icons::play() } }
-                </button>
-                <input type="range" min="1" max={last.to_string()} value={step.to_string()} aria-label={language.text("strip.label")} {oninput} />
-                </div>
-                <div ref={self.node.clone()}>{ render_log_diagram(&shown, selection::step_location(&loaded.outcome, caption_step), &options) }</div>
+                { self.render_player(step, ctx) }
+                <div ref={self.node.clone()}>{ diagram }</div>
                 <p class="caption">{ sentence::render_sentence(&caption) }</p>
-                <button id="open-picture" onclick={on_open.reform(|_| ())}>{ language.text("first.picture.open") }</button>
+                <button id="open-picture" onclick={on_open.reform(|_| ())}>
+                    { language.text("first.picture.open") }
+                </button>
             </section>
         }
     }
 }
 
 impl LandingPageRecoveryDemo {
+    /// Shows the next step, or the first one after the end, and schedules the one after it. Returns
+    /// false if there are no steps.
+    fn play_next_step(&mut self, ctx: &Context<Self>) -> bool {
+        let trace = &ctx.props().loaded.outcome.trace;
+        let next = self.step.and_then(|step| {
+            selection::step_after_move(trace, &self.rows, step, selection::StepMove::Next)
+        });
+        let Some(next) = next.or_else(|| self.rows.first().map(StepRow::selected_step)) else {
+            return false;
+        };
+        self.show_step(ctx, next);
+        let is_last = self.rows.last().is_some_and(|row| row.contains_step(next));
+        self.schedule_tick(ctx, if is_last { END_PAUSE_MS } else { STEP_MS });
+        true
+    }
+
+    /// Renders the play button and the slider, which is at `step`.
+    fn render_player(&self, step: u32, ctx: &Context<Self>) -> Html {
+        let language = ctx.props().language;
+        let is_playing = self.playing.is_some();
+        let label = language.text(if is_playing {
+            "player.pause"
+        } else {
+            "player.play"
+        });
+        let oninput = ctx
+            .link()
+            .batch_callback(|event: InputEvent| input_value(&event).parse().ok().map(Msg::Step));
+        html! {
+            <div class="picture-player">
+                <button id="picture-play" class="icon-button" aria-label={label} title={label}
+                        aria-pressed={is_playing.to_string()}
+                        onclick={ctx.link().callback(|_| Msg::Play)}>
+                    if is_playing { { icons::pause() } } else { { icons::play() } }
+                </button>
+                <input type="range" min="1" max={ctx.props().loaded.step_count().to_string()}
+                       value={step.to_string()} aria-label={language.text("strip.label")}
+                       {oninput} />
+            </div>
+        }
+    }
+
     fn show_step(&mut self, ctx: &Context<Self>, step: u32) {
         let outcome = &ctx.props().loaded.outcome;
         self.step = Some(step);
@@ -183,6 +199,20 @@ impl LandingPageRecoveryDemo {
         let link = ctx.link().clone();
         self.playing = Some(Timeout::new(after_ms, move || link.send_message(Msg::Tick)));
     }
+}
+
+/// Sends `Msg::UserInput` whenever the user clicks, types or scrolls.
+fn listen_for_user_input(ctx: &Context<LandingPageRecoveryDemo>) -> Vec<EventListener> {
+    let Some(window) = web_sys::window() else {
+        return Vec::new();
+    };
+    let listen = |event_name| {
+        let link = ctx.link().clone();
+        EventListener::new(&window, event_name, move |_| {
+            link.send_message(Msg::UserInput)
+        })
+    };
+    ["pointerdown", "keydown", "wheel"].map(listen).into()
 }
 
 fn prefers_less_motion() -> bool {

@@ -19,8 +19,13 @@ pub fn render_notices(view: &ViewProps, verifying: Option<(u64, u64)>) -> Html {
             { render_exported_analysis_notice(view) }
             if let Some((bytes, of)) = verifying {
                 <div class="notice" id="provisional">
-                    <p id="provisional-text" role="status">{ sentence::render_sentence(&view.language.sentence("notice.provisional", &facts! {})) }</p>
-                    <progress aria-labelledby="provisional-text" max={of.max(1).to_string()} value={bytes.to_string()} />
+                    <p id="provisional-text" role="status">
+                        { sentence::render_sentence(
+                            &view.language.sentence("notice.provisional", &facts! {}),
+                        ) }
+                    </p>
+                    <progress aria-labelledby="provisional-text" max={of.max(1).to_string()}
+                              value={bytes.to_string()} />
                 </div>
             }
         </>
@@ -32,10 +37,10 @@ pub fn describe_edits(view: &ViewProps) -> Option<Sentence> {
     let ViewProps {
         loaded, language, ..
     } = view;
-    (!loaded.request.has_no_store_edits()).then(|| match loaded.request.actions.len() {
+    (!loaded.options.has_no_store_edits()).then(|| match loaded.options.actions.len() {
         0 => language.sentence(
             "start.changed.says",
-            &facts! { files = plans::changed_files(&loaded.request.edits).join(", ") },
+            &facts! { files = plans::changed_files(&loaded.options.edits).join(", ") },
         ),
         n => language.sentence("lab.changed", &facts! { n = n }),
     })
@@ -45,31 +50,36 @@ fn render_edited_notice(view: &ViewProps) -> Html {
     let Some(edits) = describe_edits(view) else {
         return html! {};
     };
-    // The button returns to the original store. Any simulated damage moves to the redo list, so
-    // that the user can apply it again.
-    let undone = view.route.all_undone();
-    let unedited = view
-        .unmodified
-        .as_ref()
-        .map(|unedited| unedited.request.clone());
-    let unedited = unedited.unwrap_or_else(|| RecoveryOptions {
-        edits: Vec::new(),
-        ..undone.asked.clone()
-    });
-    let back = Route {
-        undone: undone.undone,
-        ..view.route.with_options(unedited)
-    };
+    let onclick = view.navigate_on_click(route_to_unmodified_store(view));
     html! {
         <div class="notice edited" id="changed-copy" role="note">
             <p>{ sentence::render_sentence(&edits) }</p>
-            <button class="small" id="start-as-it-is" onclick={view.navigate_on_click(back)}>{ view.language.text("notice.original") }</button>
+            <button class="small" id="start-as-it-is" {onclick}>
+                { view.language.text("notice.original") }
+            </button>
         </div>
     }
 }
 
+/// Returns the route back to the original store. Any simulated damage moves to the redo list, so
+/// that the user can apply it again.
+fn route_to_unmodified_store(view: &ViewProps) -> Route {
+    let all_undone = view.route.all_undone();
+    let options = match &view.unmodified {
+        Some(unmodified) => unmodified.options.clone(),
+        None => RecoveryOptions {
+            edits: Vec::new(),
+            ..all_undone.asked.clone()
+        },
+    };
+    Route {
+        undone: all_undone.undone,
+        ..view.route.with_options(options)
+    }
+}
+
 fn render_exported_analysis_notice(view: &ViewProps) -> Html {
-    let Some(capsule) = &view.loaded.opened.capsule else {
+    let Some(capsule) = &view.loaded.summary.capsule else {
         return html! {};
     };
     let language = view.language;
@@ -80,6 +90,8 @@ fn render_exported_analysis_notice(view: &ViewProps) -> Html {
     };
     let missing = (!capsule.is_whole).then(|| language.text(missing));
     html! {
-        <div class="notice" id="capsule" role="note"><p>{ language.plain("capsule.of", &capsule.facts) }{ " " }{ missing }</p></div>
+        <div class="notice" id="capsule" role="note">
+            <p>{ language.plain("capsule.of", &capsule.facts) }{ " " }{ missing }</p>
+        </div>
     }
 }

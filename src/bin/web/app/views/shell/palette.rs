@@ -1,11 +1,11 @@
 //! The command palette: a search field with the views, commands and steps that match its text.
 
 use crate::app::views::ViewProps;
+use crate::app::views::widgets::form::input_value;
 use crate::app::views::widgets::scroll::scroll_within_container;
 use gloo::timers::callback::Timeout;
 use storescope::view_model::navigation::palette::{PaletteAction, PaletteSearch};
 use storescope::view_model::navigation::route::View;
-use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 /// The properties of the command palette.
@@ -48,6 +48,7 @@ impl Component for CommandPalette {
         }
     }
 
+    /// Applies a message, and returns true if the palette must be rendered again.
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         match msg {
             Msg::Query(query) => {
@@ -69,13 +70,14 @@ impl Component for CommandPalette {
                     "ArrowDown" => self.chosen = (self.chosen + 1).min(last),
                     "ArrowUp" => self.chosen = self.chosen.saturating_sub(1),
                     "Enter" => ctx.link().send_message(Msg::Choose(self.chosen)),
+                    // Tab does nothing, so that the focus stays in the search field.
                     "Tab" => {}
                     _ => return false,
                 }
                 event.prevent_default();
             }
-            Msg::Choose(at) => {
-                if let Some(entry) = self.search.entries.get(at) {
+            Msg::Choose(index) => {
+                if let Some(entry) = self.search.entries.get(index) {
                     ctx.props().close.emit(());
                     ctx.props().act.emit(entry.act.clone());
                 }
@@ -94,32 +96,44 @@ impl Component for CommandPalette {
         }
     }
 
+    /// Renders the search field and the list of matches.
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let (link, language) = (ctx.link(), ctx.props().view.language);
-        let oninput = link.callback(|event: InputEvent| {
-            let input: HtmlInputElement = event.target_unchecked_into();
-            Msg::Query(input.value())
-        });
+        let link = ctx.link();
+        let language = ctx.props().view.language;
+        let oninput = link.callback(|event: InputEvent| Msg::Query(input_value(&event)));
         let label = language.text("palette.head");
-        let id_of = |at: usize| format!("palette-{at}");
+        let option_id = |index: usize| format!("palette-{index}");
+        let options = self
+            .search
+            .entries
+            .iter()
+            .enumerate()
+            .map(|(index, entry)| {
+                let is_selected = index == self.chosen;
+                html! {
+                    <li id={option_id(index)} role="option" aria-selected={is_selected.to_string()}
+                        class={classes!(is_selected.then_some("on"))}
+                        onclick={link.callback(move |_| Msg::Choose(index))}>
+                        <span>{ &entry.label }</span>
+                        <span class="quiet">{ &entry.hint }</span>
+                    </li>
+                }
+            });
         html! {
             <div class="veil veil-top">
-                <section class="card palette" id="palette" role="dialog" aria-modal="true" aria-label={label}>
-                    <input id={QUERY_FIELD_ID} type="text" role="combobox" aria-expanded="true" aria-controls="palette-list" autocomplete="off"
-                        spellcheck="false" aria-activedescendant={id_of(self.chosen)} placeholder={label} aria-label={label} {oninput}
-                        onkeydown={link.callback(Msg::Key)} />
+                <section class="card palette" id="palette" role="dialog" aria-modal="true"
+                         aria-label={label}>
+                    <input id={QUERY_FIELD_ID} type="text" role="combobox" aria-expanded="true"
+                           aria-controls="palette-list" autocomplete="off" spellcheck="false"
+                           aria-activedescendant={option_id(self.chosen)} placeholder={label}
+                           aria-label={label} {oninput} onkeydown={link.callback(Msg::Key)} />
                     <ul id="palette-list" role="listbox" aria-label={label}>
-                        { for self.search.entries.iter().enumerate().map(|(at, entry)| {
-                            let on = at == self.chosen;
-                            html! {
-                                <li id={id_of(at)} role="option" aria-selected={on.to_string()} class={classes!(on.then_some("on"))}
-                                    onclick={link.callback(move |_| Msg::Choose(at))}>
-                                    <span>{ &entry.label }</span><span class="quiet">{ &entry.hint }</span>
-                                </li>
-                            }
-                        }) }
-                        if self.next_slice.is_some() { <li class="quiet">{ language.text("palette.searching") }</li> }
-                        else if self.search.entries.is_empty() { <li class="quiet">{ language.text("palette.none") }</li> }
+                        { for options }
+                        if self.next_slice.is_some() {
+                            <li class="quiet">{ language.text("palette.searching") }</li>
+                        } else if self.search.entries.is_empty() {
+                            <li class="quiet">{ language.text("palette.none") }</li>
+                        }
                     </ul>
                 </section>
             </div>

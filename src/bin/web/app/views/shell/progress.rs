@@ -16,45 +16,53 @@ use yew::prelude::*;
 const SLOW_DROP_FILES: usize = 4000;
 
 /// Renders the screen for a load in progress, with the preview of its result if there is one.
-pub fn render_load_progress(work: &LoadJob, language: Language, link: &Scope<App>) -> Html {
-    let title = language.plain("work.finding", &facts! { name = &work.name });
-    let (line, of, done) = match work.stage {
-        LoadStage::Walking(FolderWalkProgress {
-            listed,
-            opened: handed,
-        }) => (
-            language.plain("drop.reading", &facts! { n = listed }),
-            Some(listed.max(1).to_string()),
-            (handed > 0).then(|| handed.to_string()),
-        ),
-        LoadStage::Listing { files } => (
-            language.plain("drop.reading", &facts! { n = files }),
-            None,
-            None,
-        ),
-        LoadStage::Starting => (language.text("work.start").to_owned(), None, None),
-        LoadStage::Reading { bytes, of } => {
-            let line = language.plain("work.of", &facts! { bytes = bytes, of = of });
-            (line, Some(of.max(1).to_string()), Some(bytes.to_string()))
-        }
-    };
+pub fn render_load_progress(load: &LoadJob, language: Language, link: &Scope<App>) -> Html {
+    let title = language.plain("work.finding", &facts! { name = &load.name });
+    let is_slow_drop =
+        matches!(load.stage, LoadStage::Walking(progress) if progress.listed >= SLOW_DROP_FILES);
     html! {
         <main class="alone">
             <section id="working" class="card work" aria-label={title.clone()}>
                 <h1>{ title }</h1>
-                <progress max={of} value={done} />
-                <p class="quiet" role="status">{ line }</p>
-                if matches!(work.stage, LoadStage::Walking(walked) if walked.listed >= SLOW_DROP_FILES) {
-                    <p id="faster">{ language.text("drop.faster") }</p>
-                }
-                if let Some(preview) = &work.preview {
+                { render_progress_bar(load.stage) }
+                <p class="quiet" role="status">{ describe_stage(load.stage, language) }</p>
+                if is_slow_drop { <p id="faster">{ language.text("drop.faster") }</p> }
+                if let Some(preview) = &load.preview {
                     <div id="foreseen">
-                        { for preview::sentences(preview, language).iter().map(|text| html! { <p>{ sentence::render_sentence(text) }</p> }) }
+                        { for preview::sentences(preview, language).iter().map(|text| html! {
+                            <p>{ sentence::render_sentence(text) }</p>
+                        }) }
                     </div>
                 }
-                <button id="cancel" onclick={link.callback(|_| AppMsg::Cancel)}>{ language.text("action.cancel") }</button>
+                <button id="cancel" onclick={link.callback(|_| AppMsg::Cancel)}>
+                    { language.text("action.cancel") }
+                </button>
             </section>
         </main>
+    }
+}
+
+/// Renders the progress bar of a load. It has no value until some progress is known.
+fn render_progress_bar(stage: LoadStage) -> Html {
+    let (value, max) = match stage {
+        LoadStage::Walking(FolderWalkProgress { listed, opened }) => (
+            (opened > 0).then(|| opened.to_string()),
+            Some(listed.max(1).to_string()),
+        ),
+        LoadStage::Listing { .. } | LoadStage::Starting => (None, None),
+        LoadStage::Reading { bytes, of } => (Some(bytes.to_string()), Some(of.max(1).to_string())),
+    };
+    html! { <progress {max} {value} /> }
+}
+
+fn describe_stage(stage: LoadStage, language: Language) -> String {
+    match stage {
+        LoadStage::Walking(FolderWalkProgress { listed: files, .. })
+        | LoadStage::Listing { files } => language.plain("drop.reading", &facts! { n = files }),
+        LoadStage::Starting => language.text("work.start").to_owned(),
+        LoadStage::Reading { bytes, of } => {
+            language.plain("work.of", &facts! { bytes = bytes, of = of })
+        }
     }
 }
 
@@ -70,11 +78,15 @@ pub fn render_query_progress(
             <p>{ title }</p>
             if let Some(Progress { bytes, of }) = so_far {
                 <progress max={of.max(1).to_string()} value={bytes.to_string()} />
-                <span class="quiet" role="status">{ language.plain("work.of", &facts! { bytes = bytes, of = of }) }</span>
+                <span class="quiet" role="status">
+                    { language.plain("work.of", &facts! { bytes = bytes, of = of }) }
+                </span>
             } else {
                 <progress />
             }
-            <button id="give-up" onclick={link.callback(|_| AppMsg::CancelQueries)}>{ language.text("action.cancel") }</button>
+            <button id="give-up" onclick={link.callback(|_| AppMsg::CancelQueries)}>
+                { language.text("action.cancel") }
+            </button>
         </section>
     }
 }

@@ -2,6 +2,7 @@
 //! source of each value. Running with new settings adds an entry to the browser's history.
 
 use crate::app::views::ViewProps;
+use crate::app::views::widgets::form::{input_value, select_value};
 use crate::app::views::widgets::release_picker::ReleasePicker;
 use std::collections::BTreeMap;
 use storescope::broker::RecoveryOptions;
@@ -10,7 +11,6 @@ use storescope::language::Language;
 use storescope::recovery::Fact;
 use storescope::recovery::result::outcome::SettingSource;
 use storescope::view_model::navigation::route::Navigation;
-use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 /// The properties of the Settings dialog.
@@ -41,13 +41,14 @@ impl Component for SettingsDialog {
     type Properties = SettingsProps;
 
     fn create(ctx: &Context<Self>) -> Self {
-        let options = &ctx.props().view.loaded.request;
+        let options = &ctx.props().view.loaded.options;
         Self {
             release: options.release.clone(),
             settings: options.settings.clone(),
         }
     }
 
+    /// Applies an edit, or closes the dialog and recovers again if the options have changed.
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         match msg {
             Msg::Release(release) => self.release = release,
@@ -62,7 +63,9 @@ impl Component for SettingsDialog {
                 self.settings.clear();
             }
             Msg::Run => {
-                let ViewProps { route, go, .. } = &ctx.props().view;
+                let ViewProps {
+                    route, on_navigate, ..
+                } = &ctx.props().view;
                 let options = RecoveryOptions {
                     release: self.release.clone(),
                     settings: self.settings.clone(),
@@ -70,7 +73,7 @@ impl Component for SettingsDialog {
                 };
                 ctx.props().close.emit(());
                 if options != route.asked {
-                    go.emit(Navigation::To(Box::new(route.with_options(options))));
+                    on_navigate.emit(Navigation::To(Box::new(route.with_options(options))));
                 }
                 return false;
             }
@@ -78,34 +81,58 @@ impl Component for SettingsDialog {
         true
     }
 
+    /// Renders one row for the release and one for each setting, above the dialog's buttons.
     fn view(&self, ctx: &Context<Self>) -> Html {
         let SettingsProps { view, close } = ctx.props();
-        let (language, link) = (view.language, ctx.link());
+        let language = view.language;
+        let link = ctx.link();
         let text = |key| language.text(key);
         let onsubmit = link.callback(|event: SubmitEvent| {
             event.prevent_default();
             Msg::Run
         });
-        let changed = self.release != view.loaded.request.release
-            || self.settings != view.loaded.request.settings;
+        let has_changes = self.release != view.loaded.options.release
+            || self.settings != view.loaded.options.settings;
         html! {
             <div class="veil">
-                <form class="card dialog settings" id="settings" role="dialog" aria-modal="true" aria-labelledby="settings-head" {onsubmit}>
+                <form class="card dialog settings" id="settings" role="dialog" aria-modal="true"
+                      aria-labelledby="settings-head" {onsubmit}>
                     <h2 id="settings-head">{ text("settings.head") }</h2>
                     <p class="quiet">{ text("settings.lead") }</p>
                     <table>
-                        <tr><th scope="row"><label for="release">{ text("settings.release") }</label></th><td>
-                            <ReleasePicker id="release" loaded={view.loaded.clone()} chosen={self.release.clone()} {language}
-                                choose={link.callback(Msg::Release)} />
-                        </td>
-                            <td class="quiet">{ release_source_label(view, self.release.as_deref()) }</td></tr>
-                        { for view.loaded.outcome.options.settings.keys().map(|key| self.render_setting_row(key, ctx)) }
+                        <tr>
+                            <th scope="row">
+                                <label for="release">{ text("settings.release") }</label>
+                            </th>
+                            <td>
+                                <ReleasePicker id="release" loaded={view.loaded.clone()}
+                                    chosen={self.release.clone()} {language}
+                                    choose={link.callback(Msg::Release)} />
+                            </td>
+                            <td class="quiet">
+                                { release_source_label(view, self.release.as_deref()) }
+                            </td>
+                        </tr>
+                        { for view.loaded
+                            .outcome
+                            .options
+                            .settings
+                            .keys()
+                            .map(|key| self.render_setting_row(key, ctx)) }
                     </table>
                     <div class="dialog-buttons">
-                        <button type="button" class="plain" onclick={link.callback(|_| Msg::Reset)}>{ text("settings.reset") }</button>
+                        <button type="button" class="plain" onclick={link.callback(|_| Msg::Reset)}>
+                            { text("settings.reset") }
+                        </button>
                         <div class="grow"></div>
-                        <button type="button" id="settings-close" onclick={close.reform(|_: MouseEvent| ())}>{ text("action.close") }</button>
-                        <button type="submit" id="settings-run" class="primary" disabled={!changed}>{ text("settings.run") }</button>
+                        <button type="button" id="settings-close"
+                                onclick={close.reform(|_: MouseEvent| ())}>
+                            { text("action.close") }
+                        </button>
+                        <button type="submit" id="settings-run" class="primary"
+                                disabled={!has_changes}>
+                            { text("settings.run") }
+                        </button>
                     </div>
                 </form>
             </div>
@@ -114,64 +141,105 @@ impl Component for SettingsDialog {
 }
 
 impl SettingsDialog {
+    /// Renders a setting's name, the control that overrides it, and the source of its value.
     fn render_setting_row(&self, key: &str, ctx: &Context<Self>) -> Html {
-        let ViewProps {
-            loaded, language, ..
-        } = &ctx.props().view;
-        let options = &loaded.outcome.options;
-        let used = options
-            .settings
-            .get(key)
-            .and_then(Fact::as_text)
-            .unwrap_or("");
-        let set = self.settings.get(key).map(String::as_str);
-        let of_conf = loaded
-            .opened
+        let view = &ctx.props().view;
+        let language = view.language;
+        let options = &view.loaded.outcome.options;
+        let conf = view
+            .loaded
+            .summary
             .conf
             .as_ref()
             .filter(|conf| conf.settings.contains_key(key));
-        let is_flag = matches!(used, "true" | "false");
-        let id = format!("set-{key}");
-        let field = if is_flag {
-            let key = key.to_owned();
-            let onchange = ctx.link().callback(move |event: Event| {
-                let select: HtmlSelectElement = event.target_unchecked_into();
-                Msg::Set(key.clone(), select.value())
-            });
-            let assumed = if of_conf.is_some() {
-                used.to_owned()
-            } else {
-                language.plain("settings.value.none", &facts! { value = used.to_owned() })
-            };
-            html! {
-                <select {id} {onchange}>
-                    if set.is_none() { <option value="" selected=true>{ assumed }</option> }
-                    else { <option value="">{ language.text("settings.unset") }</option> }
-                    { for ["true", "false"].iter().map(|value| html! {
-                        <option value={*value} selected={set == Some(*value)}>{ *value }</option>
-                    }) }
-                </select>
-            }
-        } else {
-            let key = key.to_owned();
-            let oninput = ctx.link().callback(move |event: InputEvent| {
-                let input: HtmlInputElement = event.target_unchecked_into();
-                Msg::Set(key.clone(), input.value())
-            });
-            html! {
-                <input {id} type="text" value={set.unwrap_or("").to_owned()} placeholder={used.to_owned()} spellcheck="false" {oninput} />
-            }
+        let setting = Setting {
+            key,
+            simulated: options
+                .settings
+                .get(key)
+                .and_then(Fact::as_text)
+                .unwrap_or(""),
+            overridden: self.settings.get(key).map(String::as_str),
+            is_in_conf: conf.is_some(),
         };
-        let from = match (set, of_conf, options.assumed.get(key)) {
-            (Some(_), _, _) => language.text("settings.from.asked").to_owned(),
-            (None, Some(conf), _) => {
+        let control = match setting.simulated {
+            "true" | "false" => setting.render_flag_selector(ctx),
+            _ => setting.render_text_input(ctx),
+        };
+        let source = match (setting.overridden, conf) {
+            (Some(_), _) => language.text("settings.from.asked").to_owned(),
+            (None, Some(conf)) => {
                 language.plain("settings.from.conf", &facts! { file = &conf.file })
             }
-            (None, None, source) => value_source_label(source, *language).to_owned(),
+            (None, None) => value_source_label(options.assumed.get(key), language).to_owned(),
         };
         html! {
-            <tr data-setting={key.to_owned()}><th scope="row"><label for={format!("set-{key}")}><code>{ key.to_owned() }</code></label></th><td>{ field }</td>
-                <td class="quiet">{ from }</td></tr>
+            <tr data-setting={key.to_owned()}>
+                <th scope="row">
+                    <label for={setting.control_id()}><code>{ key.to_owned() }</code></label>
+                </th>
+                <td>{ control }</td>
+                <td class="quiet">{ source }</td>
+            </tr>
+        }
+    }
+}
+
+/// One broker setting in the dialog.
+struct Setting<'s> {
+    key: &'s str,
+    /// The value that the shown recovery used.
+    simulated: &'s str,
+    /// The value that the user has entered instead.
+    overridden: Option<&'s str>,
+    /// True if the broker's configuration file sets the value.
+    is_in_conf: bool,
+}
+
+impl Setting<'_> {
+    fn control_id(&self) -> String {
+        format!("set-{}", self.key)
+    }
+
+    /// Renders the choice between `true`, `false` and no override.
+    fn render_flag_selector(&self, ctx: &Context<SettingsDialog>) -> Html {
+        let language = ctx.props().view.language;
+        let key = self.key.to_owned();
+        let onchange = ctx
+            .link()
+            .callback(move |event: Event| Msg::Set(key.clone(), select_value(&event)));
+        let default_label = if self.is_in_conf {
+            self.simulated.to_owned()
+        } else {
+            language.plain(
+                "settings.value.none",
+                &facts! { value = self.simulated.to_owned() },
+            )
+        };
+        let flags = ["true", "false"].map(|value| {
+            html! { <option {value} selected={self.overridden == Some(value)}>{ value }</option> }
+        });
+        html! {
+            <select id={self.control_id()} {onchange}>
+                if self.overridden.is_none() {
+                    <option value="" selected=true>{ default_label }</option>
+                } else {
+                    <option value="">{ language.text("settings.unset") }</option>
+                }
+                { for flags }
+            </select>
+        }
+    }
+
+    fn render_text_input(&self, ctx: &Context<SettingsDialog>) -> Html {
+        let key = self.key.to_owned();
+        let oninput = ctx
+            .link()
+            .callback(move |event: InputEvent| Msg::Set(key.clone(), input_value(&event)));
+        html! {
+            <input id={self.control_id()} type="text"
+                   value={self.overridden.unwrap_or("").to_owned()}
+                   placeholder={self.simulated.to_owned()} spellcheck="false" {oninput} />
         }
     }
 }

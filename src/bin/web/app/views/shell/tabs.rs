@@ -18,13 +18,20 @@ pub fn render_view_tabs(props: &ViewProps, shown: View) -> Html {
     }
     let tab = |view: View| {
         html! {
-            <button data-view={view.id()} aria-current={(view == shown).then_some("page")} onclick={props.navigate_on_click(props.route.in_view(view))}>
+            <button data-view={view.id()} aria-current={(view == shown).then_some("page")}
+                    onclick={props.navigate_on_click(props.route.in_view(view))}>
                 { props.broker_specific_text(view.title()) }
-                { item_count(view, props).map(|count| html! { <span>{ numbers::grouped(count) }</span> }) }
+                { item_count(view, props).map(|count| html! {
+                    <span>{ numbers::grouped(count) }</span>
+                }) }
             </button>
         }
     };
-    html! { <nav class="view-tabs" aria-label={props.language.text("nav.label")}>{ for views.into_iter().map(tab) }</nav> }
+    html! {
+        <nav class="view-tabs" aria-label={props.language.text("nav.label")}>
+            { for views.into_iter().map(tab) }
+        </nav>
+    }
 }
 
 /// Returns the number of items in a view, if it is known.

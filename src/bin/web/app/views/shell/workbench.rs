@@ -142,30 +142,7 @@ impl Component for OpenStoreScreen {
             progress: None,
             has_requested_offsets: false,
             consumer_offsets: None,
-            _background_timer: (background_runs::recovery_reached_verdict(
-                &ctx.props().view.loaded,
-            ) && !ctx.props().is_cancelled)
-                .then(|| {
-                    let link = ctx.link().clone();
-                    let is_unmodified = ctx.props().view.loaded.request.has_no_store_edits();
-                    let has_files = ctx.props().view.loaded.has_file_contents();
-                    let is_small = BackgroundSimulationQueue::should_auto_compare_releases(
-                        &ctx.props().view.loaded,
-                    );
-                    Timeout::new(BACKGROUND_DELAY_MS, move || {
-                        if is_small {
-                            link.send_message(Msg::RequestOffsets);
-                        }
-                        // The recommended action depends on the repair plans, so they are simulated
-                        // for a store of any size.
-                        if is_unmodified {
-                            link.send_message(Msg::Background(BackgroundRunMsg::Plans));
-                        }
-                        if is_small && has_files {
-                            link.send_message(Msg::Background(BackgroundRunMsg::All));
-                        }
-                    })
-                }),
+            _background_timer: schedule_background_jobs(ctx),
             copy: ctx.link().callback(|text| Msg::Copy(Some(text))),
             _keys: listen_to_keys(ctx.link().callback(Msg::Key)),
         }
@@ -203,12 +180,15 @@ impl Component for OpenStoreScreen {
         ctx.props().view.compare.stop();
     }
 
+    /// Applies a message, and returns true if the screen must be rendered again.
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         let language = ctx.props().view.language;
         match msg {
             Msg::Show(view) => {
-                let ViewProps { route, go, .. } = &ctx.props().view;
-                go.emit(Navigation::To(Box::new(route.in_view(view))));
+                let ViewProps {
+                    route, on_navigate, ..
+                } = &ctx.props().view;
+                on_navigate.emit(Navigation::To(Box::new(route.in_view(view))));
                 false
             }
             Msg::Toggle(dialog) => {
@@ -220,54 +200,32 @@ impl Component for OpenStoreScreen {
                 ctx.props().set_dialog.emit(None);
                 false
             }
-            Msg::Act(act @ PaletteAction::Key(_)) => {
-                self.action_after_dialog = Some(act);
+            Msg::Act(action @ PaletteAction::Key(_)) => {
+                self.action_after_dialog = Some(action);
                 true
             }
-            Msg::Act(act) => {
-                run_palette_action(&self.view_props(ctx), act);
+            Msg::Act(action) => {
+                run_palette_action(&self.view_props(ctx), action);
                 false
             }
             Msg::Copy(Some(text)) => {
                 ctx.link().send_future(async move {
-                    let done = clipboard::copy_to_clipboard(&text).await;
-                    Msg::Copied(done.then_some(text))
+                    let is_copied = clipboard::copy_to_clipboard(&text).await;
+                    Msg::Copied(is_copied.then_some(text))
                 });
                 false
             }
             Msg::Copy(None) => self.show_toast(ctx, language.text("copied.none").to_owned()),
             Msg::Copied(None) => self.show_toast(ctx, language.text("copied.refused").to_owned()),
             Msg::Copied(Some(text)) => {
-                let text = facts! { text = shorten_for_toast(&text) };
-                self.show_toast(ctx, language.plain("copied.what", &text))
+                let facts = facts! { text = shorten_for_toast(&text) };
+                self.show_toast(ctx, language.plain("copied.what", &facts))
             }
-            Msg::Toast(text) => match text {
-                Some(text) => self.show_toast(ctx, text),
-                None => self.toast.take().is_some(),
-            },
-            Msg::Background(msg) => {
-                self.progress = match &msg {
-                    BackgroundRunMsg::Worker(ComparisonWorkerEvent::Progress { bytes, of }) => {
-                        Some((*bytes, *of))
-                    }
-                    BackgroundRunMsg::Worker(_) => None,
-                    _ => self.progress,
-                };
-                let on_event = ctx
-                    .link()
-                    .callback(|event| Msg::Background(BackgroundRunMsg::Worker(event)));
-                let has_changed = self.background.update(msg, &ctx.props().view, on_event);
-                has_changed || matches!(ctx.props().view.route.view, View::Releases | View::Plans)
-            }
+            Msg::Toast(Some(text)) => self.show_toast(ctx, text),
+            Msg::Toast(None) => self.toast.take().is_some(),
+            Msg::Background(msg) => self.update_background_jobs(ctx, msg),
             Msg::RequestOffsets => {
-                if !std::mem::replace(&mut self.has_requested_offsets, true) {
-                    let link = ctx.link().clone();
-                    ctx.props().view.ask.send(query::Offsets, move |offsets| {
-                        link.send_message(Msg::OffsetsLoaded(
-                            offsets.map(|offsets| PtrEqRc(offsets.into())),
-                        ));
-                    });
-                }
+                self.request_offsets_once(ctx);
                 false
             }
             Msg::OffsetsLoaded(offsets) => {
@@ -275,11 +233,10 @@ impl Component for OpenStoreScreen {
                 true
             }
             Msg::Key(event) => {
-                let Some(msg) = action_for_key(&event, ctx.props()) else {
-                    return false;
-                };
-                event.prevent_default();
-                ctx.link().send_message(msg);
+                if let Some(msg) = action_for_key(&event, ctx.props()) {
+                    event.prevent_default();
+                    ctx.link().send_message(msg);
+                }
                 false
             }
         }
@@ -290,21 +247,57 @@ impl Component for OpenStoreScreen {
         let shown = props.loaded.requested_view_or_fallback(props.route.view);
         html! {
             <>
-            <main class="workbench" data-shown={shown.id()}>
-                { render_notices(&props, ctx.props().verifying) }
-                { inventory::render_inventory_notice(&props, &ctx.props().files, &ctx.props().set_dialog) }
-                { render_view_tabs(&props, shown) }
-                { self.render_current_view(ctx, props.clone(), shown) }
-            </main>
-            { render_dialog(ctx, &props) }
-            <ExportDialog view={props} is_open={matches!(ctx.props().dialog, Some(Dialog::Export | Dialog::ExportLostMessages))} close={ctx.link().callback(|()| Msg::Close)} />
-            <TermTooltip language={ctx.props().view.language} />
-            <div id="said" class={classes!("said", self.toast.is_some().then_some("on"))} role="status">
-                { self.toast.as_ref().map_or("", |(text, _)| text.as_str()).to_owned() }
-            </div>
+                <main class="workbench" data-shown={shown.id()}>
+                    { render_notices(&props, ctx.props().verifying) }
+                    { inventory::render_inventory_notice(
+                        &props,
+                        &ctx.props().files,
+                        &ctx.props().set_dialog,
+                    ) }
+                    { render_view_tabs(&props, shown) }
+                    { self.render_current_view(ctx, props.clone(), shown) }
+                </main>
+                { render_dialog(ctx, &props) }
+                <ExportDialog view={props}
+                    is_open={matches!(
+                        ctx.props().dialog,
+                        Some(Dialog::Export | Dialog::ExportLostMessages)
+                    )}
+                    close={ctx.link().callback(|()| Msg::Close)} />
+                <TermTooltip language={ctx.props().view.language} />
+                <div id="said" class={classes!("said", self.toast.is_some().then_some("on"))}
+                     role="status">
+                    { self.toast.as_ref().map_or("", |(text, _)| text.as_str()).to_owned() }
+                </div>
             </>
         }
     }
+}
+
+/// Starts the background jobs that suit the store after a short delay. Returns `None` if the store
+/// is unreadable, or the user has cancelled the recovery worker.
+fn schedule_background_jobs(ctx: &Context<OpenStoreScreen>) -> Option<Timeout> {
+    let loaded = &ctx.props().view.loaded;
+    if !background_runs::recovery_reached_verdict(loaded) || ctx.props().is_cancelled {
+        return None;
+    }
+    let link = ctx.link().clone();
+    let is_unmodified = loaded.options.has_no_store_edits();
+    let has_files = loaded.has_file_contents();
+    let is_small = BackgroundSimulationQueue::should_auto_compare_releases(loaded);
+    Some(Timeout::new(BACKGROUND_DELAY_MS, move || {
+        if is_small {
+            link.send_message(Msg::RequestOffsets);
+        }
+        // The recommended action depends on the repair plans, so they are simulated for a store of
+        // any size.
+        if is_unmodified {
+            link.send_message(Msg::Background(BackgroundRunMsg::Plans));
+        }
+        if is_small && has_files {
+            link.send_message(Msg::Background(BackgroundRunMsg::All));
+        }
+    }))
 }
 
 fn all_views(props: &ViewProps) -> Vec<View> {
@@ -315,6 +308,35 @@ fn all_views(props: &ViewProps) -> Vec<View> {
 }
 
 impl OpenStoreScreen {
+    /// Forwards a message to the queue of background jobs, and records their progress. Returns true
+    /// if the screen must be rendered again.
+    fn update_background_jobs(&mut self, ctx: &Context<Self>, msg: BackgroundRunMsg) -> bool {
+        if let BackgroundRunMsg::Worker(event) = &msg {
+            self.progress = match event {
+                ComparisonWorkerEvent::Progress { bytes, of } => Some((*bytes, *of)),
+                _ => None,
+            };
+        }
+        let on_event = ctx
+            .link()
+            .callback(|event| Msg::Background(BackgroundRunMsg::Worker(event)));
+        let has_changed = self.background.update(msg, &ctx.props().view, on_event);
+        let shows_progress = matches!(ctx.props().view.route.view, View::Releases | View::Plans);
+        has_changed || shows_progress
+    }
+
+    fn request_offsets_once(&mut self, ctx: &Context<Self>) {
+        if self.has_requested_offsets {
+            return;
+        }
+        self.has_requested_offsets = true;
+        let link = ctx.link().clone();
+        ctx.props().view.queries.send(query::Offsets, move |reply| {
+            let offsets = reply.map(|offsets| PtrEqRc(offsets.into()));
+            link.send_message(Msg::OffsetsLoaded(offsets));
+        });
+    }
+
     fn view_props(&self, ctx: &Context<Self>) -> ViewProps {
         ViewProps {
             copy: self.copy.clone(),
@@ -326,6 +348,7 @@ impl OpenStoreScreen {
         }
     }
 
+    /// Renders the component of `view`.
     fn render_current_view(&self, ctx: &Context<Self>, props: ViewProps, view: View) -> Html {
         let run_props = || BackgroundRunProps {
             view: props.clone(),
@@ -355,8 +378,8 @@ impl OpenStoreScreen {
         };
         html! {
             <>
-            if let Some(heading) = heading { <h1 class="visually-hidden">{ heading }</h1> }
-            { content }
+                if let Some(heading) = heading { <h1 class="visually-hidden">{ heading }</h1> }
+                { content }
             </>
         }
     }
@@ -382,7 +405,8 @@ fn render_dialog(ctx: &Context<OpenStoreScreen>, props: &ViewProps) -> Html {
             <SettingsDialog view={props.clone()} close={link.callback(|()| Msg::Close)} />
         },
         Some(Dialog::Palette) => html! {
-            <CommandPalette view={props.clone()} views={all_views(props)} act={link.callback(Msg::Act)} close={link.callback(|()| Msg::Close)} />
+            <CommandPalette view={props.clone()} views={all_views(props)}
+                act={link.callback(Msg::Act)} close={link.callback(|()| Msg::Close)} />
         },
         // The Export dialog stays mounted, so that it keeps what the user has typed.
         Some(Dialog::Export | Dialog::ExportLostMessages) | None => html! {},
@@ -409,14 +433,16 @@ fn action_for_key(event: &KeyboardEvent, props: &OpenStoreScreenProps) -> Option
         "c" => Some(Msg::Copy(clipboard::value_to_copy())),
         "C" => Some(Msg::Copy(clipboard::row_to_copy())),
         "s" if props.view.loaded.has_file_contents() => Some(Msg::Toggle(Dialog::Settings)),
+        // The digits select the sections, counted from 1.
         digit => {
-            let section = PageSection::ALL.get(digit.parse::<usize>().ok()?.checked_sub(1)?)?;
-            props
+            let index = digit.parse::<usize>().ok()?.checked_sub(1)?;
+            let section = *PageSection::ALL.get(index)?;
+            let first_view = props
                 .view
                 .loaded
-                .available_views_in_section(*section)
-                .next()
-                .map(Msg::Show)
+                .available_views_in_section(section)
+                .next()?;
+            Some(Msg::Show(first_view))
         }
     }
 }
@@ -428,13 +454,17 @@ fn is_palette_key(event: &KeyboardEvent) -> bool {
         && event.key().eq_ignore_ascii_case("k")
 }
 
-fn run_palette_action(props: &ViewProps, act: PaletteAction) {
+/// Carries out the command that the user chose in the palette.
+fn run_palette_action(props: &ViewProps, action: PaletteAction) {
     let ViewProps {
-        loaded, route, go, ..
+        loaded,
+        route,
+        on_navigate,
+        ..
     } = props;
-    let to = |route: Route| go.emit(Navigation::To(Box::new(route)));
-    match act {
-        PaletteAction::View(view) => to(route.in_view(view)),
+    let navigate_to = |route: Route| on_navigate.emit(Navigation::To(Box::new(route)));
+    match action {
+        PaletteAction::View(view) => navigate_to(route.in_view(view)),
         PaletteAction::Key(key) => dispatch_synthetic_key_press(key),
         PaletteAction::Button("copy-json") => export::copy_outcome_json(props),
         PaletteAction::Button("copy-link") => export::copy_current_page_link(props),
@@ -443,18 +473,18 @@ fn run_palette_action(props: &ViewProps, act: PaletteAction) {
                 button.click();
             }
         }
-        PaletteAction::Step(step) => to(route.at_step(step)),
+        PaletteAction::Step(step) => navigate_to(route.at_step(step)),
         PaletteAction::Offset(offset) => {
             let full_range = (loaded.layout.from, loaded.layout.to);
             let range = (offset, offset.saturating_add(JUMP_WINDOW_BYTES));
-            to(Route {
+            navigate_to(Route {
                 zoom: scale::window_around(full_range, range),
                 place: timeline::location_at(&loaded.outcome, offset),
                 ..route.in_view(View::Recovery)
             });
         }
         PaletteAction::Filter(view, text) => {
-            to(route.in_view(view).navigate(Navigation::Filter(view, text)))
+            navigate_to(route.in_view(view).navigate(Navigation::Filter(view, text)))
         }
     }
 }

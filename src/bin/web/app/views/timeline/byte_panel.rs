@@ -2,9 +2,13 @@
 //! field in one highlights it in the other.
 
 use super::messages::{BytesRequest, PAGE_BYTES, TimelineMsg, TimelineSender};
+use crate::app::views::widgets::byte_fields::{
+    field_colour_class, field_name, format_field_value, page_range, run_classes,
+};
 use crate::app::views::widgets::clipboard;
 use crate::app::views::widgets::scroll::scroll_within_container;
-use crate::app::views::{icons, sentence};
+use crate::app::views::widgets::view_links::render_show_in_view_buttons;
+use crate::app::views::{ViewProps, icons, sentence};
 use storescope::capsule::describe_read_error;
 use storescope::contents::InspectedBytes;
 use storescope::facts;
@@ -18,31 +22,31 @@ use yew::prelude::*;
 
 /// Renders the bytes at the selected location, or says why there are none.
 pub fn render_byte_panel(
-    place: Option<&Location>,
+    location: Option<&Location>,
     request: Option<&BytesRequest>,
-    field: Option<usize>,
-    language: Language,
-    link: &TimelineSender,
-    links: Html,
+    selected_field: Option<usize>,
+    props: &ViewProps,
+    sender: &TimelineSender,
 ) -> Html {
-    let say = |text: String| html! { <p class="quiet say">{ text }</p> };
-    let waiting = || say(language.text("bytes.waiting").to_owned());
-    let content = match (place, request) {
-        (None, _) => say(language.text("bytes.none").to_owned()),
-        (Some(place), _) if place.image == StoreSnapshotPoint::Missing => {
-            render_missing_file(place, language)
+    let language = props.language;
+    let notice = |text: &str| html! { <p class="quiet say">{ text }</p> };
+    let reply = request
+        .filter(|request| Some(&request.location) == location)
+        .and_then(|request| request.inspected.as_ref());
+    let content = match (location, reply) {
+        (None, _) => notice(language.text("bytes.none")),
+        (Some(location), _) if location.image == StoreSnapshotPoint::Missing => {
+            render_missing_file(location, language)
         }
-        (Some(place), Some(request)) if request.place == *place => match &request.inspected {
-            None => waiting(),
-            Some(Err(error)) => say(language.plain(
-                "bytes.error",
-                &facts! { why = describe_read_error(error, language) },
-            )),
-            Some(Ok(inspected)) => render_bytes(inspected, field, language, link),
-        },
-        (Some(_), _) => waiting(),
+        (Some(_), None) => notice(language.text("bytes.waiting")),
+        (Some(_), Some(Err(error))) => {
+            let reason = describe_read_error(error, language);
+            notice(&language.plain("bytes.error", &facts! { why = reason }))
+        }
+        (Some(_), Some(Ok(inspected))) => render_bytes(inspected, selected_field, language, sender),
     };
-    html! { <div class="bytes" id="bytes" data-own-keys="true">{ links }{ content }</div> }
+    let view_buttons = location.map(|location| render_show_in_view_buttons(location, props));
+    html! { <div class="bytes" id="bytes" data-own-keys="true">{ view_buttons }{ content }</div> }
 }
 
 /// Scrolls the selected field into view in both the hex dump and the table.
@@ -57,67 +61,120 @@ pub fn scroll_to_selected_field() {
     }
 }
 
-fn render_missing_file(place: &Location, language: Language) -> Html {
-    let sentence = language.sentence("bytes.missing", &facts! { file = &place.file });
+fn render_missing_file(location: &Location, language: Language) -> Html {
+    let sentence = language.sentence("bytes.missing", &facts! { file = &location.file });
     html! { <p class="quiet say">{ sentence::render_sentence(&sentence) }</p> }
 }
 
+/// Renders one page of bytes: its heading, the hex dump and the field table.
 fn render_bytes(
     inspected: &InspectedBytes,
-    field: Option<usize>,
+    selected_field: Option<usize>,
     language: Language,
-    link: &TimelineSender,
+    sender: &TimelineSender,
 ) -> Html {
-    let offset = i64::try_from(inspected.fields.start.max(inspected.from)).unwrap_or(i64::MAX);
-    let head = facts! { file = log_bars::short_name(inspected.place.file.name()), offset = offset };
-    let image = match inspected.place.image {
+    let fields = Some(&inspected.fields).filter(|fields| !fields.rows.is_empty());
+    let rows = byte_rows::rows(inspected.from, &inspected.bytes, fields);
+    let hex_rows = rows
+        .iter()
+        .map(|row| render_hex_row(row, inspected, selected_field, sender));
+    html! {
+        <>
+            { render_page_heading(inspected, selected_field, language, sender) }
+            if inspected.bytes.is_empty() {
+                <p class="quiet say">{ language.text("bytes.empty") }</p>
+            } else {
+                <div class="hex" tabindex="0" aria-label={language.text("bytes.bytes")}>
+                    { for hex_rows }
+                </div>
+            }
+            <div class="field-area" tabindex="0">
+                if fields.is_some() {
+                    { render_fields(inspected, selected_field, language, sender) }
+                }
+                if let Some(reason) = &inspected.fields.stopped {
+                    <p class="stopped">
+                        { language.plain("bytes.stopped", &facts! { why = reason }) }
+                    </p>
+                }
+            </div>
+        </>
+    }
+}
+
+/// Renders where the bytes come from, and the buttons that copy them and turn the page.
+fn render_page_heading(
+    inspected: &InspectedBytes,
+    selected_field: Option<usize>,
+    language: Language,
+    sender: &TimelineSender,
+) -> Html {
+    let InspectedBytes {
+        place: location,
+        from,
+        bytes,
+        fields,
+        ..
+    } = inspected;
+    let offset = i64::try_from(fields.start.max(*from)).unwrap_or(i64::MAX);
+    let position = facts! { file = log_bars::short_name(location.file.name()), offset = offset };
+    let snapshot_key = match location.image {
         StoreSnapshotPoint::AfterLoad => "bytes.after-load",
         StoreSnapshotPoint::AfterReput => "bytes.after-reput",
         StoreSnapshotPoint::Before | StoreSnapshotPoint::Missing => "bytes.before",
     };
-    let tree = Some(&inspected.fields).filter(|tree| !tree.rows.is_empty());
-    let rows = byte_rows::rows(inspected.from, &inspected.bytes, tree);
-    let end = inspected.from + inspected.bytes.len() as u64;
-    let chosen = byte_rows::field_bytes(inspected.from, &inspected.bytes, &inspected.fields, field);
+    let bytes_to_copy = byte_rows::field_bytes(*from, bytes, fields, selected_field);
+    let end = page_range(inspected).end;
+    let previous_page = (*from > 0).then(|| from.saturating_sub(PAGE_BYTES));
+    let next_page = (end < inspected.file_size).then_some(end);
     html! {
-        <>
         <div class="place">
-            <span title={inspected.place.file.as_str().to_owned()}>{ language.plain("bytes.of-file", &head) }</span>
-            <span class="quiet">{ language.text(image) }</span>
-            { clipboard::render_copy_buttons(chosen, &link.callback(TimelineMsg::Copy), language) }
-            { render_page_button("bytes.earlier", icons::step_back_icon(), (inspected.from > 0).then(|| inspected.from.saturating_sub(PAGE_BYTES)), language, link) }
-            { render_page_button("bytes.later", icons::step_forward_icon(), (end < inspected.file_size).then_some(end), language, link) }
+            <span title={location.file.as_str().to_owned()}>
+                { language.plain("bytes.of-file", &position) }
+            </span>
+            <span class="quiet">{ language.text(snapshot_key) }</span>
+            { clipboard::render_copy_buttons(
+                bytes_to_copy,
+                &sender.callback(TimelineMsg::Copy),
+                language,
+            ) }
+            { render_page_button(
+                "bytes.earlier",
+                icons::step_back_icon(),
+                previous_page,
+                language,
+                sender,
+            ) }
+            { render_page_button(
+                "bytes.later",
+                icons::step_forward_icon(),
+                next_page,
+                language,
+                sender,
+            ) }
         </div>
-        if inspected.bytes.is_empty() { <p class="quiet say">{ language.text("bytes.empty") }</p> }
-        else {
-            <div class="hex" tabindex="0" aria-label={language.text("bytes.bytes")}>
-                { for rows.iter().map(|row| html! {
-                    <div class="row">
-                        <span class="at">{ format!("{:08x}", row.offset) }</span>
-                        <span class="hexes">{ for row.runs.iter().map(|run| {
-                            let of = run.field;
-                            let class = classes!(
-                                "run",
-                                of.map(|of| format!("f{}", of % 6)),
-                                run.wrong.then_some("wrong"),
-                                (run.zero && of.is_none()).then_some("zero"),
-                                (of.is_some() && of == field).then_some("on"),
-                            );
-                            let name = of.and_then(|of| inspected.fields.rows.get(of)).map(|row| row.name.clone());
-                            html! { <span {class} title={name} onclick={link.callback(move |_| TimelineMsg::Field(of))}>{ &run.hex }</span> }
-                        }) }</span>
-                        <span class="ascii">{ &row.text }</span>
-                    </div>
-                }) }
-            </div>
-        }
-        <div class="field-area" tabindex="0">
-            if !inspected.fields.rows.is_empty() { { render_fields(inspected, field, language, link) } }
-            if let Some(why) = &inspected.fields.stopped {
-                <p class="stopped">{ language.plain("bytes.stopped", &facts! { why = why }) }</p>
-            }
+    }
+}
+
+/// Renders one row of the hex dump. A click on some bytes selects their field.
+fn render_hex_row(
+    row: &byte_rows::ByteRow,
+    inspected: &InspectedBytes,
+    selected_field: Option<usize>,
+    sender: &TimelineSender,
+) -> Html {
+    let runs = row.runs.iter().map(|run| {
+        let field = run.field;
+        let class = run_classes(run, selected_field);
+        let onclick = sender.callback(move |_| TimelineMsg::Field(field));
+        html! { <span {class} title={field_name(run, inspected)} {onclick}>{ &run.hex }</span> }
+    });
+    html! {
+        <div class="row">
+            <span class="at">{ format!("{:08x}", row.offset) }</span>
+            <span class="hexes">{ for runs }</span>
+            <span class="ascii">{ &row.text }</span>
         </div>
-        </>
     }
 }
 
@@ -126,50 +183,73 @@ fn render_bytes(
 fn render_page_button(
     key: &'static str,
     icon: Html,
-    to: Option<u64>,
+    page_start: Option<u64>,
     language: Language,
-    link: &TimelineSender,
+    sender: &TimelineSender,
 ) -> Html {
     let label = language.text(key);
-    let onclick = to.map(|from| link.callback(move |_: MouseEvent| TimelineMsg::Bytes { from }));
-    html! { <button class="turn" disabled={to.is_none()} title={label} aria-label={label} {onclick}>{ icon }</button> }
+    let onclick =
+        page_start.map(|from| sender.callback(move |_: MouseEvent| TimelineMsg::Bytes { from }));
+    html! {
+        <button class="turn" disabled={page_start.is_none()} title={label} aria-label={label}
+                {onclick}>
+            { icon }
+        </button>
+    }
 }
 
+/// Renders the table of the record's fields. A click on a field toggles its selection.
 fn render_fields(
     inspected: &InspectedBytes,
-    field: Option<usize>,
+    selected_field: Option<usize>,
     language: Language,
-    link: &TimelineSender,
+    sender: &TimelineSender,
 ) -> Html {
-    let differs = |stored: &str, computed: &str| {
-        language.plain(
-            "bytes.differs",
-            &facts! { stored = stored.to_owned(), computed = computed.to_owned() },
-        )
-    };
-    let shown = inspected.from..inspected.from + inspected.bytes.len() as u64;
-    html! {
-        <table class="fields" aria-label={language.text("bytes.fields")}>
-            { for inspected.fields.rows.iter().enumerate().map(|(at, row)| {
-                let chosen = field == Some(at);
-                let value = byte_rows::format_value(&row.value, &differs);
-                let (start, visible) = (row.start, shown.contains(&row.start));
-                let choose = link.batch_callback(move |_: MouseEvent| {
-                    let field = TimelineMsg::Field((!chosen).then_some(at));
-                    // Selecting a field outside the visible bytes also loads its bytes.
-                    let bytes = (!visible && !chosen).then_some(TimelineMsg::Bytes { from: start });
-                    std::iter::once(field).chain(bytes).collect::<Vec<_>>()
-                });
-                let class = classes!(chosen.then_some("on"), (byte_rows::tone(&row.value) == Tone::Lost).then_some("wrong"));
-                let place = format!("{} + {}", numbers::offset(i64::try_from(row.start).unwrap_or(i64::MAX)), row.len);
-                html! {
-                    <tr {class} data-field={row.name.clone()}>
-                        <th scope="row"><button class={classes!("plain", format!("f{}", at % 6))} aria-pressed={chosen.to_string()} title={place}
-                            onclick={choose}>{ &row.name }</button></th>
-                        <td>{ value }</td>
-                    </tr>
-                }
-            }) }
-        </table>
-    }
+    let rows = inspected
+        .fields
+        .rows
+        .iter()
+        .enumerate()
+        .map(|(index, field)| {
+            let is_selected = selected_field == Some(index);
+            let onclick = if is_selected {
+                sender.callback(|_| TimelineMsg::Field(None))
+            } else {
+                select_field_on_click(index, field.start, inspected, sender)
+            };
+            let is_wrong = byte_rows::tone(&field.value) == Tone::Lost;
+            let class = classes!(is_selected.then_some("on"), is_wrong.then_some("wrong"));
+            let start = numbers::offset(i64::try_from(field.start).unwrap_or(i64::MAX));
+            html! {
+                <tr {class} data-field={field.name.clone()}>
+                    <th scope="row">
+                        <button class={classes!("plain", field_colour_class(index))}
+                                aria-pressed={is_selected.to_string()}
+                                title={format!("{start} + {}", field.len)} {onclick}>
+                            { &field.name }
+                        </button>
+                    </th>
+                    <td>{ format_field_value(&field.value, language) }</td>
+                </tr>
+            }
+        });
+    html! { <table class="fields" aria-label={language.text("bytes.fields")}>{ for rows }</table> }
+}
+
+/// Returns a click handler that selects a field. If the field starts outside the visible bytes, the
+/// handler also loads its bytes.
+fn select_field_on_click(
+    index: usize,
+    start: u64,
+    inspected: &InspectedBytes,
+    sender: &TimelineSender,
+) -> Callback<MouseEvent> {
+    let is_on_page = page_range(inspected).contains(&start);
+    sender.batch_callback(move |_| {
+        let mut messages = vec![TimelineMsg::Field(Some(index))];
+        if !is_on_page {
+            messages.push(TimelineMsg::Bytes { from: start });
+        }
+        messages
+    })
 }

@@ -9,42 +9,55 @@ use storescope::view_model::layout::step_changes::{self, Counter};
 use yew::prelude::*;
 
 /// Renders the counters that apply to this broker.
-pub fn render_recovery_io_counters(shown: &StepRenderContext<'_>) -> Html {
-    let outcome = &shown.loaded.outcome;
-    let counters = step_changes::counters(shown.before, shown.now);
+pub fn render_recovery_io_counters(context: &StepRenderContext<'_>) -> Html {
+    let outcome = &context.loaded.outcome;
+    let counters = step_changes::counters(context.before, context.now);
     let counters = counters
         .iter()
         .filter(|counter| !counter.is_of_entries || outcome.broker.rebuilds_entries);
     html! {
         <section class="counters" id="counters" aria-labelledby="counters-head">
-            <span class="head" id="counters-head">{ shown.language.text("counter.label") }</span>
-            <dl>{ for counters.map(|counter| render_counter(counter, shown)) }</dl>
+            <span class="head" id="counters-head">{ context.language.text("counter.label") }</span>
+            <dl>{ for counters.map(|counter| render_counter(counter, context)) }</dl>
         </section>
     }
 }
 
-fn render_counter(counter: &Counter, shown: &StepRenderContext<'_>) -> Html {
-    let language = shown.language;
-    let number = |value: i64| {
+/// Renders a counter's total, and its increase in the selected step if there is one.
+fn render_counter(counter: &Counter, context: &StepRenderContext<'_>) -> Html {
+    let language = context.language;
+    let format_value = |value: i64| {
         if counter.is_bytes {
             numbers::bytes(value)
         } else {
             numbers::grouped(value)
         }
     };
-    let more = (counter.more != 0).then(|| {
-        let more = facts! { more = number(counter.more) };
-        language.plain("counter.more", &more)
+    let increase = (counter.more != 0).then(|| {
+        language.plain(
+            "counter.more",
+            &facts! { more = format_value(counter.more) },
+        )
     });
     let label = broker_text(
-        &shown.loaded.outcome,
+        &context.loaded.outcome,
         &format!("counter.{}", counter.id),
         language,
     );
     html! {
-        <div class={classes!("counter", format!("counter-{}", counter.id), more.is_some().then_some("changed"))} data-counter={counter.id}
-            data-value={counter.value.to_string()} data-more={counter.more.to_string()} title={numbers::grouped(counter.value)}>
-            <dt>{ label }</dt><dd>{ number(counter.value) }if let Some(more) = more { <b>{ more }</b> }</dd>
+        <div
+             class={classes!(
+                 "counter",
+                 format!("counter-{}", counter.id),
+                 increase.is_some().then_some("changed")
+             )}
+             data-counter={counter.id} data-value={counter.value.to_string()}
+             data-more={counter.more.to_string()} title={numbers::grouped(counter.value)}>
+            <dt>{ label }</dt>
+            <dd>
+                { format_value(counter.value) }
+                if let Some(increase) = increase { <b>{ increase }</b> }
+            </dd>
         </div>
     }
 }

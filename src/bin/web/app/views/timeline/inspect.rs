@@ -32,12 +32,14 @@ impl TimelineView {
 
     /// Fetches the bytes of the selected location, if the byte panel is visible.
     pub(super) fn request_selected_location_bytes(&mut self, ctx: &Context<Self>) {
-        self.field = None;
-        let place = self
+        self.selected_field = None;
+        let location = self
             .selected_location(ctx)
             .filter(|_| self.panel == SidePanel::Bytes);
-        if let Some(place) = place.filter(|place| place.image != StoreSnapshotPoint::Missing) {
-            self.request_bytes(ctx, place.clone(), None);
+        if let Some(location) =
+            location.filter(|location| location.image != StoreSnapshotPoint::Missing)
+        {
+            self.request_bytes(ctx, location.clone(), None);
         }
     }
 
@@ -46,32 +48,74 @@ impl TimelineView {
     pub(super) fn request_bytes(
         &mut self,
         ctx: &Context<Self>,
-        place: Location,
+        location: Location,
         from: Option<u64>,
     ) {
         // Keep showing the previous bytes of the same location until the reply arrives.
         let previous = self
             .bytes_request
             .take()
-            .filter(|request| request.place == place)
+            .filter(|request| request.location == location)
             .and_then(|request| request.inspected);
         self.bytes_request = Some(BytesRequest {
-            place: place.clone(),
+            location: location.clone(),
             from,
             inspected: previous,
         });
         let query = query::Inspect {
-            place: place.clone(),
+            location: location.clone(),
             from,
             length: PAGE_BYTES,
         };
         send_query(ctx, query, move |inspected| {
             TimelineMsg::BytesLoaded(BytesRequest {
-                place: place.clone(),
+                location: location.clone(),
                 from,
                 inspected: Some(inspected),
             })
         });
+    }
+
+    /// Fetches the page of the selected location's file that starts at `from`.
+    pub(super) fn turn_byte_page(&mut self, ctx: &Context<Self>, from: u64) {
+        if let Some(location) = self.selected_location(ctx).cloned() {
+            self.request_bytes(ctx, location, Some(from));
+        }
+    }
+
+    /// Stores the fetched bytes. Returns false if other bytes have been requested since.
+    pub(super) fn on_bytes_loaded(&mut self, reply: BytesRequest) -> bool {
+        match &mut self.bytes_request {
+            Some(pending) if pending.location == reply.location && pending.from == reply.from => {
+                *pending = reply;
+                true
+            }
+            _ => false,
+        }
+    }
+
+    /// Stores the fetched records. Returns false if other records have been requested since.
+    pub(super) fn on_records_loaded(&mut self, reply: RecordsRequest) -> bool {
+        match &mut self.records {
+            Some(pending) if pending.around == reply.around => {
+                *pending = reply;
+                true
+            }
+            _ => false,
+        }
+    }
+
+    /// Returns the log offset that the selected step, or the position inside it, concerns.
+    pub(super) fn focused_log_offset(&self, ctx: &Context<Self>) -> Option<i64> {
+        let loaded = &ctx.props().loaded;
+        self.playback.inside.or_else(|| {
+            selection::log_offset_to_magnify(
+                &loaded.outcome,
+                &loaded.replay,
+                self.playback.selected,
+                loaded.basis.deciding,
+            )
+        })
     }
 
     /// Fetches the records around a log offset for the enlarged strip below the log diagram, unless

@@ -5,13 +5,16 @@ use crate::app::views::widgets::keyboard::{is_dialog_open, is_pressed_inside, is
 use storescope::view_model::layout::selection::StepMove;
 use web_sys::KeyboardEvent;
 
+/// The share of the visible range by which one key press pans the diagram.
+const PAN_SHARE: f64 = 0.25;
+
 /// Returns the timeline action for a key. Navigation keys are ignored inside an element with the
 /// `data-own-keys` attribute, because such an element handles them itself.
 pub(super) fn action_for_key(event: &KeyboardEvent) -> Option<TimelineMsg> {
     if !is_shortcut_key(event) || is_dialog_open() {
         return None;
     }
-    let own_keys = is_pressed_inside(event, "[data-own-keys]");
+    let target_handles_navigation = is_pressed_inside(event, "[data-own-keys]");
     let msg = match event.key().as_str() {
         "j" => TimelineMsg::Move(StepMove::Next),
         "k" => TimelineMsg::Move(StepMove::Previous),
@@ -21,8 +24,8 @@ pub(super) fn action_for_key(event: &KeyboardEvent) -> Option<TimelineMsg> {
         "N" => TimelineMsg::Move(StepMove::PreviousDecision),
         "," => TimelineMsg::ByMessage { forward: false },
         "." => TimelineMsg::ByMessage { forward: true },
-        "<" => TimelineMsg::Faster(false),
-        ">" => TimelineMsg::Faster(true),
+        "<" => TimelineMsg::Slower,
+        ">" => TimelineMsg::Faster,
         "+" | "=" => TimelineMsg::Zoom(ZoomCommand::In),
         "-" => TimelineMsg::Zoom(ZoomCommand::Out),
         "0" => TimelineMsg::Zoom(ZoomCommand::Fit),
@@ -31,9 +34,9 @@ pub(super) fn action_for_key(event: &KeyboardEvent) -> Option<TimelineMsg> {
         "o" => TimelineMsg::FoldHere,
         "b" => TimelineMsg::Show(SidePanel::Bytes),
         "w" => TimelineMsg::Show(SidePanel::Rule),
-        _ if own_keys => return None,
-        "ArrowRight" if event.shift_key() => TimelineMsg::Zoom(ZoomCommand::Pan(0.25)),
-        "ArrowLeft" if event.shift_key() => TimelineMsg::Zoom(ZoomCommand::Pan(-0.25)),
+        _ if target_handles_navigation => return None,
+        "ArrowRight" if event.shift_key() => TimelineMsg::Zoom(ZoomCommand::Pan(PAN_SHARE)),
+        "ArrowLeft" if event.shift_key() => TimelineMsg::Zoom(ZoomCommand::Pan(-PAN_SHARE)),
         "PageDown" => TimelineMsg::Move(StepMove::NextDecision),
         "PageUp" => TimelineMsg::Move(StepMove::PreviousDecision),
         "ArrowDown" | "ArrowRight" => TimelineMsg::Move(StepMove::Next),

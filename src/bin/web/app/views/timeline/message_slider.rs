@@ -10,34 +10,36 @@ use yew::prelude::*;
 
 /// Renders the slider, or nothing if the selected step reads at most one message.
 pub fn render_message_slider(
-    shown: &StepRenderContext<'_>,
+    context: &StepRenderContext<'_>,
     playback: &Playback,
-    link: &TimelineSender,
+    sender: &TimelineSender,
 ) -> Html {
-    let Some(run) = playback.messages_in_selected_step(shown.loaded) else {
+    let Some(run) = playback.messages_in_selected_step(context.loaded) else {
         return html! {};
     };
-    let language = shown.language;
-    let (number, is_exact) = playback.messages_read(&run);
+    let language = context.language;
+    let (messages_read, is_exact) = playback.messages_read(&run);
     let offset = playback.inside.unwrap_or(run.stretch.to);
-    let position = facts! { number = number, of = run.messages, offset = offset };
+    let facts = facts! { number = messages_read, of = run.messages, offset = offset };
     let key = if is_exact {
         "inside.message"
     } else {
         "inside.about"
     };
-    let oninput = link.batch_callback(|event: InputEvent| {
+    let oninput = sender.batch_callback(|event: InputEvent| {
         let input: HtmlInputElement = event.target_unchecked_into();
         input.value().parse().ok().map(TimelineMsg::Message)
     });
     let label = language.text("inside.label");
-    let position = language.plain(key, &position);
+    let position = language.plain(key, &facts);
     html! {
-        <div class="inside" id="inside" data-message={number.to_string()} data-of={run.messages.to_string()} data-offset={offset.to_string()}
-            data-known={is_exact.to_string()}>
+        <div class="inside" id="inside" data-message={messages_read.to_string()}
+             data-of={run.messages.to_string()} data-offset={offset.to_string()}
+             data-known={is_exact.to_string()}>
             <label for="inside-slider">{ label }</label>
-            <input id="inside-slider" type="range" min="0" max={run.messages.to_string()} value={number.to_string()} aria-valuetext={position.clone()}
-                title={language.text("inside.title")} {oninput} />
+            <input id="inside-slider" type="range" min="0" max={run.messages.to_string()}
+                   value={messages_read.to_string()} aria-valuetext={position.clone()}
+                   title={language.text("inside.title")} {oninput} />
             <span class="position">{ position }</span>
         </div>
     }

@@ -60,7 +60,8 @@ pub enum TimelineMsg {
     Play,
     Tick,
     Speed(usize),
-    Faster(bool),
+    Faster,
+    Slower,
     /// Goes to the message with this number inside the selected step.
     Message(i64),
     ByMessage {
@@ -95,6 +96,21 @@ pub enum TimelineMsg {
     RecordsLoaded(RecordsRequest),
 }
 
+impl TimelineMsg {
+    /// Returns true if the user is selecting a step, or a message inside one.
+    pub fn is_manual_selection(&self) -> bool {
+        matches!(
+            self,
+            Self::Select(_)
+                | Self::Move(_)
+                | Self::Scrub(_)
+                | Self::SelectDeciding
+                | Self::Message(_)
+                | Self::ByMessage { .. }
+        )
+    }
+}
+
 /// The panel that is shown below the step list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SidePanel {
@@ -107,7 +123,7 @@ pub enum SidePanel {
 /// A request for the bytes of a location, with its reply once that has arrived.
 #[derive(Clone, Debug, PartialEq)]
 pub struct BytesRequest {
-    pub place: Location,
+    pub location: Location,
     pub from: Option<u64>,
     pub inspected: Option<Result<InspectedBytes, ReadError>>,
 }

@@ -15,50 +15,71 @@ const MAX_PARTITIONS: usize = 5;
 
 /// Renders the summary, or nothing if there are fewer than two partitions.
 pub fn render_partition_summary(props: &ViewProps) -> Html {
-    let ViewProps {
-        loaded,
-        language,
-        route,
-        go,
-        ..
-    } = props;
-    let all = &loaded.outcome.partitions;
-    if all.len() < 2 {
+    let language = props.language;
+    let all_partitions = &props.loaded.outcome.partitions;
+    if all_partitions.len() < 2 {
         return html! {};
     }
-    let open = |choice: PartitionFilter| {
-        let to = route
-            .in_view(View::Partitions)
-            .navigate(Navigation::Filter(View::Partitions, choice.to_string()));
-        let go = go.clone();
-        Callback::from(move |_: MouseEvent| go.emit(Navigation::To(Box::new(to.clone()))))
+    let open_filtered = |filter: PartitionFilter| {
+        let set_filter = Navigation::Filter(View::Partitions, filter.to_string());
+        props.navigate_on_click(props.route.in_view(View::Partitions).navigate(set_filter))
     };
-    let worst = all
+    let counts = partitions::counts_by_verdict(all_partitions);
+    let chips = counts.into_iter().map(|(verdict, count)| {
+        let filter = PartitionFilter {
+            verdicts: [verdict].into(),
+            ..PartitionFilter::default()
+        };
+        render_verdict_chip(props, verdict, count, None, open_filtered(filter))
+    });
+    // The partitions and the verdicts are both ordered worst first.
+    let worst = all_partitions
         .iter()
-        .filter(|partition| partition.verdict <= PartitionVerdict::Rebuilt);
+        .filter(|partition| partition.verdict <= PartitionVerdict::Rebuilt)
+        .take(MAX_PARTITIONS);
+    let total = language.plain(
+        "partitions.count",
+        &storescope::facts! { n = all_partitions.len() },
+    );
     html! {
         <section class="card roll-up" id="roll-up" aria-label={language.text("partitions.head")}>
             <div class="chips">
-                <button class="plain" id="all-partitions" onclick={open(PartitionFilter::default())}>
-                    <b>{ language.plain("partitions.count", &storescope::facts! { n = all.len() }) }</b></button>
-                { for partitions::counts_by_verdict(all).into_iter().map(|(verdict, count)| {
-                    let only = PartitionFilter { verdicts: [verdict].into(), ..PartitionFilter::default() };
-                    render_verdict_chip(props, verdict, count, None, open(only))
-                }) }
+                <button class="plain" id="all-partitions"
+                        onclick={open_filtered(PartitionFilter::default())}>
+                    <b>{ total }</b>
+                </button>
+                { for chips }
             </div>
             <ol class="worst">
-                { for worst.take(MAX_PARTITIONS).map(|partition| {
-                    let (view, chosen) = (props.clone(), partition.clone());
-                    html! {
-                        <li><button class="plain" data-partition={partition.name.clone()} onclick={move |_| view.go.emit(Navigation::To(Box::new(partition_route(&view, &chosen))))}>
-                            <code>{ &partition.name }</code>
-                            <b class={format!("tone-{}", partitions::tone(partition.verdict).id())}>{ partitions::verdict_label(partition.verdict, *language) }</b>
-                            <span>{ sentence::render_sentence(&partitions::sentence(partition, *language)) }</span>
-                        </button></li>
-                    }
-                }) }
+                { for worst.map(|partition| render_partition_link(partition, props)) }
             </ol>
         </section>
+    }
+}
+
+/// Renders a partition's verdict as a button that opens its deciding step.
+fn render_partition_link(partition: &PartitionFate, props: &ViewProps) -> Html {
+    let language = props.language;
+    let onclick = {
+        let props = props.clone();
+        let partition = partition.clone();
+        move |_| {
+            let route = partition_route(&props, &partition);
+            props.on_navigate.emit(Navigation::To(Box::new(route)));
+        }
+    };
+    html! {
+        <li>
+            <button class="plain" data-partition={partition.name.clone()} {onclick}>
+                <code>{ &partition.name }</code>
+                <b class={format!("tone-{}", partitions::tone(partition.verdict).id())}>
+                    { partitions::verdict_label(partition.verdict, language) }
+                </b>
+                <span>
+                    { sentence::render_sentence(&partitions::sentence(partition, language)) }
+                </span>
+            </button>
+        </li>
     }
 }
 
@@ -73,7 +94,8 @@ pub fn render_verdict_chip(
     let class = classes!("chip", format!("chip-{}", partitions::tone(verdict).id()));
     let shown = numbers::grouped(i64::try_from(count).unwrap_or(i64::MAX));
     html! {
-        <button {class} data-verdict={verdict.as_str()} data-count={count.to_string()} aria-pressed={pressed.map(|on| on.to_string())} {onclick}>
+        <button {class} data-verdict={verdict.as_str()} data-count={count.to_string()}
+                aria-pressed={pressed.map(|on| on.to_string())} {onclick}>
             <b>{ shown }</b>{ " " }{ partitions::verdict_label(verdict, props.language) }
         </button>
     }

@@ -10,7 +10,7 @@ use crate::app::state::LoadedStore;
 use gloo::timers::callback::Timeout;
 use std::collections::VecDeque;
 use storescope::recovery::replay::map::StoreStateAtStep;
-use storescope::recovery::replay::sub_steps::{RunOfMessages, SubStepRange, SubSteps};
+use storescope::recovery::replay::sub_steps::{RunOfMessages, SubStep, SubStepRange, SubSteps};
 use storescope::view_model::common::steps::{self, StepRow};
 use storescope::view_model::layout::animation::{self, Frame, GROWTH_MS};
 use storescope::view_model::navigation::route::Navigation;
@@ -80,19 +80,20 @@ impl Playback {
         rows: &[StepRow],
         step: u32,
         inside: Option<i64>,
-        ask: &SubStepRequester,
+        requester: &SubStepRequester,
     ) {
         self.selected = step;
         let run = self.messages_in_selected_step(loaded);
-        self.inside = inside.filter(|_| run.is_some());
-        let after = |step| loaded.replay.at(&loaded.outcome.trace, step);
-        let earlier = match steps::row_index_of(rows, step).and_then(|at| rows.get(at)) {
+        self.inside = if run.is_some() { inside } else { None };
+        let state_after = |step| loaded.replay.at(&loaded.outcome.trace, step);
+        let previous_step = match steps::row_index_of(rows, step).and_then(|index| rows.get(index))
+        {
             Some(StepRow::Group { first, .. }) => first.saturating_sub(1),
             _ => step.saturating_sub(1),
         };
-        self.before = after(earlier);
+        self.before = state_after(previous_step);
         if let (Some(offset), Some(run)) = (self.inside, run) {
-            self.request_sub_steps(run.stretch, ask);
+            self.request_sub_steps(run.stretch, requester);
             self.now = self.state_at_offset(loaded, offset, &run);
         } else {
             let frame = self.frames.front().filter(|frame| frame.step == step);
@@ -100,7 +101,7 @@ impl Playback {
                 Some(share) => {
                     animation::state_during(&loaded.outcome, &loaded.replay, step, share)
                 }
-                None => after(step),
+                None => state_after(step),
             };
         }
     }
@@ -139,7 +140,7 @@ impl Playback {
         }
     }
 
-    fn request_sub_steps(&mut self, range: SubStepRange, ask: &SubStepRequester) {
+    fn request_sub_steps(&mut self, range: SubStepRange, requester: &SubStepRequester) {
         let is_requested = match &self.sub_steps {
             SubStepRequestState::Nothing => false,
             SubStepRequestState::Waiting(requested) | SubStepRequestState::Failed(requested) => {
@@ -149,7 +150,7 @@ impl Playback {
         };
         if !is_requested {
             self.sub_steps = SubStepRequestState::Waiting(range);
-            (ask.0)(range);
+            (requester.0)(range);
         }
     }
 
@@ -160,7 +161,10 @@ impl Playback {
         range: SubStepRange,
         sub_steps: Result<SubSteps, String>,
     ) -> bool {
-        let is_awaited = matches!(&self.sub_steps, SubStepRequestState::Waiting(requested) if *requested == range);
+        let is_awaited = matches!(
+            &self.sub_steps,
+            SubStepRequestState::Waiting(requested) if *requested == range
+        );
         if is_awaited {
             self.sub_steps = match sub_steps {
                 Ok(sub_steps) => SubStepRequestState::Loaded(sub_steps),
@@ -188,33 +192,33 @@ impl Playback {
         }
     }
 
-    /// Returns the navigation to the point in the selected step at which `number` messages have
-    /// been read. If that is all of the step's messages, the target is the end of the step.
-    pub fn navigation_to_message(&self, run: &RunOfMessages, number: i64) -> Navigation {
+    /// Returns the navigation to the point in the selected step at which `message_count` messages
+    /// have been read. If that is all of the step's messages, the target is the end of the step.
+    pub fn navigation_to_message(&self, run: &RunOfMessages, message_count: i64) -> Navigation {
         let step = self.selected;
-        if number >= run.messages {
+        if message_count >= run.messages {
             return Navigation::Step(step);
         }
         let SubStepRange { from, to, .. } = run.stretch;
-        if number <= 0 {
+        if message_count <= 0 {
             return Navigation::Inside(step, from);
         }
         let offset = match self.loaded_sub_steps(run.stretch) {
             Some(sub_steps) => {
-                let is_before = |sub_step: &storescope::recovery::replay::sub_steps::SubStep| {
-                    i64::try_from(sub_step.messages).unwrap_or(i64::MAX) < number
+                let is_before = |sub_step: &SubStep| {
+                    i64::try_from(sub_step.messages).unwrap_or(i64::MAX) < message_count
                 };
-                let at = sub_steps.moments.partition_point(is_before);
+                let index = sub_steps.moments.partition_point(is_before);
                 sub_steps
                     .moments
-                    .get(at)
+                    .get(index)
                     .map_or(to, |sub_step| sub_step.log_offset)
             }
             // The worker has not sent the messages' offsets yet, so estimate the offset. The
             // selection later moves to the last message before it.
             None => {
-                let part = number as f64 / run.messages.max(1) as f64;
-                from.saturating_add(((to - from) as f64 * part) as i64)
+                let share = message_count as f64 / run.messages.max(1) as f64;
+                from.saturating_add(((to - from) as f64 * share) as i64)
             }
         };
         Navigation::Inside(step, offset.min(to - 1).max(from))
@@ -230,21 +234,21 @@ impl Playback {
         let step = self.selected;
         let SubStepRange { from, to, .. } = run.stretch;
         let Some(sub_steps) = self.loaded_sub_steps(run.stretch) else {
-            return Some(Navigation::Inside(
-                step,
-                if forward { from } else { to - 1 },
-            ));
+            // The messages' offsets are not known yet, so enter the step at one of its ends.
+            let offset = if forward { from } else { to - 1 };
+            return Some(Navigation::Inside(step, offset));
         };
-        let at = match self.inside {
+        // The current index is `None` before the step's first message.
+        let current = match self.inside {
             None => sub_steps.moments.len().checked_sub(1),
             Some(offset) => sub_steps.at(offset),
         };
-        let next = match (at, forward) {
+        let next = match (current, forward) {
             (None, false) => return None,
             (None, true) => 0,
             (Some(0), false) => return Some(Navigation::Inside(step, from)),
-            (Some(at), false) => at - 1,
-            (Some(at), true) => at + 1,
+            (Some(index), false) => index - 1,
+            (Some(index), true) => index + 1,
         };
         let sub_step = sub_steps.moments.get(next)?;
         Some(if next + 1 == sub_steps.moments.len() {
@@ -290,11 +294,8 @@ impl Playback {
     pub fn advance(&mut self, loaded: &LoadedStore, rows: &[StepRow]) -> Option<Navigation> {
         // The frames are outdated if the user has gone elsewhere, for example with the browser's
         // back button.
-        if self
-            .frames
-            .pop_front()
-            .is_some_and(|shown| shown.step != self.selected)
-        {
+        let shown_frame = self.frames.pop_front();
+        if shown_frame.is_some_and(|frame| frame.step != self.selected) {
             self.frames.clear();
         }
         if let (Some(offset), Some(run)) = (self.inside, self.messages_in_selected_step(loaded)) {
@@ -310,12 +311,9 @@ impl Playback {
         } else if self.frames.is_empty() {
             let frames = animation::frames_after(&loaded.outcome, rows, self.selected);
             let step = frames.last()?.step;
-            let run = messages_read_in_step(loaded, step).filter(|run| {
-                step == self.selected + 1
-                    && run.messages >= MIN_MESSAGES_TO_ENTER
-                    && loaded.opened.bytes <= MAX_AUTO_SUB_STEP_BYTES
-            });
-            if let Some(run) = run {
+            if step == self.selected + 1
+                && let Some(run) = messages_to_play_singly(loaded, step)
+            {
                 return Some(Navigation::Inside(step, run.stretch.from));
             }
             self.frames = frames.into();
@@ -342,6 +340,13 @@ fn messages_read_in_step(loaded: &LoadedStore, step: u32) -> Option<RunOfMessage
     let step = steps::step(&loaded.outcome.trace, step)?;
     // The states after single messages come from running the recovery again, which needs the files.
     RunOfMessages::of(step).filter(|run| run.messages > 1 && loaded.has_file_contents())
+}
+
+/// Returns the messages that a step reads, if playback should go through them one by one.
+fn messages_to_play_singly(loaded: &LoadedStore, step: u32) -> Option<RunOfMessages> {
+    messages_read_in_step(loaded, step).filter(|run| {
+        run.messages >= MIN_MESSAGES_TO_ENTER && loaded.summary.bytes <= MAX_AUTO_SUB_STEP_BYTES
+    })
 }
 
 /// Estimates how many of the step's messages come before an offset.

@@ -3,64 +3,106 @@
 
 use super::messages::{TimelineMsg, TimelineSender};
 use super::playback::{Playback, SPEEDS};
+use crate::app::views::widgets::form::select_value;
 use crate::app::views::{StepRenderContext, icons};
 use storescope::facts;
 use storescope::view_model::layout::selection::StepMove;
-use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
 /// Renders the buttons, the speed selector and the position.
 pub fn render_player_controls(
-    shown: &StepRenderContext<'_>,
+    context: &StepRenderContext<'_>,
     playback: &Playback,
-    link: &TimelineSender,
+    sender: &TimelineSender,
 ) -> Html {
-    let playing = playback.is_playing();
-    let language = shown.language;
-    let button = |id: &'static str,
-                  key,
-                  icon: Html,
-                  onclick: Callback<MouseEvent>,
-                  pressed: Option<bool>| {
-        let label = language.text(key);
+    let language = context.language;
+    let on_speed_change = sender
+        .batch_callback(|event: Event| select_value(&event).parse().ok().map(TimelineMsg::Speed));
+    let speed_options = SPEEDS.iter().enumerate().map(|(index, (_, label))| {
         html! {
-            <button {id} class="icon-button" title={label} aria-label={label} aria-pressed={pressed.map(|on| on.to_string())} {onclick}>
+            <option value={index.to_string()} selected={index == playback.speed}>{ *label }</option>
+        }
+    });
+    let position = language.plain(
+        "player.position",
+        &facts! { step = context.selected, of = context.step_count() },
+    );
+    html! {
+        <div class="player">
+            { render_buttons(context, playback, sender) }
+            <select id="speed" aria-label={language.text("player.speed")}
+                    title={language.text("player.speed")} onchange={on_speed_change}>
+                { for speed_options }
+            </select>
+            <span id="position" class="position" data-step={context.selected.to_string()}
+                  data-of={context.step_count().to_string()}>
+                { position }
+            </span>
+        </div>
+    }
+}
+
+/// Renders the play button and the buttons that select another step.
+fn render_buttons(
+    context: &StepRenderContext<'_>,
+    playback: &Playback,
+    sender: &TimelineSender,
+) -> Html {
+    let language = context.language;
+    let move_button = |id: &'static str, label_key, icon: Html, step_move: StepMove| {
+        let label = language.text(label_key);
+        let onclick = sender.callback(move |_| TimelineMsg::Move(step_move));
+        html! {
+            <button {id} class="icon-button" title={label} aria-label={label} {onclick}>
                 { icon }
             </button>
         }
     };
-    let to = |to: StepMove| link.callback(move |_: MouseEvent| TimelineMsg::Move(to));
-    let play = if playing {
-        ("player.pause", icons::pause())
+    let is_playing = playback.is_playing();
+    let play_label = language.text(if is_playing {
+        "player.pause"
     } else {
-        ("player.play", icons::play())
-    };
-    let speed = link.batch_callback(|event: Event| {
-        let select: HtmlSelectElement = event.target_unchecked_into();
-        select.value().parse().ok().map(TimelineMsg::Speed)
+        "player.play"
     });
-    let decided = shown.selected == shown.loaded.basis.deciding;
-    let position = language.plain(
-        "player.position",
-        &facts! { step = shown.selected, of = shown.step_count() },
-    );
+    let play_icon = if is_playing {
+        icons::pause()
+    } else {
+        icons::play()
+    };
+    let deciding_label = language.text("player.decide");
+    let is_at_deciding_step = context.selected == context.loaded.basis.deciding;
     html! {
-        <div class="player">
-            <div class="buttons">
-                { button("first-step", "palette.first", icons::skip_to_start(), to(StepMove::First), None) }
-                { button("previous-step", "player.back", icons::step_back_icon(), to(StepMove::Previous), None) }
-                { button("play", play.0, play.1, link.callback(|_| TimelineMsg::Play), Some(playing)) }
-                { button("next-step", "player.forward", icons::step_forward_icon(), to(StepMove::Next), None) }
-                { button("last-step", "palette.last", icons::skip_to_end(), to(StepMove::Last), None) }
-                { button("next-decision", "palette.next-decision", icons::next_decision_icon(), to(StepMove::NextDecision), None) }
-                { button("deciding-step", "player.decide", icons::deciding_step_icon(), link.callback(|_| TimelineMsg::SelectDeciding), Some(decided)) }
-            </div>
-            <select id="speed" aria-label={language.text("player.speed")} title={language.text("player.speed")} onchange={speed}>
-                { for SPEEDS.iter().enumerate().map(|(at, (_, label))| html! {
-                    <option value={at.to_string()} selected={at == playback.speed}>{ *label }</option>
-                }) }
-            </select>
-            <span id="position" class="position" data-step={shown.selected.to_string()} data-of={shown.step_count().to_string()}>{ position }</span>
+        <div class="buttons">
+            { move_button("first-step", "palette.first", icons::skip_to_start(), StepMove::First) }
+            { move_button(
+                "previous-step",
+                "player.back",
+                icons::step_back_icon(),
+                StepMove::Previous,
+            ) }
+            <button id="play" class="icon-button" title={play_label} aria-label={play_label}
+                    aria-pressed={is_playing.to_string()}
+                    onclick={sender.callback(|_| TimelineMsg::Play)}>
+                { play_icon }
+            </button>
+            { move_button(
+                "next-step",
+                "player.forward",
+                icons::step_forward_icon(),
+                StepMove::Next,
+            ) }
+            { move_button("last-step", "palette.last", icons::skip_to_end(), StepMove::Last) }
+            { move_button(
+                "next-decision",
+                "palette.next-decision",
+                icons::next_decision_icon(),
+                StepMove::NextDecision,
+            ) }
+            <button id="deciding-step" class="icon-button" title={deciding_label}
+                    aria-label={deciding_label} aria-pressed={is_at_deciding_step.to_string()}
+                    onclick={sender.callback(|_| TimelineMsg::SelectDeciding)}>
+                { icons::deciding_step_icon() }
+            </button>
         </div>
     }
 }

@@ -3,6 +3,7 @@
 //! simulate deleting the files that make the broker skip validation.
 
 use crate::app::query;
+use crate::app::views::widgets::table_head::render_table_head;
 use crate::app::views::{ViewProps, sentence};
 use storescope::facts;
 use storescope::language::{Language, Sentence, numbers};
@@ -10,13 +11,23 @@ use storescope::recovery::edit::Edit;
 use storescope::recovery::result::check_report::CheckReport;
 use storescope::recovery::result::outcome::{EndKind, LARGE_LOG_BYTES};
 use storescope::recovery::{Facts, Severity};
-use storescope::view_model::navigation::route::{Navigation, View};
+use storescope::store::StorePath;
+use storescope::view_model::navigation::route::View;
 use storescope::view_model::summary::consequence;
 use storescope::what_if::{OutcomeSummary, WhatIf};
 use yew::prelude::*;
 
 /// The maximum number of findings on the card. The Check view has them all.
 const MAX_FINDINGS: usize = 3;
+
+/// The text keys of the headings of the table that compares startups.
+const WHAT_IF_COLUMNS: [&str; 5] = [
+    "self-check.what-if",
+    "self-check.ends",
+    "self-check.read",
+    "self-check.cut-records",
+    "self-check.cut-bytes",
+];
 
 /// A button press or a worker reply for the card.
 pub enum SkippedValidationMsg {
@@ -32,8 +43,8 @@ pub enum SkippedValidationMsg {
 /// state and forwards its messages.
 #[derive(Default)]
 pub struct SkippedValidationCard {
-    checking: bool,
-    checked: Option<Box<CheckReport>>,
+    is_checking: bool,
+    report: Option<Box<CheckReport>>,
     is_what_if_requested: bool,
     summaries: Vec<Option<Result<Box<OutcomeSummary>, String>>>,
 }
@@ -59,7 +70,7 @@ impl SkippedValidationCard {
     ) {
         match msg {
             SkippedValidationMsg::Check => self.start_full_check(props, link),
-            SkippedValidationMsg::Checked(checked) => self.checked = Some(checked),
+            SkippedValidationMsg::Checked(checked) => self.report = Some(checked),
             SkippedValidationMsg::WhatIf => self.simulate_deletions(props, link),
             SkippedValidationMsg::WhatIfResult(number, summary) => {
                 if let Some(slot) = self.summaries.get_mut(number) {
@@ -75,35 +86,64 @@ impl SkippedValidationCard {
             return html! {};
         }
         let language = props.language;
-        let bytes = props.loaded.outcome.ledger.total.bytes;
+        let checksum_note = language.sentence("self-check.no-file-checksum", &Facts::new());
         html! {
-            <section class="card self-check" id="self-check" aria-label={language.text("self-check.head")}>
+            <section class="card self-check" id="self-check"
+                     aria-label={language.text("self-check.head")}>
                 <div class="two-verdicts">
                     <div>
                         <h2>{ language.text("self-check.start") }</h2>
-                        <p id="verdict-of-start">{ sentence::render_sentence(&startup_verdict(props)) }</p>
+                        <p id="verdict-of-start">
+                            { sentence::render_sentence(&startup_verdict(props)) }
+                        </p>
                     </div>
                     <div>
                         <h2>{ language.text("self-check.audit") }</h2>
-                        { match &self.checked {
-                            Some(checked) => render_check_result(checked, props),
-                            None if self.checking => html! { <p class="quiet" role="status">{ language.text("check.running") }</p> },
-                            None => html! { <p><button class="small" id="check-all" onclick={link.reform(|_| SkippedValidationMsg::Check)}>
-                                { language.plain("self-check.check", &facts! { bytes = bytes }) }</button></p> },
-                        } }
+                        { self.render_full_check(props, link) }
                     </div>
                 </div>
-                <p class="quiet" id="no-file-checksum">{ sentence::render_sentence(&language.sentence("self-check.no-file-checksum", &Facts::new())) }</p>
-                if self.is_what_if_requested { { self.render_what_if_table(props) } }
-                else if props.loaded.has_file_contents() { <p><button class="small" id="what-if-no-flag" onclick={link.reform(|_| SkippedValidationMsg::WhatIf)}>{ language.text("self-check.what-if") }</button></p> }
+                <p class="quiet" id="no-file-checksum">
+                    { sentence::render_sentence(&checksum_note) }
+                </p>
+                if self.is_what_if_requested {
+                    { self.render_what_if_table(props) }
+                } else if props.loaded.has_file_contents() {
+                    <p>
+                        <button class="small" id="what-if-no-flag"
+                                onclick={link.reform(|_| SkippedValidationMsg::WhatIf)}>
+                            { language.text("self-check.what-if") }
+                        </button>
+                    </p>
+                }
             </section>
         }
     }
 
+    /// Renders the result of the full check, and until then its progress or the button that starts
+    /// it.
+    fn render_full_check(&self, props: &ViewProps, link: &Callback<SkippedValidationMsg>) -> Html {
+        let language = props.language;
+        if let Some(report) = &self.report {
+            return render_check_result(report, props);
+        }
+        if self.is_checking {
+            return html! { <p class="quiet" role="status">{ language.text("check.running") }</p> };
+        }
+        let size = facts! { bytes = props.loaded.outcome.ledger.total.bytes };
+        let onclick = link.reform(|_| SkippedValidationMsg::Check);
+        html! {
+            <p>
+                <button class="small" id="check-all" {onclick}>
+                    { language.plain("self-check.check", &size) }
+                </button>
+            </p>
+        }
+    }
+
     fn start_full_check(&mut self, props: &ViewProps, link: &Callback<SkippedValidationMsg>) {
-        self.checking = true;
+        self.is_checking = true;
         let link = link.clone();
-        props.ask.send(query::Check, move |report| {
+        props.queries.send(query::Check, move |report| {
             link.emit(SkippedValidationMsg::Checked(report))
         });
     }
@@ -118,11 +158,11 @@ impl SkippedValidationCard {
         for (number, files) in sets.iter().enumerate() {
             let link = link.clone();
             let what_if = WhatIf {
-                asked: loaded.request.clone(),
+                asked: loaded.options.clone(),
                 edits: files.iter().cloned().map(Edit::delete).collect(),
             };
             props
-                .ask
+                .queries
                 .send(query::SummarizeWhatIf { what_if }, move |summary| {
                     link.emit(SkippedValidationMsg::WhatIfResult(number, summary));
                 });
@@ -132,37 +172,27 @@ impl SkippedValidationCard {
     /// Renders a table with one row for the unmodified startup and one for each set of deleted
     /// files.
     fn render_what_if_table(&self, props: &ViewProps) -> Html {
-        let ViewProps {
-            loaded, language, ..
-        } = props;
-        let language = *language;
-        let sets = &loaded.outcome.spared;
-        let others = sets.iter().zip(&self.summaries).map(|(files, summary)| {
-            let names: Vec<&str> = files.iter().map(|file| file.name()).collect();
-            let without = facts! { files = names.join(language.text("self-check.and")) };
-            let label = language.plain("self-check.without", &without);
-            match summary {
-                Some(Ok(summary)) => render_outcome_row(label, summary, language),
-                Some(Err(why)) => html! { <tr><th scope="row">{ label }</th><td colspan="4">{ why }</td></tr> },
-                None => html! { <tr><th scope="row">{ label }</th><td colspan="4" class="quiet">{ language.text("check.running") }</td></tr> },
-            }
-        });
+        let language = props.language;
+        let outcome = &props.loaded.outcome;
+        let unmodified_label = language.text("self-check.as-it-is").to_owned();
+        let results = outcome.spared.iter().zip(&self.summaries);
+        let deletion_rows =
+            results.map(|(files, summary)| render_deletion_row(files, summary.as_ref(), language));
+        let cost_note = language.sentence("self-check.cost", &Facts::new());
         html! {
             <>
-            <table class="list" id="what-if-table">
-                <thead><tr>
-                    <th scope="col">{ language.text("self-check.what-if") }</th>
-                    <th scope="col">{ language.text("self-check.ends") }</th>
-                    <th scope="col">{ language.text("self-check.read") }</th>
-                    <th scope="col">{ language.text("self-check.cut-records") }</th>
-                    <th scope="col">{ language.text("self-check.cut-bytes") }</th>
-                </tr></thead>
-                <tbody>
-                    { render_outcome_row(language.text("self-check.as-it-is").to_owned(), &OutcomeSummary::of(&loaded.outcome), language) }
-                    { for others }
-                </tbody>
-            </table>
-            <p class="quiet">{ sentence::render_sentence(&language.sentence("self-check.cost", &Facts::new())) }</p>
+                <table class="list" id="what-if-table">
+                    { render_table_head(&WHAT_IF_COLUMNS, language) }
+                    <tbody>
+                        { render_outcome_row(
+                            unmodified_label,
+                            &OutcomeSummary::of(outcome),
+                            language,
+                        ) }
+                        { for deletion_rows }
+                    </tbody>
+                </table>
+                <p class="quiet">{ sentence::render_sentence(&cost_note) }</p>
             </>
         }
     }
@@ -181,69 +211,96 @@ fn startup_verdict(props: &ViewProps) -> Sentence {
     language.sentence("self-check.start.says", &facts)
 }
 
+/// Renders the startup without `files`. `summary` is `None` while it is being simulated.
+fn render_deletion_row(
+    files: &[StorePath],
+    summary: Option<&Result<Box<OutcomeSummary>, String>>,
+    language: Language,
+) -> Html {
+    let names: Vec<&str> = files.iter().map(|file| file.name()).collect();
+    let facts = facts! { files = names.join(language.text("self-check.and")) };
+    let label = language.plain("self-check.without", &facts);
+    match summary {
+        Some(Ok(summary)) => render_outcome_row(label, summary, language),
+        Some(Err(error)) => {
+            html! { <tr><th scope="row">{ label }</th><td colspan="4">{ error }</td></tr> }
+        }
+        None => {
+            html! {
+                <tr>
+                    <th scope="row">{ label }</th>
+                    <td colspan="4" class="quiet">{ language.text("check.running") }</td>
+                </tr>
+            }
+        }
+    }
+}
+
+/// Renders how one startup ends, how much it reads, and how much it truncates.
 fn render_outcome_row(label: String, summary: &OutcomeSummary, language: Language) -> Html {
     let ledger = &summary.ledger;
-    let long = |n: u64| i64::try_from(n).unwrap_or(i64::MAX);
-    let cut = long(ledger.cut_readable.bytes + ledger.cut_unreadable.bytes);
-    let records = long(ledger.cut_readable.messages.unwrap_or(0));
-    let (ends, tone) = match summary.end.kind {
+    let to_i64 = |n: u64| i64::try_from(n).unwrap_or(i64::MAX);
+    let truncated_bytes = to_i64(ledger.cut_readable.bytes + ledger.cut_unreadable.bytes);
+    let truncated_records = to_i64(ledger.cut_readable.messages.unwrap_or(0));
+    let (end_key, tone) = match summary.end.kind {
         EndKind::Started => ("differs.starts", "plain"),
         EndKind::Refused => ("differs.refuses", "lost"),
         EndKind::Hangs => ("differs.hangs", "lost"),
         EndKind::Unreadable => ("differs.unreadable", "lost"),
     };
-    let loss = (cut > 0).then_some("tone-lost");
+    let loss_class = (truncated_bytes > 0).then_some("tone-lost");
     html! {
-        <tr data-read={summary.ledger.read_bytes().to_string()} data-cut={cut.to_string()} data-records={records.to_string()}>
+        <tr data-read={summary.ledger.read_bytes().to_string()}
+            data-cut={truncated_bytes.to_string()} data-records={truncated_records.to_string()}>
             <th scope="row">{ label }</th>
-            <td class={format!("tone-{tone}")}>{ language.text(ends) }</td>
-            <td class="number">{ numbers::bytes(long(summary.ledger.read_bytes())) }</td>
-            <td class={classes!("number", loss)}>{ numbers::grouped(records) }</td>
-            <td class={classes!("number", loss)}>{ numbers::bytes(cut) }</td>
+            <td class={format!("tone-{tone}")}>{ language.text(end_key) }</td>
+            <td class="number">{ numbers::bytes(to_i64(summary.ledger.read_bytes())) }</td>
+            <td class={classes!("number", loss_class)}>{ numbers::grouped(truncated_records) }</td>
+            <td class={classes!("number", loss_class)}>{ numbers::bytes(truncated_bytes) }</td>
         </tr>
     }
 }
 
 /// Renders the damage that the full check found, which consumers would run into.
-fn render_check_result(checked: &CheckReport, props: &ViewProps) -> Html {
-    let ViewProps {
-        language,
-        route,
-        go,
-        ..
-    } = props;
+fn render_check_result(report: &CheckReport, props: &ViewProps) -> Html {
+    let language = props.language;
     // Count the problems that startup itself encounters and handles. The others stay in the files,
     // and consumers will run into them.
-    let handled = checked.startup_affecting_problem_count();
-    let wrong = checked.problem_count().saturating_sub(handled);
+    let handled = report.startup_affecting_problem_count();
+    let unhandled = report.problem_count().saturating_sub(handled);
     let mut verdict = Sentence::default();
-    if wrong > 0 || handled == 0 {
-        let key = if wrong == 0 {
+    if unhandled > 0 || handled == 0 {
+        let key = if unhandled == 0 {
             "self-check.audit.sound"
         } else {
             "self-check.audit.wrong"
         };
-        let totals = facts! { records = checked.seen.messages, n = wrong };
+        let totals = facts! { records = report.seen.messages, n = unhandled };
         verdict = language.sentence(key, &totals);
     }
     if handled > 0 {
         verdict = verdict.then(language.sentence("self-check.audit.met", &facts! { n = handled }));
     }
-    let to = route.in_view(View::Check);
-    let go = go.clone();
-    let worst = checked
+    let open_check = props.navigate_on_click(props.route.in_view(View::Check));
+    let problems = report
         .findings
         .iter()
         .filter(|finding| finding.severity < Severity::Info);
     html! {
-        <div id="verdict-of-audit" data-findings={wrong.to_string()}>
-            <p class={(wrong > 0).then_some("tone-lost")}>{ sentence::render_sentence(&verdict) }</p>
+        <div id="verdict-of-audit" data-findings={unhandled.to_string()}>
+            <p class={(unhandled > 0).then_some("tone-lost")}>
+                { sentence::render_sentence(&verdict) }
+            </p>
             <ul>
-                { for worst.take(MAX_FINDINGS).map(|finding| html! {
-                    <li data-finding={finding.id.clone()}>{ sentence::render_sentence(&language.finding(finding)) }</li>
+                { for problems.take(MAX_FINDINGS).map(|finding| html! {
+                    <li data-finding={finding.id.clone()}>
+                        { sentence::render_sentence(&language.finding(finding)) }
+                    </li>
                 }) }
             </ul>
-            if wrong > 0 || handled > 0 { <button class="small" onclick={move |_| go.emit(Navigation::To(Box::new(to.clone())))}>{ language.text("nav.check") }</button> }
+            if unhandled > 0 || handled > 0 {
+                <button class="small" onclick={open_check}>{ language.text("nav.check") }</button>
+            }
         </div>
     }
 }

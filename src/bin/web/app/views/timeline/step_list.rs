@@ -19,39 +19,55 @@ const ROWS_PER_SHIFT: isize = 80;
 
 /// Renders the rows in `window`, with buttons for those before and after it.
 pub fn render_step_list(
-    shown: &StepRenderContext<'_>,
+    context: &StepRenderContext<'_>,
     loaded: &PtrEqRc<LoadedStore>,
     rows: &[StepRow],
     window: &Range<usize>,
-    link: &TimelineSender,
+    sender: &TimelineSender,
 ) -> Html {
-    let language = shown.language;
-    let line = |row: &StepRow| {
+    let language = context.language;
+    let render_row = |row: &StepRow| {
         let (key, first) = match *row {
             StepRow::Step { number } => (number.to_string(), number),
             StepRow::Group { first, last, .. } => (format!("{first}-{last}"), first),
         };
-        let current = row.contains_step(shown.selected).then_some(shown.selected);
+        let current = row
+            .contains_step(context.selected)
+            .then_some(context.selected);
         html! {
-            <StepRowView {key} row={row.clone()} {current} later={first > shown.selected}
-                loaded={loaded.clone()} {language} link={link.clone()} />
+            <StepRowView {key} row={row.clone()} {current} later={first > context.selected}
+                loaded={loaded.clone()} {language} link={sender.clone()} />
         }
     };
-    let rest = |key, n: usize, by: isize| {
-        let label = language.plain(key, &facts! { n = n });
+    let shift_button = |key, hidden_count: usize, shift: isize| {
+        let label = language.plain(key, &facts! { n = hidden_count });
         html! {
-            if n > 0 {
-                <li class="rest"><button class="plain" onclick={link.callback(move |_| TimelineMsg::ShiftSteps(by))}>{ label }</button></li>
+            if hidden_count > 0 {
+                <li class="rest">
+                    <button class="plain"
+                            onclick={sender.callback(move |_| TimelineMsg::ShiftSteps(shift))}>
+                        { label }
+                    </button>
+                </li>
             }
         }
     };
     html! {
         <section class="steps">
-            <h2 id="steps-head">{ language.text("steps.head") }<span class="quiet">{ format!("{} / {}", shown.selected, shown.step_count()) }</span></h2>
+            <h2 id="steps-head">
+                { language.text("steps.head") }
+                <span class="quiet">
+                    { format!("{} / {}", context.selected, context.step_count()) }
+                </span>
+            </h2>
             <ol id="steps" aria-labelledby="steps-head">
-                { rest("steps.earlier", window.start, -ROWS_PER_SHIFT) }
-                <>{ for rows.get(window.clone()).unwrap_or(&[]).iter().map(line) }</>
-                { rest("steps.later", rows.len().saturating_sub(window.end), ROWS_PER_SHIFT) }
+                { shift_button("steps.earlier", window.start, -ROWS_PER_SHIFT) }
+                <>{ for rows.get(window.clone()).unwrap_or(&[]).iter().map(render_row) }</>
+                { shift_button(
+                    "steps.later",
+                    rows.len().saturating_sub(window.end),
+                    ROWS_PER_SHIFT,
+                ) }
             </ol>
         </section>
     }
@@ -98,47 +114,56 @@ impl StepRowProps {
         );
         Some(html! {
             <li {class}>
-                <button data-step={number.to_string()} data-rule={step.rule.to_string()} aria-current={self.current.map(|_| "step")}
-                    tabindex={self.tabindex()} onclick={self.link.callback(move |_| TimelineMsg::Select(number))}>
+                <button data-step={number.to_string()} data-rule={step.rule.to_string()}
+                        aria-current={self.current.map(|_| "step")} tabindex={self.tabindex()}
+                        onclick={self.link.callback(move |_| TimelineMsg::Select(number))}>
                     { self.render_label(number.to_string(), &steps::sentence(step, self.language)) }
                 </button>
             </li>
         })
     }
 
-    fn render_group(&self, first: u32, open: bool) -> Option<Html> {
-        let run = steps::group_containing(&self.loaded.runs, first)?;
-        let outcome = &self.loaded.outcome;
-        let description = partition_steps::group_sentence(outcome, run, self.language);
-        let last = run.last;
-        // A link or the strip can select any step of a closed group, and the panel below the list
-        // then explains that step.
-        let within = (self.current.filter(|step| *step != last))
-            .and_then(|step| steps::step(&outcome.trace, step))
-            .map(|step| {
-                self.render_label(
-                    step.number.to_string(),
-                    &steps::sentence(step, self.language),
-                )
-            });
-        let fold = self
+    /// Renders the row of the group that starts at the step `first`. A click selects the last step
+    /// of a collapsed group, and collapses an expanded one.
+    fn render_group(&self, first: u32, is_open: bool) -> Option<Html> {
+        let group = steps::group_containing(&self.loaded.runs, first)?;
+        let description =
+            partition_steps::group_sentence(&self.loaded.outcome, group, self.language);
+        let last = group.last;
+        let toggle = self
             .link
             .callback(move |_: MouseEvent| TimelineMsg::Fold { first });
-        let (choose, label) = match open {
-            true => (fold.clone(), "steps.close"),
-            false => (
-                self.link.callback(move |_| TimelineMsg::Select(last)),
-                "steps.open",
-            ),
+        let onclick = if is_open {
+            toggle.clone()
+        } else {
+            self.link.callback(move |_| TimelineMsg::Select(last))
         };
-        let label = self.language.text(label);
+        let toggle_label = self
+            .language
+            .text(if is_open { "steps.close" } else { "steps.open" });
         Some(html! {
-            <li class={classes!(self.row_classes(), "group", open.then_some("open"))}>
-                <button data-first={first.to_string()} data-last={last.to_string()} aria-current={self.current.map(|_| "step")}
-                    tabindex={self.tabindex()} onclick={choose}>{ self.render_label(format!("{first}–{last}"), &description) }{ within }</button>
-                <button class="fold plain" aria-expanded={open.to_string()} aria-label={label} title={label} onclick={fold}>{ icons::chevron() }</button>
+            <li class={classes!(self.row_classes(), "group", is_open.then_some("open"))}>
+                <button data-first={first.to_string()} data-last={last.to_string()}
+                        aria-current={self.current.map(|_| "step")} tabindex={self.tabindex()}
+                        {onclick}>
+                    { self.render_label(format!("{first}–{last}"), &description) }
+                    { self.render_step_selected_before(last) }
+                </button>
+                <button class="fold plain" aria-expanded={is_open.to_string()}
+                        aria-label={toggle_label} title={toggle_label} onclick={toggle}>
+                    { icons::chevron() }
+                </button>
             </li>
         })
+    }
+
+    /// Renders the selected step if it is in this group but is not its `last` step. A link or the
+    /// strip can select any step of a closed group, and the panel below the list then explains it.
+    fn render_step_selected_before(&self, last: u32) -> Option<Html> {
+        let number = self.current.filter(|number| *number != last)?;
+        let step = steps::step(&self.loaded.outcome.trace, number)?;
+        let sentence = steps::sentence(step, self.language);
+        Some(self.render_label(step.number.to_string(), &sentence))
     }
 
     fn row_classes(&self) -> Classes {

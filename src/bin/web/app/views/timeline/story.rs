@@ -11,31 +11,38 @@ use yew::prelude::*;
 /// Renders the description of the sample store, with a button that selects the most important step
 /// of its recovery.
 pub fn render_sample_description_panel(
-    shown: &StepRenderContext<'_>,
-    link: &TimelineSender,
+    context: &StepRenderContext<'_>,
+    sender: &TimelineSender,
 ) -> Html {
-    let (id, language, terms) = (
-        shown.loaded.source.name(),
-        shown.language,
-        shown.broker_glossary(),
-    );
-    let part = |part: &str, head: &'static str| {
-        let paragraph = language.sentence(&format!("story.{id}.{part}"), &Facts::new());
-        html! { <p><b>{ language.text(head) }</b>{ " " }{ render_with_glossary_tooltips(&paragraph, &terms) }</p> }
-    };
-    let step = stories::step_to_watch(id, &shown.loaded.outcome.trace);
-    // Hide the button if its step is already selected, as it is when the sample opens.
-    let step = step.filter(|step| *step != shown.selected);
-    let show = step.map(|step| {
+    let id = context.loaded.source.name();
+    let language = context.language;
+    let glossary = context.broker_glossary();
+    let paragraph = |part: &str, heading_key: &'static str| {
+        let text = language.sentence(&format!("story.{id}.{part}"), &Facts::new());
         html! {
-            <button id="story-step" class="small primary" onclick={link.callback(move |_| TimelineMsg::Watch(step))}>{ language.text("story.show") }</button>
+            <p>
+                <b>{ language.text(heading_key) }</b>{ " " }
+                { render_with_glossary_tooltips(&text, &glossary) }
+            </p>
+        }
+    };
+    let step = stories::step_to_watch(id, &context.loaded.outcome.trace);
+    // Hide the button if its step is already selected, as it is when the sample opens.
+    let step = step.filter(|step| *step != context.selected);
+    let show_step_button = step.map(|step| {
+        html! {
+            <button id="story-step" class="small primary"
+                    onclick={sender.callback(move |_| TimelineMsg::Watch(step))}>
+                { language.text("story.show") }
+            </button>
         }
     });
     html! {
         <div class="story" id="story">
-            { part("happened", "story.happened") }{ part("watch", "story.watch") }
-            <p>{ show }</p>
-            { part("why", "story.why") }
+            { paragraph("happened", "story.happened") }
+            { paragraph("watch", "story.watch") }
+            <p>{ show_step_button }</p>
+            { paragraph("why", "story.why") }
         </div>
     }
 }

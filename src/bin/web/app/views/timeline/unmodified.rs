@@ -40,27 +40,28 @@ impl UnmodifiedRecovery {
 
     /// Renders the diagram of the unmodified store, with the same range of the log as the main
     /// diagram.
-    pub fn render(&self, shown: &StepRenderContext<'_>, window: Option<(i64, i64)>) -> Html {
+    pub fn render(&self, context: &StepRenderContext<'_>, window: Option<(i64, i64)>) -> Html {
         let loaded = &self.loaded;
-        let language = shown.language;
+        let language = context.language;
         let plain = StepRenderContext {
             loaded,
             before: &self.now,
             now: &self.now,
             selected: self.step,
-            ..*shown
+            ..*context
         };
         let options = LogDiagramOptions {
             window,
             ..LogDiagramOptions::compact("map-as-it-is")
         };
-        let place = selection::step_location(&loaded.outcome, self.step);
+        let location = selection::step_location(&loaded.outcome, self.step);
         let headline = consequence(&loaded.outcome, language);
         html! {
-            <section class="as-it-is" id="as-it-is" data-step={self.step.to_string()} aria-labelledby="as-it-is-head">
+            <section class="as-it-is" id="as-it-is" data-step={self.step.to_string()}
+                     aria-labelledby="as-it-is-head">
                 <h2 id="as-it-is-head">{ language.text("start.as-it-is") }</h2>
                 <p class="quiet">{ sentence::render_sentence(&headline) }</p>
-                { render_log_diagram(&plain, place, &options) }
+                { render_log_diagram(&plain, location, &options) }
             </section>
         }
     }

@@ -12,7 +12,7 @@ use storescope::recovery::result::outcome::EndKind;
 use storescope::recovery::{Finding, Severity};
 use storescope::view_model::compare::release_chips;
 use storescope::view_model::layout::timeline;
-use storescope::view_model::navigation::route::{Navigation, Route, View};
+use storescope::view_model::navigation::route::View;
 use storescope::view_model::results::reconcile::unlisted_losses_tile;
 use storescope::view_model::results::verdict::{ReasonChip, StatTile, Verdict};
 use storescope::view_model::summary::consequence;
@@ -21,31 +21,38 @@ use yew::prelude::*;
 
 /// Renders the card with what happened, and the key numbers, reasons and findings.
 pub fn render_verdict_details(
-    shown: &StepRenderContext<'_>,
+    context: &StepRenderContext<'_>,
     verdict: &Verdict,
     view: &ViewProps,
-    link: &TimelineSender,
+    sender: &TimelineSender,
 ) -> Html {
-    let language = shown.language;
-    let outcome = &shown.loaded.outcome;
+    let language = context.language;
+    let outcome = &context.loaded.outcome;
     // The banner has the verdict. This card adds only why a startup fails.
     let failure = (outcome.end.kind != EndKind::Started).then(|| consequence(outcome, language));
-    let because = (failure.into_iter().chain(verdict.because.iter().cloned()))
+    let reasons = (failure.into_iter().chain(verdict.because.iter().cloned()))
         .fold(Sentence::default(), Sentence::then);
-    let happened = what_happened(outcome, language)
+    let heading = what_happened(outcome, language)
         .unwrap_or_else(|| Sentence::plain(language.text("result.diagram")));
-    let unlisted = unlisted_losses_tile(view.repair_plans().unwrap_or_default(), language);
+    let unlisted_losses = unlisted_losses_tile(view.repair_plans().unwrap_or_default(), language);
     html! {
         <section class="card verdict" id="grounds" aria-labelledby="happened">
-            <h2 id="happened">{ render_with_glossary_tooltips(&happened, &view.broker_glossary()) }</h2>
-            <div class="tiles">{ for verdict.tiles.iter().chain(&unlisted).map(render_statistic_tile) }</div>
-            <p><b>{ language.text("verdict.why") }</b>{ " " }{ render_with_glossary_tooltips(&because, &view.broker_glossary()) }</p>
+            <h2 id="happened">
+                { render_with_glossary_tooltips(&heading, &view.broker_glossary()) }
+            </h2>
+            <div class="tiles">
+                { for verdict.tiles.iter().chain(&unlisted_losses).map(render_statistic_tile) }
+            </div>
+            <p>
+                <b>{ language.text("verdict.why") }</b>{ " " }
+                { render_with_glossary_tooltips(&reasons, &view.broker_glossary()) }
+            </p>
             <div class="chips">
-                { for verdict.chips.iter().map(|chip| render_verdict_reason_chip(chip, link)) }
-                { render_process_offset_chip(shown) }
+                { for verdict.chips.iter().map(|chip| render_verdict_reason_chip(chip, sender)) }
+                { render_process_offset_chip(context) }
                 { render_release_chips(view) }
             </div>
-            { render_findings(&shown.loaded.outcome.findings, language) }
+            { render_findings(&context.loaded.outcome.findings, language) }
         </section>
     }
 }
@@ -53,31 +60,42 @@ pub fn render_verdict_details(
 fn render_statistic_tile(tile: &StatTile) -> Html {
     html! {
         <div class="tile" data-tile={tile.id} data-value={tile.value.to_string()}>
-            <div class={classes!("n", format!("tone-{}", tile.tone.id()))} title={tile.exact.clone()}>{ &tile.shown }</div>
+            <div class={classes!("n", format!("tone-{}", tile.tone.id()))}
+                 title={tile.exact.clone()}>
+                { &tile.shown }
+            </div>
             <div class="l">{ tile.label }</div>
         </div>
     }
 }
 
-fn render_verdict_reason_chip(chip: &ReasonChip, link: &TimelineSender) -> Html {
+fn render_verdict_reason_chip(chip: &ReasonChip, sender: &TimelineSender) -> Html {
     let class = classes!("chip", format!("chip-{}", chip.tone.id()));
     let text = sentence::render_sentence(&chip.text);
     match chip.step {
         Some(step) => {
-            html! { <button {class} onclick={link.callback(move |_| TimelineMsg::Select(step))}>{ text }</button> }
+            html! {
+                <button {class} onclick={sender.callback(move |_| TimelineMsg::Select(step))}>
+                    { text }
+                </button>
+            }
         }
         None => html! { <span {class}>{ text }</span> },
     }
 }
 
-fn render_process_offset_chip(shown: &StepRenderContext<'_>) -> Html {
-    let Some(offset) = timeline::process_offset(&shown.loaded.replay.last) else {
+fn render_process_offset_chip(context: &StepRenderContext<'_>) -> Html {
+    let Some(offset) = timeline::process_offset(&context.loaded.replay.last) else {
         return html! {};
     };
-    let text = shown
+    let text = context
         .language
         .sentence("chip.process-offset", &facts! { offset = offset });
-    html! { <span class="chip" id="process-offset" data-value={offset.to_string()}>{ sentence::render_sentence(&text) }</span> }
+    html! {
+        <span class="chip" id="process-offset" data-value={offset.to_string()}>
+            { sentence::render_sentence(&text) }
+        </span>
+    }
 }
 
 /// Renders a small button for each other group of broker releases, which says how its result
@@ -87,44 +105,45 @@ fn render_release_chips(view: &ViewProps) -> Html {
         loaded,
         language,
         route,
-        go,
         background,
         ..
     } = view;
     if !recovery_reached_verdict(loaded) || !loaded.has_file_contents() {
         return html! {};
     }
-    let click_handler = |to: Route| {
-        let go = go.clone();
-        Callback::from(move |_: MouseEvent| go.emit(Navigation::To(Box::new(to.clone()))))
+    let Some(differences) = background.all_release_differences(loaded) else {
+        return render_pending_releases_chip(view);
     };
-    let Some(all) = background.all_release_differences(loaded) else {
-        let runs = background.is_comparing_releases()
-            || (BackgroundSimulationQueue::should_auto_compare_releases(loaded)
-                && *background == BackgroundSimulationQueue::default());
-        let key = if runs {
-            "chip.releases-running"
-        } else {
-            "chip.releases-open"
-        };
-        return html! {
-            <button class="chip quiet" data-releases={if runs { "running" } else { "open" }} onclick={click_handler(route.in_view(View::Releases))}>
-                { language.text(key) }
+    let groups = &background.release_groups;
+    let chips = release_chips::chips(&loaded.outcome, groups, &differences, *language);
+    let buttons = chips.into_iter().map(|chip| {
+        let release = loaded.outcome.broker.release_option(&chip.release);
+        let onclick = view.navigate_on_click(route.in_filtered(View::Releases, release.clone()));
+        let class = classes!("chip", format!("chip-{}", chip.tone.id()));
+        html! {
+            <button {class} data-releases={release} data-same={chip.is_same.to_string()} {onclick}>
+                { sentence::render_sentence(&chip.text) }
             </button>
-        };
+        }
+    });
+    buttons.collect()
+}
+
+/// Renders the button that opens the comparison while the other releases have no results yet.
+fn render_pending_releases_chip(view: &ViewProps) -> Html {
+    let is_about_to_run = BackgroundSimulationQueue::should_auto_compare_releases(&view.loaded)
+        && view.background == BackgroundSimulationQueue::default();
+    let (state, label_key) = if view.background.is_comparing_releases() || is_about_to_run {
+        ("running", "chip.releases-running")
+    } else {
+        ("open", "chip.releases-open")
     };
-    let chips = release_chips::chips(&loaded.outcome, &background.release_groups, &all, *language);
-    chips
-        .into_iter()
-        .map(|chip| {
-            let release = loaded.outcome.broker.release_option(&chip.release);
-            let to = route.in_filtered(View::Releases, release.clone());
-            html! {
-                <button class={classes!("chip", format!("chip-{}", chip.tone.id()))} data-releases={release}
-                    data-same={chip.is_same.to_string()} onclick={click_handler(to)}>{ sentence::render_sentence(&chip.text) }</button>
-            }
-        })
-        .collect()
+    let onclick = view.navigate_on_click(view.route.in_view(View::Releases));
+    html! {
+        <button class="chip quiet" data-releases={state} {onclick}>
+            { view.language.text(label_key) }
+        </button>
+    }
 }
 
 /// The maximum number of findings shown. There may be thousands, because every unknown file
@@ -145,7 +164,9 @@ fn render_findings(findings: &[Finding], language: Language) -> Html {
                         { sentence::render_sentence(&language.finding(finding)) }
                     </li>
                 }) }
-                if more > 0 { <li class="quiet">{ language.plain("findings.more", &facts! { n = more }) }</li> }
+                if more > 0 {
+                    <li class="quiet">{ language.plain("findings.more", &facts! { n = more }) }</li>
+                }
             </ul>
         </details>
     }

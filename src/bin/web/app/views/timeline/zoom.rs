@@ -2,7 +2,7 @@
 //! that a high zoom level shows.
 
 use super::TimelineView;
-use super::map::phase_strip::{NAME_COLUMN_WIDTH, closest_target_ancestor};
+use super::map::phase_strip::{NAME_COLUMN_WIDTH, closest_target_ancestor, is_on_diagram_control};
 use super::messages::{TimelineMsg, ZoomCommand};
 use crate::app::query;
 use crate::app::views::send_query;
@@ -14,6 +14,9 @@ use storescope::view_model::navigation::route::Navigation;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, PointerEvent, WheelEvent};
 use yew::prelude::*;
+
+/// The factor by which one zoom command shrinks or widens the visible range.
+const ZOOM_FACTOR: f64 = 2.0;
 
 impl TimelineView {
     /// Returns the range of log offsets that the diagram shows, or `None` for the entire log.
@@ -39,48 +42,37 @@ impl TimelineView {
     pub(super) fn range_after_zoom(
         &self,
         ctx: &Context<Self>,
-        zoom: ZoomCommand,
+        command: ZoomCommand,
     ) -> Option<(i64, i64)> {
         let loaded = &ctx.props().loaded;
         let (full_range, window) = self.full_and_visible_range(ctx);
-        let interest = self.playback.inside.or_else(|| {
-            selection::log_offset_to_magnify(
-                &loaded.outcome,
-                &loaded.replay,
-                self.playback.selected,
-                loaded.basis.deciding,
-            )
-        });
-        let middle = window.0.midpoint(window.1);
-        let close_up = interest.filter(|offset| (window.0..=window.1).contains(offset));
-        let close_up = close_up.unwrap_or(middle);
-        match zoom {
-            ZoomCommand::In => scale::zoom_window(full_range, window, 0.5, close_up),
-            ZoomCommand::Out => scale::zoom_window(full_range, window, 2.0, close_up),
+        let (from, to) = window;
+        let focus = self.focused_log_offset(ctx);
+        let centre = focus
+            .filter(|offset| (from..=to).contains(offset))
+            .unwrap_or(from.midpoint(to));
+        match command {
+            ZoomCommand::In => scale::zoom_window(full_range, window, 1.0 / ZOOM_FACTOR, centre),
+            ZoomCommand::Out => scale::zoom_window(full_range, window, ZOOM_FACTOR, centre),
             ZoomCommand::Fit => None,
             ZoomCommand::Step => {
-                let place = self.selected_location(ctx);
-                let from = selection::log_offset_of(&loaded.replay, place).or(interest)?;
-                let length = place.map_or(0, |place| i64::try_from(place.length).unwrap_or(0));
-                scale::window_around(full_range, (from, from.saturating_add(length)))
+                let location = self.selected_location(ctx);
+                let start = selection::log_offset_of(&loaded.replay, location).or(focus)?;
+                let length =
+                    location.map_or(0, |location| i64::try_from(location.length).unwrap_or(0));
+                scale::window_around(full_range, (start, start.saturating_add(length)))
             }
+            ZoomCommand::Pan(_) if ctx.props().route.zoom.is_none() => None,
             ZoomCommand::Pan(share) => {
-                let by = (window.1 - window.0) as f64 * share;
-                ctx.props()
-                    .route
-                    .zoom
-                    .map(|_| scale::pan_window(full_range, window, by as i64))
+                let distance = (to - from) as f64 * share;
+                Some(scale::pan_window(full_range, window, distance as i64))
             }
             ZoomCommand::At { x, factor } => {
-                let at = loaded
+                let width = self.log_diagram_width();
+                let axis = loaded
                     .diagram
-                    .scale(
-                        &loaded.layout,
-                        self.zoom_range(ctx),
-                        self.log_diagram_width(),
-                    )
-                    .offset(x);
-                scale::zoom_window(full_range, window, factor, at)
+                    .scale(&loaded.layout, self.zoom_range(ctx), width);
+                scale::zoom_window(full_range, window, factor, axis.offset(x))
             }
         }
     }
@@ -116,20 +108,15 @@ impl TimelineView {
     /// must be rendered again.
     pub(super) fn on_drag(&mut self, ctx: &Context<Self>, event: &PointerEvent) -> bool {
         let (full_range, window) = self.full_and_visible_range(ctx);
-        if ctx.props().route.zoom.is_none() || event.button() > 0 {
+        let is_secondary_button = event.button() > 0;
+        if ctx.props().route.zoom.is_none() || is_secondary_button {
             return false;
         }
         let x = f64::from(event.client_x());
         if event.type_() == "pointerdown" {
-            let target = event.target().and_then(|to| to.dyn_into::<Element>().ok());
             if !event.shift_key()
-                || target.is_none_or(|target| {
-                    target
-                        .closest("[role=button], .record")
-                        .ok()
-                        .flatten()
-                        .is_some()
-                })
+                || event.target_dyn_into::<Element>().is_none()
+                || is_on_diagram_control(event)
             {
                 return false;
             }
@@ -141,12 +128,12 @@ impl TimelineView {
             self.drag = Some((x, window));
             return true;
         }
-        let Some((start, start_range)) = self.drag else {
+        let Some((start_x, (from, to))) = self.drag else {
             return false;
         };
-        let by = (start - x) / self.log_diagram_width() * (start_range.1 - start_range.0) as f64;
-        let next = scale::pan_window(full_range, start_range, by as i64);
-        ctx.props().go.emit(Navigation::Zoom(Some(next)));
+        let distance = (start_x - x) / self.log_diagram_width() * (to - from) as f64;
+        let panned = scale::pan_window(full_range, (from, to), distance as i64);
+        ctx.props().on_navigate.emit(Navigation::Zoom(Some(panned)));
         false
     }
 
@@ -155,7 +142,7 @@ impl TimelineView {
     pub(super) fn request_zoomed_records_and_bytes(&mut self, ctx: &Context<Self>) {
         let loaded = &ctx.props().loaded;
         let window = ctx.props().route.zoom;
-        let old = std::mem::take(&mut self.close_up);
+        let previous = std::mem::take(&mut self.close_up);
         self.close_up.window = window;
         let Some((from, to)) = window.filter(|(from, to)| to - from <= close_up::MAX_RECORD_WINDOW)
         else {
@@ -163,7 +150,7 @@ impl TimelineView {
         };
         let window = (from, to);
         // Keep showing the previous records until the reply arrives.
-        self.close_up.records = old.records;
+        self.close_up.records = previous.records;
         let query = query::Records {
             around: from.midpoint(to),
             bytes: u64::try_from((to - from) / 2 + 1).unwrap_or(0),
@@ -174,14 +161,14 @@ impl TimelineView {
         if to - from > close_up::MAX_BYTE_WINDOW {
             return;
         }
-        let Some(place) = timeline::location_at(&loaded.outcome, from) else {
+        let Some(location) = timeline::location_at(&loaded.outcome, from) else {
             return;
         };
-        let position = i64::try_from(place.offset).unwrap_or(0);
-        self.close_up.file_start = from - position;
+        let offset_in_file = i64::try_from(location.offset).unwrap_or(0);
+        self.close_up.file_start = from - offset_in_file;
         let query = query::Inspect {
-            from: Some(place.offset),
-            place,
+            from: Some(location.offset),
+            location,
             length: u64::try_from(to - from).unwrap_or(0),
         };
         send_query(ctx, query, move |bytes| {

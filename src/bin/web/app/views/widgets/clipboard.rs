@@ -12,12 +12,16 @@ pub fn render_copy_buttons(bytes: &[u8], copy: &Callback<String>, language: Lang
     let button = |id: &'static str, name: &'static str, key: &'static str, text: String| {
         let label = language.text(key);
         let onclick = copy.reform(move |_: MouseEvent| text.clone());
-        html! { <button {id} class="turn copy" title={label} aria-label={label} {onclick}>{ name }</button> }
+        html! {
+            <button {id} class="turn copy" title={label} aria-label={label} {onclick}>
+                { name }
+            </button>
+        }
     };
     html! {
         <>
-        { button("copy-hex", "hex", "bytes.copy-hex", byte_rows::hex(bytes)) }
-        { button("copy-java", "Java", "bytes.copy-java", byte_rows::java_array_literal(bytes)) }
+            { button("copy-hex", "hex", "bytes.copy-hex", byte_rows::hex(bytes)) }
+            { button("copy-java", "Java", "bytes.copy-java", byte_rows::java_array_literal(bytes)) }
         </>
     }
 }

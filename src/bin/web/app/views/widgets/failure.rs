@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 /// Describes a failure, with a remedy where one is known.
 pub fn failure_message(cause: &FailureCause, language: Language) -> String {
-    let why = |key, why: &str| language.plain(key, &facts! { why = why.to_owned() });
+    let reason = |key, reason: &str| language.plain(key, &facts! { why = reason.to_owned() });
     match cause {
         FailureCause::WorkerCrash(CrashReason::OtherBuild) => {
             language.text("failure.build").to_owned()
@@ -19,20 +19,20 @@ pub fn failure_message(cause: &FailureCause, language: Language) -> String {
         FailureCause::WorkerCrash(CrashReason::OutOfMemory) => {
             language.text("failure.memory").to_owned()
         }
-        FailureCause::WorkerCrash(CrashReason::Error(because)) => why("failure.what", because),
-        FailureCause::RequestFailed(because) => why("failure.unanswered", because),
+        FailureCause::WorkerCrash(CrashReason::Error(because)) => reason("failure.what", because),
+        FailureCause::RequestFailed(because) => reason("failure.unanswered", because),
         FailureCause::EmptyInput => language.text("drop.nothing").to_owned(),
-        FailureCause::Drop(because) => why("drop.failed", because),
-        FailureCause::Fetch(because) => why("failure.fetch", because),
+        FailureCause::Drop(because) => reason("drop.failed", because),
+        FailureCause::Fetch(because) => reason("failure.fetch", because),
     }
 }
 
 /// Renders the screen that replaces the result when a load fails.
 pub fn render_failure_screen(failure: &LoadFailure, language: Language, link: &Scope<App>) -> Html {
-    let last = failure
+    let last_progress = failure
         .progress
         .map(|(bytes, of)| language.plain("failure.last", &facts! { bytes = bytes, of = of }));
-    let is_known = matches!(
+    let has_known_remedy = matches!(
         failure.cause,
         FailureCause::EmptyInput | FailureCause::WorkerCrash(CrashReason::OutOfMemory)
     );
@@ -40,21 +40,30 @@ pub fn render_failure_screen(failure: &LoadFailure, language: Language, link: &S
         failure.cause,
         FailureCause::EmptyInput | FailureCause::Drop(_)
     );
-    let retry = failure.retry.clone().filter(|_| can_retry);
-    let again = retry.map(|(source, request)| {
-        let again = link.callback(move |_: MouseEvent| AppMsg::Open(source.clone(), request.clone()));
-        html! { <button id="try-again" onclick={again}>{ language.text("action.try-again") }</button> }
+    let retry = if can_retry {
+        failure.retry.clone()
+    } else {
+        None
+    };
+    let on_retry = retry.map(|(source, options)| {
+        link.callback(move |_: MouseEvent| AppMsg::Open(source.clone(), options.clone()))
     });
     html! {
         <main class="alone">
             <section id="failure" class="card work" role="alert">
                 <h1>{ language.text("failure.head") }</h1>
                 <p>{ failure_message(&failure.cause, language) }</p>
-                if let Some(last) = last { <p>{ last }</p> }
-                if !is_known { <p class="quiet">{ language.text("failure.next") }</p> }
+                if let Some(last_progress) = last_progress { <p>{ last_progress }</p> }
+                if !has_known_remedy { <p class="quiet">{ language.text("failure.next") }</p> }
                 <div class="pickers">
-                    <button class="primary" onclick={link.callback(|_| AppMsg::StartOver)}>{ language.text("action.start-over") }</button>
-                    { again }
+                    <button class="primary" onclick={link.callback(|_| AppMsg::StartOver)}>
+                        { language.text("action.start-over") }
+                    </button>
+                    if let Some(onclick) = on_retry {
+                        <button id="try-again" {onclick}>
+                            { language.text("action.try-again") }
+                        </button>
+                    }
                 </div>
             </section>
         </main>
@@ -67,8 +76,13 @@ pub fn render_query_error(cause: &FailureCause, language: Language, link: &Scope
         <section id="trouble" class="card trouble" role="alert">
             <p>{ failure_message(cause, language) }</p>
             <p class="quiet">{ language.text("trouble.store-stays") }</p>
-            <button id="ask-again" class="primary" onclick={link.callback(|_| AppMsg::RetryQueries)}>{ language.text("trouble.again") }</button>
-            <button id="close-trouble" onclick={link.callback(|_| AppMsg::DismissError)}>{ language.text("action.close") }</button>
+            <button id="ask-again" class="primary"
+                    onclick={link.callback(|_| AppMsg::RetryQueries)}>
+                { language.text("trouble.again") }
+            </button>
+            <button id="close-trouble" onclick={link.callback(|_| AppMsg::DismissError)}>
+                { language.text("action.close") }
+            </button>
         </section>
     }
 }

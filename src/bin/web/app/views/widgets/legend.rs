@@ -23,7 +23,11 @@ pub fn fill_for_tone(tone: Tone) -> String {
 
 /// Renders the SVG definitions of the fill patterns, which all diagrams of the page share.
 pub fn render_pattern_defs() -> Html {
-    html! { <svg class="patterns" width="0" height="0" aria-hidden="true">{ svg::render_static_element(&paint::fill_pattern_definitions()) }</svg> }
+    html! {
+        <svg class="patterns" width="0" height="0" aria-hidden="true">
+            { svg::render_static_element(&paint::fill_pattern_definitions()) }
+        </svg>
+    }
 }
 
 /// Returns the legend of the step diagram. It is the same at every step, so that the layout does
@@ -57,7 +61,9 @@ fn render_legend_entries(
         <ul class="legend">
             { for rows.map(|(paint, key)| html! {
                 <li>
-                    <svg width="12" height="12" aria-hidden="true"><rect width="12" height="12" rx="2" fill={paint.fill()} /></svg>
+                    <svg width="12" height="12" aria-hidden="true">
+                        <rect width="12" height="12" rx="2" fill={paint.fill()} />
+                    </svg>
                     { language.text(key) }
                 </li>
             }) }

@@ -1,15 +1,18 @@
 //! Controls and helpers that several sections share.
 
+pub mod byte_fields;
 pub mod clipboard;
 pub mod download;
 pub mod failure;
 pub mod focus;
+pub mod form;
 pub mod icons;
 pub mod keyboard;
 pub mod legend;
 pub mod release_picker;
 pub mod scroll;
 pub mod svg;
+pub mod table_head;
 pub mod term_tooltips;
 pub mod view_links;
 pub mod virtual_table;

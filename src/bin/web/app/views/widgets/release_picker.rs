@@ -39,7 +39,8 @@ pub fn ReleasePicker(props: &ReleasePickerProps) -> Html {
     {
         // Set the value of the `<select>` directly. Once the user has changed it, the browser
         // ignores the `selected` attribute of its options, so it would not follow the back button.
-        let (node, chosen) = (node.clone(), chosen.clone());
+        let node = node.clone();
+        let chosen = chosen.clone();
         use_effect(move || {
             if let Some(select) = node.cast::<HtmlSelectElement>() {
                 select.set_value(&chosen.unwrap_or_default());
@@ -54,10 +55,14 @@ pub fn ReleasePicker(props: &ReleasePickerProps) -> Html {
     }
     let label = language.text("header.release");
     html! {
-        <select ref={node} id={props.id} aria-label={label} title={label} disabled={!loaded.has_file_contents()} onchange={props.choose.reform(|event| selected_release(&event))}>
+        <select ref={node} id={props.id} aria-label={label} title={label}
+                disabled={!loaded.has_file_contents()}
+                onchange={props.choose.reform(|event| selected_release(&event))}>
             <option value="">{ default_option_label(loaded, *language) }</option>
             { for releases.iter().map(|release| html! {
-                <option value={release.clone()}>{ release_label(loaded, release, *language) }</option>
+                <option value={release.clone()}>
+                    { release_label(loaded, release, *language) }
+                </option>
             }) }
         </select>
     }
@@ -88,7 +93,7 @@ fn default_option_label(loaded: &LoadedStore, language: Language) -> String {
         _ => "release.none",
     };
     let release = format!("{} {}", broker.family, broker.release);
-    if loaded.opened.capsule.is_some() {
+    if loaded.summary.capsule.is_some() {
         return release;
     }
     language.plain(key, &facts! { release = release })
@@ -96,7 +101,7 @@ fn default_option_label(loaded: &LoadedStore, language: Language) -> String {
 
 fn release_label(loaded: &LoadedStore, release: &str, language: Language) -> String {
     let rules_of = loaded.outcome.broker.stand_in();
-    match rules_of.filter(|_| loaded.request.release.as_deref() == Some(release)) {
+    match rules_of.filter(|_| loaded.options.release.as_deref() == Some(release)) {
         Some(rules_of) => {
             let facts =
                 facts! { release = loaded.outcome.broker.display_name(release), rules = rules_of };

@@ -11,10 +11,8 @@ pub fn scroll_within_container(element: &Element) {
     let Ok(Some(list)) = element.closest(SCROLL_CONTAINERS) else {
         return;
     };
-    let (row, viewport) = (
-        element.get_bounding_client_rect(),
-        list.get_bounding_client_rect(),
-    );
+    let row = element.get_bounding_client_rect();
+    let viewport = list.get_bounding_client_rect();
     // Leave a margin, so that the neighbouring rows are visible too.
     let margin = viewport.height() / 4.0;
     let above = row.top() - viewport.top() - margin;

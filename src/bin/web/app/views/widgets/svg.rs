@@ -26,7 +26,9 @@ pub fn render_diagram(
 ) -> Html {
     html! {
         <div class="map">
-            <svg {id} width={format!("{:.1}", diagram.width)} height={format!("{:.1}", diagram.height)} role="group" aria-label={diagram.label.clone()}>
+            <svg {id} width={format!("{:.1}", diagram.width)}
+                 height={format!("{:.1}", diagram.height)} role="group"
+                 aria-label={diagram.label.clone()}>
                 { for diagram.elements.iter().map(|element| render_element(element, interaction)) }
                 { overlay }
             </svg>
@@ -39,6 +41,8 @@ pub fn render_static_element(element: &Element) -> Html {
     render_element(element, DiagramInteraction::default())
 }
 
+/// Renders an SVG element and its children. An element with a command becomes a button if
+/// `interaction` handles commands, and a heading gets the tooltip of a glossary term in its text.
 fn render_element(element: &Element, interaction: DiagramInteraction<'_>) -> Html {
     let on_activate = element.command.clone().zip(interaction.on_command);
     let is_button = on_activate.is_some();
@@ -47,6 +51,7 @@ fn render_element(element: &Element, interaction: DiagramInteraction<'_>) -> Htm
         None => VTag::new(element.tag),
     };
     for (name, value) in &element.attributes {
+        // The ARIA attributes describe a button, so plain text does without them.
         if is_button || !name.starts_with("aria-") {
             tag.add_attribute(name, value.clone());
         }
@@ -54,8 +59,11 @@ fn render_element(element: &Element, interaction: DiagramInteraction<'_>) -> Htm
     if !element.text.is_empty() {
         let is_heading =
             element.tag == "text" && matches!(element.attribute("class"), None | Some("name"));
-        let terms = interaction.terms.filter(|_| is_heading);
-        if let Some(term) = terms.and_then(|terms| terms.in_label(&element.text)) {
+        if is_heading
+            && let Some(term) = interaction
+                .terms
+                .and_then(|terms| terms.in_label(&element.text))
+        {
             tag.add_attribute("data-term", term);
         }
         tag.add_child(element.text.as_str().into());

@@ -29,7 +29,9 @@ fn render_sentence_with_marked_terms(
     let fragments = terms.mark(sentence).into_iter().map(|fragment| {
         let title = fragment.title.map(str::to_owned);
         let text = match fragment.term {
-            Some(key) => html! { <dfn class="term" data-term={key} {tabindex}>{ fragment.text.to_owned() }</dfn> },
+            Some(key) => html! {
+                <dfn class="term" data-term={key} {tabindex}>{ fragment.text.to_owned() }</dfn>
+            },
             None => html! { { fragment.text.to_owned() } },
         };
         match fragment.look {
@@ -126,29 +128,36 @@ impl Component for TermTooltip {
 
 /// Positions the tooltip below the term, or above it near the bottom of the window, and keeps it
 /// inside the window.
-fn position_tooltip(active_term: &Element, shown: &HtmlElement) {
+fn position_tooltip(term: &Element, tooltip: &HtmlElement) {
     const GAP: f64 = 6.0;
     let Some(window) = web_sys::window() else {
         return;
     };
-    let size = |of: Result<wasm_bindgen::JsValue, _>| of.ok().and_then(|size| size.as_f64());
-    let (Some(width), Some(height)) = (size(window.inner_width()), size(window.inner_height()))
-    else {
+    let to_pixels = |length: Result<wasm_bindgen::JsValue, _>| {
+        length.ok().and_then(|to_pixels| to_pixels.as_f64())
+    };
+    let (Some(width), Some(height)) = (
+        to_pixels(window.inner_width()),
+        to_pixels(window.inner_height()),
+    ) else {
         return;
     };
-    let (at, own) = (
-        active_term.get_bounding_client_rect(),
-        shown.get_bounding_client_rect(),
-    );
-    let left = at.left().min(width - own.width() - GAP).max(GAP);
-    let below = at.bottom() + GAP;
-    let top = if below + own.height() > height {
-        (at.top() - own.height() - GAP).max(GAP)
+    let term_box = term.get_bounding_client_rect();
+    let tooltip_box = tooltip.get_bounding_client_rect();
+    let left = term_box
+        .left()
+        .min(width - tooltip_box.width() - GAP)
+        .max(GAP);
+    let below = term_box.bottom() + GAP;
+    let top = if below + tooltip_box.height() > height {
+        (term_box.top() - tooltip_box.height() - GAP).max(GAP)
     } else {
         below
     };
     for (name, pixels) in [("left", left), ("top", top)] {
         // On failure the tooltip stays in the corner, where it is still readable.
-        let _ = shown.style().set_property(name, &format!("{pixels:.0}px"));
+        let _ = tooltip
+            .style()
+            .set_property(name, &format!("{pixels:.0}px"));
     }
 }

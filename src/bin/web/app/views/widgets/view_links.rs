@@ -2,49 +2,47 @@
 //! it.
 
 use crate::app::views::ViewProps;
-use storescope::recovery::Location;
 use storescope::recovery::replay::map::LaneKind;
 use storescope::recovery::replay::trace::StoreSnapshotPoint;
+use storescope::recovery::{Location, Outcome};
 use storescope::view_model::browse::file_rows;
-use storescope::view_model::navigation::route::{Navigation, View};
+use storescope::view_model::navigation::route::View;
 use yew::prelude::*;
 
 /// Renders a button for every other view that can show the location.
-pub fn render_show_in_view_buttons(place: &Location, props: &ViewProps) -> Html {
-    let ViewProps {
-        loaded,
-        language,
-        route,
-        go,
-        ..
-    } = props;
-    let has_records = loaded.outcome.broker.has_records();
-    let content_views: &[View] = match file_rows::lane_kind(&loaded.outcome, &place.file) {
+pub fn render_show_in_view_buttons(location: &Location, props: &ViewProps) -> Html {
+    let other_views = views_that_show(location, &props.loaded.outcome)
+        .into_iter()
+        .filter(|view| *view != props.route.view && props.loaded.has_view(*view));
+    let buttons = other_views.map(|view| {
+        let onclick = props.navigate_on_click(props.route.at(view, location.clone()));
+        html! {
+            <button class="small" data-door={view.id()} {onclick}>
+                { props.broker_specific_text(view.title()) }
+            </button>
+        }
+    });
+    html! {
+        <div class="doors">
+            <span class="quiet">{ props.language.text("doors.show-in") }</span>
+            { for buttons }
+        </div>
+    }
+}
+
+/// Returns the views that can show a location. Only the Files view shows a missing file.
+fn views_that_show(location: &Location, outcome: &Outcome) -> Vec<View> {
+    if location.image == StoreSnapshotPoint::Missing {
+        return vec![View::Files];
+    }
+    let content_views: &[View] = match file_rows::lane_kind(outcome, &location.file) {
         Some(LaneKind::Log) => &[View::Messages],
         Some(LaneKind::Queue) => &[View::Queues],
         // For Kafka, both the Queues view and the Index view show the contents of a segment's index
         // files.
-        Some(LaneKind::Index) if has_records => &[View::Queues, View::Index],
+        Some(LaneKind::Index) if outcome.broker.has_records() => &[View::Queues, View::Index],
         Some(LaneKind::Index) => &[View::Index],
         None => &[],
     };
-    let file_exists = place.image != StoreSnapshotPoint::Missing;
-    let always = [Some(View::Files), file_exists.then_some(View::Bytes)];
-    let views = content_views.iter().copied().filter(|_| file_exists);
-    let views = views.chain(always.into_iter().flatten());
-    let other = views.filter(|view| *view != route.view && loaded.has_view(*view));
-    html! {
-        <div class="doors">
-            <span class="quiet">{ language.text("doors.show-in") }</span>
-            { for other.map(|view| {
-                let to = route.at(view, place.clone());
-                let go = go.clone();
-                html! {
-                    <button class="small" data-door={view.id()} onclick={move |_| go.emit(Navigation::To(Box::new(to.clone())))}>
-                        { props.broker_specific_text(view.title()) }
-                    </button>
-                }
-            }) }
-        </div>
-    }
+    [content_views, &[View::Files, View::Bytes]].concat()
 }

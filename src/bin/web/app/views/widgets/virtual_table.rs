@@ -109,56 +109,68 @@ pub struct VirtualTable<'g> {
 }
 
 /// Renders the table around its visible `rows`, with spacers in place of the others.
-pub fn render_virtual_table(grid: &VirtualTable<'_>, rows: Html) -> Html {
-    let scrolled = grid.scrolled.reform(|event: Event| {
+pub fn render_virtual_table(table: &VirtualTable<'_>, rows: Html) -> Html {
+    let on_scroll = table.scrolled.reform(|event: Event| {
         let target = event.target().and_then(|target| target.dyn_into().ok());
         target.map_or_else(ScrollState::default, |element: Element| {
             ScrollState::from_element(&element)
         })
     });
-    let stepped = grid.stepped.clone();
+    let on_move = table.stepped.clone();
     let onkeydown = Callback::from(move |event: KeyboardEvent| {
-        if let Some(step) = RowMove::from_key(&event) {
+        if let Some(row_move) = RowMove::from_key(&event) {
             event.prevent_default();
-            stepped.emit(step);
+            on_move.emit(row_move);
         }
     });
-    let (node, total) = (grid.node.clone(), grid.total);
-    let onwheel = Callback::from(move |event: WheelEvent| {
+    let onwheel = scaled_wheel_handler(table.node.clone(), table.total);
+    let spacer = |height: f64| {
+        let column_count = table.columns.len().to_string();
+        html! {
+            <tr class="space" aria-hidden="true">
+                <td colspan={column_count} height={format!("{height:.0}")}></td>
+            </tr>
+        }
+    };
+    let headings = table.columns.iter().map(|(class, heading)| {
+        html! { <th scope="col" class={*class} title={heading.clone()}>{ heading }</th> }
+    });
+    let columns =
+        table
+            .columns
+            .iter()
+            .enumerate()
+            .map(|(index, (class, _))| match table.widths.get(index) {
+                Some(width) => html! { <col width={width.to_string()} /> },
+                None => html! { <col class={*class} /> },
+            });
+    html! {
+        <div class="grid-area" ref={table.node.clone()} onscroll={on_scroll} {onwheel} {onkeydown}
+             tabindex="0" data-own-keys="true" role="region" aria-label={table.label.to_owned()}>
+            <table class="grid" id={table.id} aria-rowcount={table.total.to_string()}
+                   data-rows={table.total.to_string()}>
+                <colgroup>{ for columns }</colgroup>
+                <thead><tr>{ for headings }</tr></thead>
+                <tbody>{ spacer(table.slice.above) }{ rows }{ spacer(table.slice.below) }</tbody>
+            </table>
+        </div>
+    }
+}
+
+/// Returns a handler that scrolls by the scaled distance if the table has so many rows that its
+/// scroll range is scaled down. Otherwise the browser scrolls as usual.
+fn scaled_wheel_handler(node: NodeRef, row_count: u64) -> Callback<WheelEvent> {
+    Callback::from(move |event: WheelEvent| {
         let is_up_or_down = !event.ctrl_key()
             && !event.shift_key()
             && event.delta_y().abs() > event.delta_x().abs();
         if is_up_or_down
-            && let Some(by) = scroll::scaled_wheel_delta(total, ROW_HEIGHT, event.delta_y())
+            && let Some(distance) =
+                scroll::scaled_wheel_delta(row_count, ROW_HEIGHT, event.delta_y())
             && let Some(area) = node.cast::<Element>()
         {
             event.prevent_default();
-            area.scroll_by_with_x_and_y(0.0, by);
+            area.scroll_by_with_x_and_y(0.0, distance);
         }
-    });
-    let space = |height: f64| {
-        let columns = grid.columns.len().to_string();
-        html! { <tr class="space" aria-hidden="true"><td colspan={columns} height={format!("{height:.0}")}></td></tr> }
-    };
-    let columns = grid.columns.iter().enumerate();
-    let columns = columns.map(|(at, (class, _))| match grid.widths.get(at) {
-        Some(width) => html! { <col width={width.to_string()} /> },
-        None => html! { <col class={*class} /> },
-    });
-    html! {
-        <div class="grid-area" ref={grid.node.clone()} onscroll={scrolled} {onwheel} {onkeydown} tabindex="0" data-own-keys="true"
-            role="region" aria-label={grid.label.to_owned()}>
-            <table class="grid" id={grid.id} aria-rowcount={grid.total.to_string()} data-rows={grid.total.to_string()}>
-                <colgroup>{ for columns }</colgroup>
-                <thead><tr>{ for grid.columns.iter().map(|(class, head)| html! {
-                    <th scope="col" class={*class} title={head.clone()}>{ head }</th>
-                }) }</tr></thead>
-                <tbody>
-                    { space(grid.slice.above) }
-                    { rows }
-                    { space(grid.slice.below) }
-                </tbody>
-            </table>
-        </div>
-    }
+    })
 }

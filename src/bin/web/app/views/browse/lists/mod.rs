@@ -26,20 +26,25 @@ use yew::prelude::*;
 /// The number of entries that one query checks in the search for an invalid entry.
 const ENTRIES_PER_QUERY: u64 = 20_000;
 
+/// The most messages that a key lookup returns.
+const MAX_LOOKUP_MESSAGES: u32 = 64;
+/// The most messages that a consumer read returns.
+const MAX_PULLED_MESSAGES: u32 = 32;
+
 /// A user action or a worker reply. The `u32` in a reply identifies the list that it was requested
 /// for, so that stale replies are ignored.
 pub enum Msg {
-    Lane(String),
-    Named(String),
-    Image(StoreSnapshotPoint),
-    Listed(u32, Result<QueueOrIndexEntryList, ReadError>),
-    ListOf(Option<String>),
-    Rows(u32, u64, Result<Vec<EntryRow>, ReadError>),
+    SelectList(String),
+    FilterNames(String),
+    SelectSnapshot(StoreSnapshotPoint),
+    ListLoaded(u32, Result<QueueOrIndexEntryList, ReadError>),
+    ListFound(Option<String>),
+    RowsLoaded(u32, u64, Result<Vec<EntryRow>, ReadError>),
     Scrolled(ScrollState),
-    Step(virtual_table::RowMove),
-    Choose(u64, Location),
+    MoveSelection(virtual_table::RowMove),
+    SelectRow(u64, Location),
     FindNextInvalid,
-    Wrong(u32, u64, Option<u64>),
+    ChunkChecked(u32, u64, Option<u64>),
     Topic(String),
     Key(String),
     Time(String),
@@ -49,7 +54,7 @@ pub enum Msg {
     LookedUp(Result<Box<KeyQueryResult>, ReadError>),
     Pulled(Result<Box<PullResponse>, ReadError>),
     Fetched(Result<Box<FetchResponse>, ReadError>),
-    Go(Box<storescope::view_model::navigation::route::Route>),
+    Navigate(Box<storescope::view_model::navigation::route::Route>),
 }
 
 /// The component of both the Queues and the Index view.
@@ -63,16 +68,16 @@ pub struct QueueOrIndexView {
     list: Option<QueueOrIndexEntryList>,
     cached_rows: RowCache<EntryRow>,
     scroll: ScrollState,
-    at: Option<u64>,
+    selected_row: Option<u64>,
     pending_row: Option<u64>,
-    reveal: Option<u64>,
+    row_to_reveal: Option<u64>,
     /// The row that the search for the next invalid entry has reached, or `None` if no search is
     /// running.
-    seeking: Option<u64>,
+    search_position: Option<u64>,
     has_no_invalid_entry: bool,
-    looked_up: Option<KeyQueryResult>,
-    pulled: Option<PullResponse>,
-    fetched: Option<FetchResponse>,
+    lookup_result: Option<KeyQueryResult>,
+    pull_response: Option<PullResponse>,
+    fetch_response: Option<FetchResponse>,
     error: Option<ReadError>,
     node: NodeRef,
 }
@@ -89,14 +94,14 @@ impl Component for QueueOrIndexView {
             list: None,
             cached_rows: RowCache::default(),
             scroll: ScrollState::default(),
-            at: None,
+            selected_row: None,
             pending_row: None,
-            reveal: None,
-            seeking: None,
+            row_to_reveal: None,
+            search_position: None,
             has_no_invalid_entry: false,
-            looked_up: None,
-            pulled: None,
-            fetched: None,
+            lookup_result: None,
+            pull_response: None,
+            fetch_response: None,
             error: None,
             node: NodeRef::default(),
         };
@@ -128,42 +133,45 @@ impl Component for QueueOrIndexView {
         if let Some(now) = self.scroll.current_if_resized(&self.node) {
             ctx.link().send_message(Msg::Scrolled(now));
         }
-        if let Some(row) = self.reveal.take() {
+        if let Some(row) = self.row_to_reveal.take() {
             virtual_table::scroll_to_row(&self.node, row, self.row_count());
         }
     }
 
+    /// Applies a message, and returns true if the view must be rendered again.
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         match msg {
-            Msg::Lane(name) => {
+            Msg::SelectList(name) => {
                 // Clear the selection. An entry selected in the previous queue or index file would
                 // make the view switch back to that one.
-                ctx.props().go.emit(Navigation::Choose(None));
-                self.settings.list = Some(name);
-                return self.update_route(ctx, true);
+                ctx.props().on_navigate.emit(Navigation::Choose(None));
+                self.switch_list(ctx, name);
             }
-            Msg::Named(text) => self.name_filter = text,
-            Msg::Image(image) => {
-                self.settings.image = Some(image);
-                return self.update_route(ctx, true);
+            Msg::FilterNames(text) => self.name_filter = text,
+            Msg::SelectSnapshot(snapshot) => {
+                self.settings.image = Some(snapshot);
+                self.apply_settings(ctx);
             }
-            Msg::Listed(generation, _) | Msg::Rows(generation, ..) | Msg::Wrong(generation, ..)
+            Msg::ListLoaded(generation, _)
+            | Msg::RowsLoaded(generation, ..)
+            | Msg::ChunkChecked(generation, ..)
                 if generation != self.generation =>
             {
                 return false;
             }
-            Msg::Listed(_, Ok(list)) => {
+            Msg::ListLoaded(_, Ok(list)) => {
                 self.list = Some(list);
                 self.sync_selection(ctx);
                 self.request_visible_rows(ctx);
             }
-            Msg::Listed(_, Err(error)) | Msg::Rows(_, _, Err(error)) => self.error = Some(error),
-            Msg::ListOf(Some(name)) if self.settings.list.as_ref() != Some(&name) => {
-                self.settings.list = Some(name);
-                return self.update_route(ctx, true);
+            Msg::ListLoaded(_, Err(error)) | Msg::RowsLoaded(_, _, Err(error)) => {
+                self.error = Some(error)
             }
-            Msg::ListOf(_) => return false,
-            Msg::Rows(_, from, Ok(rows)) => {
+            Msg::ListFound(Some(name)) if self.settings.list.as_ref() != Some(&name) => {
+                self.switch_list(ctx, name);
+            }
+            Msg::ListFound(_) => return false,
+            Msg::RowsLoaded(_, from, Ok(rows)) => {
                 self.cached_rows.put(from, rows);
                 self.select_pending_row(ctx);
                 self.request_visible_rows(ctx);
@@ -172,33 +180,36 @@ impl Component for QueueOrIndexView {
                 self.scroll = scroll;
                 self.request_visible_rows(ctx);
             }
-            Msg::Step(step) => {
-                let Some(row) = step.target_row(self.at, self.row_count()) else {
+            Msg::MoveSelection(step) => {
+                let Some(row) = step.target_row(self.selected_row, self.row_count()) else {
                     return false;
                 };
                 self.go_to_row(ctx, row);
             }
-            Msg::Choose(row, place) => {
-                self.at = Some(row);
-                ctx.props().go.emit(Navigation::Choose(Some(place)));
+            Msg::SelectRow(row, location) => {
+                self.selected_row = Some(row);
+                ctx.props()
+                    .on_navigate
+                    .emit(Navigation::Choose(Some(location)));
                 return false;
             }
-            Msg::FindNextInvalid if self.seeking.take().is_some() => {}
+            // A second click stops the running search.
+            Msg::FindNextInvalid if self.search_position.is_some() => self.search_position = None,
             Msg::FindNextInvalid => {
                 self.has_no_invalid_entry = false;
-                self.search_invalid_entry(ctx, self.at.map_or(0, |at| at + 1));
+                self.search_invalid_entry(ctx, self.selected_row.map_or(0, |row| row + 1));
             }
             // The user has stopped the search for invalid entries, so ignore its reply.
-            Msg::Wrong(..) if self.seeking.is_none() => return false,
-            Msg::Wrong(_, _, Some(row)) => {
-                self.seeking = None;
+            Msg::ChunkChecked(..) if self.search_position.is_none() => return false,
+            Msg::ChunkChecked(_, _, Some(row)) => {
+                self.search_position = None;
                 self.go_to_row(ctx, row);
             }
-            Msg::Wrong(_, next, None) if next < self.row_count() => {
+            Msg::ChunkChecked(_, next, None) if next < self.row_count() => {
                 self.search_invalid_entry(ctx, next)
             }
-            Msg::Wrong(..) => {
-                self.seeking = None;
+            Msg::ChunkChecked(..) => {
+                self.search_position = None;
                 self.has_no_invalid_entry = true;
             }
             Msg::Topic(text) => self.settings.topic = text,
@@ -207,17 +218,17 @@ impl Component for QueueOrIndexView {
             Msg::Offset(text) => self.settings.offset = text.trim().parse().ok(),
             Msg::Tags(text) => self.settings.tags = text,
             Msg::Read => {
-                self.update_route(ctx, false);
+                self.update_route(ctx);
                 self.run_key_lookup_or_read(ctx);
             }
-            Msg::LookedUp(Ok(found)) => self.looked_up = Some(*found),
-            Msg::Pulled(Ok(pull)) => self.pulled = Some(*pull),
-            Msg::Fetched(Ok(fetched)) => self.fetched = Some(*fetched),
+            Msg::LookedUp(Ok(result)) => self.lookup_result = Some(*result),
+            Msg::Pulled(Ok(pull)) => self.pull_response = Some(*pull),
+            Msg::Fetched(Ok(fetched)) => self.fetch_response = Some(*fetched),
             Msg::LookedUp(Err(error)) | Msg::Pulled(Err(error)) | Msg::Fetched(Err(error)) => {
                 self.error = Some(error);
             }
-            Msg::Go(route) => {
-                ctx.props().go.emit(Navigation::To(route));
+            Msg::Navigate(route) => {
+                ctx.props().on_navigate.emit(Navigation::To(route));
                 return false;
             }
         }
@@ -266,68 +277,79 @@ impl QueueOrIndexView {
         self.list.as_ref().map_or(0, QueueOrIndexEntryList::rows)
     }
 
-    /// Writes the current settings to the route, and reloads the list if requested.
-    fn update_route(&mut self, ctx: &Context<Self>, reload: bool) -> bool {
+    /// Writes the current settings to the route.
+    fn update_route(&self, ctx: &Context<Self>) {
         let props = ctx.props();
-        let text = self.settings.text();
-        props.go.emit(Navigation::Filter(props.route.view, text));
-        if reload {
-            self.reload_list(ctx);
-            self.run_key_lookup_or_read(ctx);
-        }
-        true
+        props
+            .on_navigate
+            .emit(Navigation::Filter(props.route.view, self.settings.text()));
     }
 
+    /// Writes the current settings to the route, and reloads everything that depends on them.
+    fn apply_settings(&mut self, ctx: &Context<Self>) {
+        self.update_route(ctx);
+        self.reload_list(ctx);
+        self.run_key_lookup_or_read(ctx);
+    }
+
+    fn switch_list(&mut self, ctx: &Context<Self>, name: String) {
+        self.settings.list = Some(name);
+        self.apply_settings(ctx);
+    }
+
+    /// Discards the shown list and requests the one that the settings name. If they name none, the
+    /// first list is shown until the worker has found the one that contains the selection.
     fn reload_list(&mut self, ctx: &Context<Self>) {
         self.generation = self.generation.wrapping_add(1);
-        (self.list, self.cached_rows) = (None, RowCache::default());
-        (self.at, self.error, self.seeking, self.has_no_invalid_entry) = (None, None, None, false);
+        self.list = None;
+        self.cached_rows = RowCache::default();
+        self.selected_row = None;
+        self.error = None;
+        self.search_position = None;
+        self.has_no_invalid_entry = false;
         self.scroll.top = 0.0;
         let props = ctx.props();
         let kind = queue_or_index_kind(props);
         if self.settings.list.is_none() {
-            if let Some(place) = props.route.place.clone() {
-                self.request_list_containing_location(ctx, place);
+            if let Some(location) = props.route.place.clone() {
+                self.request_list_containing_location(ctx, location);
             }
             self.settings.list = available_queues_or_indexes(props)
                 .first()
                 .map(|list| list.name.to_owned());
         }
-        let (Some(name), snapshot, generation) = (
-            self.settings.list.clone(),
-            self.settings.image(),
-            self.generation,
-        ) else {
+        let Some(name) = self.settings.list.clone() else {
             return;
         };
+        let generation = self.generation;
         let query = query::List {
             kind,
             name,
-            snapshot,
+            snapshot: self.settings.image(),
         };
-        send_query(ctx, query, move |list| Msg::Listed(generation, list));
+        send_query(ctx, query, move |list| Msg::ListLoaded(generation, list));
     }
 
     /// Asks the worker which queue or index file contains a location.
-    fn request_list_containing_location(&self, ctx: &Context<Self>, place: Location) {
+    fn request_list_containing_location(&self, ctx: &Context<Self>, location: Location) {
         let kind = queue_or_index_kind(ctx.props());
-        send_query(ctx, query::ListOf { kind, place }, Msg::ListOf);
+        send_query(ctx, query::ListOf { kind, location }, Msg::ListFound);
     }
 
     /// Selects the row at the selected location. If another queue or index file contains that
     /// location, switches to that queue or file.
     fn sync_selection(&mut self, ctx: &Context<Self>) {
-        let (Some(place), Some(list)) = (ctx.props().route.place.clone(), &self.list) else {
+        let (Some(location), Some(list)) = (ctx.props().route.place.clone(), &self.list) else {
             return;
         };
-        match list.row_at(&place) {
+        match list.row_at(&location) {
             Some(row) => {
-                if self.at != Some(row) {
-                    self.reveal = Some(row);
+                if self.selected_row != Some(row) {
+                    self.row_to_reveal = Some(row);
                 }
-                self.at = Some(row);
+                self.selected_row = Some(row);
             }
-            None => self.request_list_containing_location(ctx, place),
+            None => self.request_list_containing_location(ctx, location),
         }
     }
 
@@ -341,9 +363,10 @@ impl QueueOrIndexView {
         else {
             return;
         };
-        let (part, generation) = (list.part(from, count), self.generation);
+        let part = list.part(from, count);
+        let generation = self.generation;
         send_query(ctx, query::Entries { list: part }, move |rows| {
-            Msg::Rows(generation, from, rows)
+            Msg::RowsLoaded(generation, from, rows)
         });
     }
 
@@ -351,16 +374,19 @@ impl QueueOrIndexView {
         let Some(list) = &self.list else {
             return;
         };
-        let (part, generation) = (list.part(from, ENTRIES_PER_QUERY), self.generation);
-        self.seeking = Some(from);
+        let part = list.part(from, ENTRIES_PER_QUERY);
+        let generation = self.generation;
+        self.search_position = Some(from);
         send_query(ctx, query::FirstInvalidEntry { list: part }, move |row| {
             let row = row.ok()?.map(|row| from + row);
-            Some(Msg::Wrong(generation, from + ENTRIES_PER_QUERY, row))
+            Some(Msg::ChunkChecked(generation, from + ENTRIES_PER_QUERY, row))
         });
     }
 
     fn go_to_row(&mut self, ctx: &Context<Self>, row: u64) {
-        (self.at, self.reveal, self.pending_row) = (Some(row), Some(row), Some(row));
+        self.selected_row = Some(row);
+        self.row_to_reveal = Some(row);
+        self.pending_row = Some(row);
         self.select_pending_row(ctx);
     }
 
@@ -368,11 +394,13 @@ impl QueueOrIndexView {
         let row = self
             .pending_row
             .and_then(|number| self.cached_rows.row(number));
-        let Some(place) = row.map(|row| row.place.clone()) else {
+        let Some(location) = row.map(|row| row.place.clone()) else {
             return;
         };
         self.pending_row = None;
-        ctx.props().go.emit(Navigation::Choose(Some(place)));
+        ctx.props()
+            .on_navigate
+            .emit(Navigation::Choose(Some(location)));
     }
 
     /// Runs the key lookup or the consumer read that the form describes, if the form is filled in.
@@ -381,7 +409,8 @@ impl QueueOrIndexView {
             self.fetch_from_partition(ctx);
             return;
         }
-        let (settings, snapshot) = (&self.settings, self.settings.image());
+        let settings = &self.settings;
+        let snapshot = self.settings.image();
         match queue_or_index_kind(ctx.props()) {
             LaneKind::Index if !settings.key.is_empty() => {
                 // If the typed time range is invalid, search all times. The form shows an error in
@@ -392,30 +421,31 @@ impl QueueOrIndexView {
                     key: settings.key.clone(),
                     from_ms: *time.start(),
                     to_ms: *time.end(),
-                    most: 64,
+                    most: MAX_LOOKUP_MESSAGES,
                 };
                 send_query(ctx, query::LookUpKey { key, snapshot }, Msg::LookedUp);
             }
             LaneKind::Queue => {
                 let (Some(queue), Some(offset)) = (settings.list.clone(), settings.offset) else {
-                    self.pulled = None;
+                    self.pull_response = None;
                     return;
                 };
                 let pull = PullRequest {
                     queue,
                     offset,
                     tags: settings.tags.clone(),
-                    most: 32,
+                    most: MAX_PULLED_MESSAGES,
                 };
                 send_query(ctx, query::Pull { pull, snapshot }, Msg::Pulled);
             }
-            _ => self.looked_up = None,
+            _ => self.lookup_result = None,
         }
     }
 
     /// Fetches from a Kafka partition: by offset in the Queues view, and by time in the Index view.
     fn fetch_from_partition(&mut self, ctx: &Context<Self>) {
-        let (settings, snapshot) = (&self.settings, self.settings.image());
+        let settings = &self.settings;
+        let snapshot = self.settings.image();
         let (partition, from) = match queue_or_index_kind(ctx.props()) {
             LaneKind::Index => {
                 let index = settings.list.as_deref().map(StorePath::new);
@@ -431,7 +461,7 @@ impl QueueOrIndexView {
             ),
         };
         let (Some(partition), Some(from)) = (partition, from) else {
-            self.fetched = None;
+            self.fetch_response = None;
             return;
         };
         let fetch = FetchRequest { partition, from };

@@ -4,10 +4,12 @@
 use super::{Msg, QueueOrIndexView, available_queues_or_indexes, queue_or_index_kind};
 use crate::app::views::browse::read_results;
 use crate::app::views::sentence;
+use crate::app::views::widgets::form::input_value;
 use crate::app::views::widgets::view_links::render_show_in_view_buttons;
 use crate::app::views::widgets::virtual_table::{VirtualTable, render_virtual_table};
 use storescope::capsule::describe_read_error;
 use storescope::contents::rows::EntryRow;
+use storescope::decode::Value;
 use storescope::facts;
 use storescope::language::{Language, numbers};
 use storescope::recovery::replay::map::LaneKind;
@@ -15,102 +17,159 @@ use storescope::recovery::replay::trace::StoreSnapshotPoint;
 use storescope::view_model::browse::list_names::QueueOrIndexSummary;
 use storescope::view_model::browse::list_route::SNAPSHOT_IDS;
 use storescope::view_model::browse::{byte_rows, time_range};
-use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 /// The maximum number of queues or index files in the selector. The user filters by name to reach
 /// the rest.
 const MAX_LISTS: usize = 150;
 
+/// The number of bytes at the end of a list's name that stay visible when the name is shortened.
+const VISIBLE_NAME_SUFFIX_BYTES: usize = 12;
+
 impl QueueOrIndexView {
     /// Renders the selector of queues or index files, with the numbers of truncated and rebuilt
     /// entries.
     pub(super) fn render_list_selector(&self, ctx: &Context<Self>) -> Html {
-        let language = ctx.props().language;
-        let link = ctx.link();
-        let kind = queue_or_index_kind(ctx.props());
-        let lists = available_queues_or_indexes(ctx.props());
-        let named = self.name_filter.to_lowercase();
-        let is_named = |list: &&QueueOrIndexSummary<'_>| {
-            named.is_empty() || list.name.to_lowercase().contains(&named)
-        };
-        let lanes: Vec<_> = lists.iter().filter(is_named).collect();
-        let hidden = lanes.len().saturating_sub(MAX_LISTS);
-        let oninput = link.callback(|event: InputEvent| {
-            let input: HtmlInputElement = event.target_unchecked_into();
-            Msg::Named(input.value())
-        });
-        let one = |lane: &QueueOrIndexSummary<'_>| {
-            let name = lane.name.to_owned();
-            let on = self.settings.list.as_ref() == Some(&name);
-            let choose = name.clone();
-            // The names share a prefix and differ at the end, so a long name is shortened in the
-            // middle.
-            let last = name.len().saturating_sub(12);
-            let at = name
-                .rfind('/')
-                .filter(|slash| *slash > last)
-                .unwrap_or(last);
-            let (head, tail) = name.split_at_checked(at).unwrap_or(("", &name));
-            html! {
-                <li><button class={classes!("lane-button", on.then_some("on"))} aria-pressed={on.to_string()} data-lane={name.clone()}
-                    onclick={link.callback(move |_| Msg::Lane(choose.clone()))}>
-                    <span class="name" title={name.clone()}><span>{ head }</span>{ tail }</span>
-                    <span class="numbers">{ lane.entries.map(numbers::grouped).unwrap_or_default() }
-                        if lane.cut > 0 { <span class="tone-lost" title={language.text("table.cut")}>{ format!(" −{}", numbers::grouped(lane.cut)) }</span> }
-                        if lane.rebuilt > 0 { <span class="tone-rebuilt" title={language.text("table.rebuilt")}>{ format!(" +{}", numbers::grouped(lane.rebuilt)) }</span> }
-                    </span>
-                </button></li>
-            }
+        let props = ctx.props();
+        let language = props.language;
+        let name_filter = self.name_filter.to_lowercase();
+        let mut lists = available_queues_or_indexes(props);
+        if !name_filter.is_empty() {
+            lists.retain(|list| list.name.to_lowercase().contains(&name_filter));
+        }
+        let hidden_count = lists.len().saturating_sub(MAX_LISTS);
+        let buttons = lists
+            .iter()
+            .take(MAX_LISTS)
+            .map(|list| self.render_list_button(list, ctx));
+        let oninput = ctx
+            .link()
+            .callback(|event: InputEvent| Msg::FilterNames(input_value(&event)));
+        let label_key = if queue_or_index_kind(props) == LaneKind::Index {
+            "nav.index"
+        } else {
+            "nav.queues"
         };
         html! {
-            <section class="pane lane-list" aria-label={ctx.props().broker_specific_text(if kind == LaneKind::Index { "nav.index" } else { "nav.queues" })}>
-                <div class="toolbar"><input type="search" {oninput} value={self.name_filter.clone()} placeholder={language.text("lists.named")}
-                    aria-label={language.text("lists.named")} /></div>
-                <ul tabindex="0" data-own-keys="true">{ for lanes.into_iter().take(MAX_LISTS).map(one) }</ul>
-                if hidden > 0 { <p class="quiet say">{ language.plain("lists.not-shown", &facts! { n = hidden }) }</p> }
+            <section class="pane lane-list" aria-label={props.broker_specific_text(label_key)}>
+                <div class="toolbar">
+                    <input type="search" {oninput} value={self.name_filter.clone()}
+                           placeholder={language.text("lists.named")}
+                           aria-label={language.text("lists.named")} />
+                </div>
+                <ul tabindex="0" data-own-keys="true">{ for buttons }</ul>
+                if hidden_count > 0 {
+                    <p class="quiet say">
+                        { language.plain("lists.not-shown", &facts! { n = hidden_count }) }
+                    </p>
+                }
             </section>
+        }
+    }
+
+    /// Renders the button that selects a queue or index file, with its entry counts.
+    fn render_list_button(&self, list: &QueueOrIndexSummary<'_>, ctx: &Context<Self>) -> Html {
+        let language = ctx.props().language;
+        let is_selected = self.settings.list.as_deref() == Some(list.name);
+        let name = list.name.to_owned();
+        let onclick = ctx.link().callback(move |_| Msg::SelectList(name.clone()));
+        let (prefix, suffix) = split_name_for_shortening(list.name);
+        html! {
+            <li>
+                <button class={classes!("lane-button", is_selected.then_some("on"))}
+                        aria-pressed={is_selected.to_string()} data-lane={list.name.to_owned()}
+                        {onclick}>
+                    <span class="name" title={list.name.to_owned()}>
+                        <span>{ prefix }</span>
+                        { suffix }
+                    </span>
+                    <span class="numbers">
+                        { list.entries.map(numbers::grouped).unwrap_or_default() }
+                        if list.cut > 0 {
+                            <span class="tone-lost" title={language.text("table.cut")}>
+                                { format!(" −{}", numbers::grouped(list.cut)) }
+                            </span>
+                        }
+                        if list.rebuilt > 0 {
+                            <span class="tone-rebuilt" title={language.text("table.rebuilt")}>
+                                { format!(" +{}", numbers::grouped(list.rebuilt)) }
+                            </span>
+                        }
+                    </span>
+                </button>
+            </li>
         }
     }
 
     /// Renders the list's name and size, the button that finds the next invalid entry, and the
     /// switch between the states before and after recovery.
     pub(super) fn render_toolbar(&self, ctx: &Context<Self>) -> Html {
-        let (link, language) = (ctx.link(), ctx.props().language);
+        let link = ctx.link();
+        let language = ctx.props().language;
         // Offer the state after reput (rebuilding queues and index from the log) only for RocketMQ.
         // Kafka's startup ends with loading the logs.
         let has_records = ctx.props().loaded.outcome.broker.has_records();
-        let images = SNAPSHOT_IDS
+        let snapshots = SNAPSHOT_IDS
             .into_iter()
-            .filter(|(_, image)| !has_records || *image != StoreSnapshotPoint::AfterReput);
-        let image = |(word, image): (&'static str, StoreSnapshotPoint)| {
-            let on = self.settings.image() == image;
-            let key = format!("image.{word}");
-            html! {
-                <button class="small" aria-pressed={on.to_string()} data-image={word}
-                    title={language.find(&format!("{key}.title")).unwrap_or("")}
-                    onclick={link.callback(move |_| Msg::Image(image))}>{ language.find(&key).unwrap_or(word) }</button>
+            .filter(|(_, snapshot)| !has_records || *snapshot != StoreSnapshotPoint::AfterReput);
+        let snapshot_buttons =
+            snapshots.map(|(id, snapshot)| self.render_snapshot_button(id, snapshot, ctx));
+        let search_label = match self.search_position {
+            Some(row) => {
+                language.plain("lists.seeking", &facts! { n = row, of = self.row_count() })
             }
+            None => language.text("lists.next-wrong").to_owned(),
         };
         html! {
             <div class="toolbar">
                 <b>{ self.settings.list.as_deref().unwrap_or("") }</b>
                 <span class="quiet" id="entries-count" data-rows={self.row_count().to_string()}>
-                    { language.plain("lists.entries", &facts! { n = self.row_count() }) }</span>
-                <button class="small" id="next-wrong" onclick={link.callback(|_| Msg::FindNextInvalid)} disabled={self.row_count() == 0}>
-                    { self.seeking.map_or(language.text("lists.next-wrong").to_owned(), |at| {
-                        language.plain("lists.seeking", &facts! { n = at, of = self.row_count() })
-                    }) }</button>
-                if self.has_no_invalid_entry { <span class="quiet" role="status" id="none-wrong">{ language.text("lists.none-wrong") }</span> }
-                if let Some(error) = &self.error { <span class="problem-inline" role="alert">{ describe_read_error(error, language) }</span> }
-                <span class="images" role="group" aria-label={language.text("image.label")}>{ for images.map(image) }</span>
+                    { language.plain("lists.entries", &facts! { n = self.row_count() }) }
+                </span>
+                <button class="small" id="next-wrong"
+                        onclick={link.callback(|_| Msg::FindNextInvalid)}
+                        disabled={self.row_count() == 0}>
+                    { search_label }
+                </button>
+                if self.has_no_invalid_entry {
+                    <span class="quiet" role="status" id="none-wrong">
+                        { language.text("lists.none-wrong") }
+                    </span>
+                }
+                if let Some(error) = &self.error {
+                    <span class="problem-inline" role="alert">
+                        { describe_read_error(error, language) }
+                    </span>
+                }
+                <span class="images" role="group" aria-label={language.text("image.label")}>
+                    { for snapshot_buttons }
+                </span>
             </div>
+        }
+    }
+
+    fn render_snapshot_button(
+        &self,
+        id: &'static str,
+        snapshot: StoreSnapshotPoint,
+        ctx: &Context<Self>,
+    ) -> Html {
+        let language = ctx.props().language;
+        let is_selected = self.settings.image() == snapshot;
+        let key = format!("image.{id}");
+        html! {
+            <button class="small" aria-pressed={is_selected.to_string()} data-image={id}
+                    title={language.find(&format!("{key}.title")).unwrap_or("")}
+                    onclick={ctx.link().callback(move |_| Msg::SelectSnapshot(snapshot))}>
+                { language.find(&key).unwrap_or(id) }
+            </button>
         }
     }
 
     /// Renders the visible entries.
     pub(super) fn render_table(&self, ctx: &Context<Self>) -> Html {
-        let (link, language) = (ctx.link(), ctx.props().language);
+        let link = ctx.link();
+        let language = ctx.props().language;
         let slice = self.scroll.visible_rows(self.row_count());
         let fields = self
             .list
@@ -140,39 +199,47 @@ impl QueueOrIndexView {
                 slice,
                 node: &self.node,
                 scrolled: link.callback(Msg::Scrolled),
-                stepped: link.callback(Msg::Step),
+                stepped: link.callback(Msg::MoveSelection),
             },
             rows,
         )
     }
 
     /// Renders one entry, or a placeholder until it has been fetched.
-    pub(super) fn render_row(&self, number: u64, columns: usize, ctx: &Context<Self>) -> Html {
+    pub(super) fn render_row(&self, number: u64, column_count: usize, ctx: &Context<Self>) -> Html {
         let language = ctx.props().language;
-        let index = (number + 1).to_string();
+        let aria_index = (number + 1).to_string();
         let Some(row) = self.cached_rows.row(number) else {
-            return html! { <tr key={self.cached_rows.key(number)} aria-rowindex={index} class="coming"><td colspan={columns.to_string()}>{ "…" }</td></tr> };
+            return html! {
+                <tr key={self.cached_rows.key(number)} aria-rowindex={aria_index} class="coming">
+                    <td colspan={column_count.to_string()}>{ "…" }</td>
+                </tr>
+            };
         };
-        let on = self.at == Some(number);
-        let place = row.place.clone();
+        let is_selected = self.selected_row == Some(number);
+        let location = row.place.clone();
         let onclick = ctx
             .link()
-            .callback(move |_: MouseEvent| Msg::Choose(number, place.clone()));
+            .callback(move |_: MouseEvent| Msg::SelectRow(number, location.clone()));
         let class = classes!(
-            on.then_some("on"),
+            is_selected.then_some("on"),
             row.wrong.is_some().then_some("wrong"),
             row.note.is_some().then_some("noted"),
         );
         let (note, title) = entry_badge(row, language);
         html! {
-            <tr key={self.cached_rows.key(number)} {class} aria-rowindex={index} aria-selected={on.to_string()} {onclick} data-number={row.number.to_string()}
-                data-wrong={row.wrong.as_ref().map(|why| why.id.clone())}>
+            <tr key={self.cached_rows.key(number)} {class} aria-rowindex={aria_index}
+                aria-selected={is_selected.to_string()} {onclick}
+                data-number={row.number.to_string()}
+                data-wrong={row.wrong.as_ref().map(|reason| reason.id.clone())}>
                 <td class="c-number">{ numbers::offset(row.number) }</td>
                 <td class="c-note" title={title}>{ note }</td>
                 { for row.fields.rows.iter().map(|field| html! {
-                    <td class={column_class(&field.name)}>{ byte_rows::format_value(&field.value, &|stored, computed| format!("{stored} {computed}")) }</td>
+                    <td class={column_class(&field.name)}>{ format_entry_value(&field.value) }</td>
                 }) }
-                <td class="c-message">{ row.target.as_ref().map(|target| target.label.clone()).unwrap_or_default() }</td>
+                <td class="c-message">
+                    { row.target.as_ref().map(|target| target.label.clone()).unwrap_or_default() }
+                </td>
             </tr>
         }
     }
@@ -181,24 +248,44 @@ impl QueueOrIndexView {
     pub(super) fn render_selected_entry(&self, ctx: &Context<Self>) -> Html {
         let props = ctx.props();
         let language = props.language;
-        let Some(row) = self.at.and_then(|at| self.cached_rows.row(at)) else {
+        let Some(row) = self.selected_row.and_then(|row| self.cached_rows.row(row)) else {
             return html! { <p class="quiet say">{ language.text("lists.choose") }</p> };
         };
         html! {
             <div class="entry" id="entry" data-number={row.number.to_string()}>
-                <h2>{ format!("{} #{}", self.settings.list.as_deref().unwrap_or(""), row.number) }</h2>
-                <table class="fields wide">{ for row.fields.rows.iter().map(|field| html! {
-                    <tr><th scope="row">{ &field.name }</th>
-                    <td>{ byte_rows::format_value(&field.value, &|stored, computed| format!("{stored} {computed}")) }</td></tr>
-                }) }</table>
-                if let Some(why) = &row.wrong {
-                    <p class="marks-line"><span class="badge wrong">{ language.text("row.wrong") }</span>
-                    { sentence::render_sentence(&language.sentence(&format!("row.{}", why.id), &why.facts)) }</p>
+                <h2>
+                    { format!("{} #{}", self.settings.list.as_deref().unwrap_or(""), row.number) }
+                </h2>
+                <table class="fields wide">
+                    { for row.fields.rows.iter().map(|field| html! {
+                        <tr>
+                            <th scope="row">{ &field.name }</th>
+                            <td>{ format_entry_value(&field.value) }</td>
+                        </tr>
+                    }) }
+                </table>
+                if let Some(reason) = &row.wrong {
+                    <p class="marks-line">
+                        <span class="badge wrong">{ language.text("row.wrong") }</span>
+                        { sentence::render_sentence(
+                            &language.sentence(&format!("row.{}", reason.id), &reason.facts),
+                        ) }
+                    </p>
                 }
-                if let Some(why) = &row.note {
-                    <p class="quiet">{ sentence::render_sentence(&language.sentence(&format!("row.{}", why.id), &why.facts)) }</p>
+                if let Some(reason) = &row.note {
+                    <p class="quiet">
+                        { sentence::render_sentence(
+                            &language.sentence(&format!("row.{}", reason.id), &reason.facts),
+                        ) }
+                    </p>
                 }
-                if let Some(target) = &row.target { { read_results::render_message_link(target, props, ctx.link().callback(Msg::Go)) } }
+                if let Some(target) = &row.target {
+                    { read_results::render_message_link(
+                        target,
+                        props,
+                        ctx.link().callback(Msg::Navigate),
+                    ) }
+                }
                 { render_show_in_view_buttons(&row.place, props) }
             </div>
         }
@@ -206,92 +293,181 @@ impl QueueOrIndexView {
 
     /// Renders the form and the result of a key lookup or a consumer read.
     pub(super) fn render_lookup_or_consume_form(&self, ctx: &Context<Self>) -> Html {
-        let (props, link) = (ctx.props(), ctx.link());
-        let language = props.language;
-        let value = |event: &InputEvent| {
-            let input: HtmlInputElement = event.target_unchecked_into();
-            input.value()
-        };
-        let input = |id: &'static str, key: &'static str, text: String, msg: fn(String) -> Msg| {
-            let oninput = link.callback(move |event: InputEvent| msg(value(&event)));
-            html! { <label>{ language.text(key) }<input {id} value={text} {oninput} spellcheck="false" /></label> }
-        };
-        let submit = link.callback(|event: SubmitEvent| {
-            event.prevent_default();
-            Msg::Read
-        });
-        let go = link.callback(Msg::Go);
-        let no_time = !self.settings.time.is_empty()
-            && time_range::parse_time_range(&self.settings.time).is_none();
+        let props = ctx.props();
         if props.loaded.outcome.broker.has_records() {
-            let (id, head, about, field) = if queue_or_index_kind(props) == LaneKind::Index {
-                let time = input(
-                    "fetch-time",
-                    "fetch.time",
-                    self.settings.time.clone(),
-                    Msg::Time,
-                );
-                ("by-time", "fetch.head.time", "fetch.about.time", time)
-            } else {
-                let offset = self
-                    .settings
-                    .offset
-                    .map(|at| at.to_string())
-                    .unwrap_or_default();
-                let offset = input("fetch-offset", "fetch.offset", offset, Msg::Offset);
-                (
-                    "consumer",
-                    "fetch.head.offset",
-                    "fetch.about.offset",
-                    offset,
-                )
-            };
-            return html! {
-                <section class="reader" {id}>
-                    <h3>{ language.text(head) }</h3>
-                    <form onsubmit={submit}>{ field }<button class="small" id="fetch-go">{ language.text("fetch.go") }</button></form>
-                    if no_time { <p class="problem-inline" role="alert">{ language.text("look.no-time") }</p> }
-                    if let Some(fetched) = &self.fetched { { read_results::render_fetch_result(fetched, props, go) } }
-                    else { <p class="quiet">{ language.text(about) }</p> }
-                </section>
-            };
+            self.render_fetch_form(ctx)
+        } else if queue_or_index_kind(props) == LaneKind::Index {
+            self.render_key_lookup_form(ctx)
+        } else {
+            self.render_pull_form(ctx)
         }
-        if queue_or_index_kind(props) == LaneKind::Index {
-            return html! {
-                <section class="reader" id="look-up">
-                    <h3>{ language.text("look.head") }</h3>
-                    <form onsubmit={submit}>
-                        { input("look-topic", "look.topic", self.settings.topic.clone(), Msg::Topic) }
-                        { input("look-key", "look.key", self.settings.key.clone(), Msg::Key) }
-                        { input("look-time", "look.window", self.settings.time.clone(), Msg::Time) }
-                        <button class="small" id="look-go">{ language.text("look.go") }</button>
-                    </form>
-                    if no_time {
-                        <p class="problem-inline" role="alert">{ language.text("look.no-time") }</p>
-                    }
-                    if let Some(found) = &self.looked_up { { read_results::render_key_lookup(found, props, go) } }
-                    else { <p class="quiet">{ language.text("look.about") }</p> }
-                </section>
-            };
-        }
-        let offset = self
-            .settings
-            .offset
-            .map(|at| at.to_string())
-            .unwrap_or_default();
+    }
+
+    /// Renders the form and the result of a Kafka fetch: by time in the Index view, and by offset
+    /// in the Queues view.
+    fn render_fetch_form(&self, ctx: &Context<Self>) -> Html {
+        let props = ctx.props();
+        let language = props.language;
+        let is_by_time = queue_or_index_kind(props) == LaneKind::Index;
+        let id = if is_by_time { "by-time" } else { "consumer" };
+        let (heading_key, about_key) = if is_by_time {
+            ("fetch.head.time", "fetch.about.time")
+        } else {
+            ("fetch.head.offset", "fetch.about.offset")
+        };
+        let input = if is_by_time {
+            render_text_input(
+                "fetch-time",
+                "fetch.time",
+                &self.settings.time,
+                Msg::Time,
+                ctx,
+            )
+        } else {
+            render_text_input(
+                "fetch-offset",
+                "fetch.offset",
+                &self.offset_text(),
+                Msg::Offset,
+                ctx,
+            )
+        };
+        let on_navigate = ctx.link().callback(Msg::Navigate);
         html! {
-            <section class="reader" id="consumer">
-                <h3>{ language.text("pull.head") }</h3>
-                <form onsubmit={submit}>
-                    { input("pull-offset", "pull.offset", offset, Msg::Offset) }
-                    { input("pull-tags", "pull.tags", self.settings.tags.clone(), Msg::Tags) }
-                    <button class="small" id="pull-go">{ language.text("pull.go") }</button>
+            <section class="reader" {id}>
+                <h3>{ language.text(heading_key) }</h3>
+                <form onsubmit={read_on_submit(ctx)}>
+                    { input }
+                    <button class="small" id="fetch-go">{ language.text("fetch.go") }</button>
                 </form>
-                if let Some(pull) = &self.pulled { { read_results::render_pull_result(pull, props, go) } }
-                else { <p class="quiet">{ language.text("pull.about") }</p> }
+                if self.has_invalid_time() {
+                    <p class="problem-inline" role="alert">{ language.text("look.no-time") }</p>
+                }
+                if let Some(response) = &self.fetch_response {
+                    { read_results::render_fetch_result(response, props, on_navigate) }
+                } else {
+                    <p class="quiet">{ language.text(about_key) }</p>
+                }
             </section>
         }
     }
+
+    /// Renders the form and the result of a lookup in RocketMQ's key index.
+    fn render_key_lookup_form(&self, ctx: &Context<Self>) -> Html {
+        let props = ctx.props();
+        let language = props.language;
+        let settings = &self.settings;
+        let on_navigate = ctx.link().callback(Msg::Navigate);
+        html! {
+            <section class="reader" id="look-up">
+                <h3>{ language.text("look.head") }</h3>
+                <form onsubmit={read_on_submit(ctx)}>
+                    { render_text_input(
+                        "look-topic",
+                        "look.topic",
+                        &settings.topic,
+                        Msg::Topic,
+                        ctx,
+                    ) }
+                    { render_text_input("look-key", "look.key", &settings.key, Msg::Key, ctx) }
+                    { render_text_input(
+                        "look-time",
+                        "look.window",
+                        &settings.time,
+                        Msg::Time,
+                        ctx,
+                    ) }
+                    <button class="small" id="look-go">{ language.text("look.go") }</button>
+                </form>
+                if self.has_invalid_time() {
+                    <p class="problem-inline" role="alert">{ language.text("look.no-time") }</p>
+                }
+                if let Some(result) = &self.lookup_result {
+                    { read_results::render_key_lookup(result, props, on_navigate) }
+                } else {
+                    <p class="quiet">{ language.text("look.about") }</p>
+                }
+            </section>
+        }
+    }
+
+    /// Renders the form and the result of a RocketMQ consumer's pull.
+    fn render_pull_form(&self, ctx: &Context<Self>) -> Html {
+        let props = ctx.props();
+        let language = props.language;
+        let offset = self.offset_text();
+        let tags = &self.settings.tags;
+        let on_navigate = ctx.link().callback(Msg::Navigate);
+        html! {
+            <section class="reader" id="consumer">
+                <h3>{ language.text("pull.head") }</h3>
+                <form onsubmit={read_on_submit(ctx)}>
+                    { render_text_input("pull-offset", "pull.offset", &offset, Msg::Offset, ctx) }
+                    { render_text_input("pull-tags", "pull.tags", tags, Msg::Tags, ctx) }
+                    <button class="small" id="pull-go">{ language.text("pull.go") }</button>
+                </form>
+                if let Some(pull) = &self.pull_response {
+                    { read_results::render_pull_result(pull, props, on_navigate) }
+                } else {
+                    <p class="quiet">{ language.text("pull.about") }</p>
+                }
+            </section>
+        }
+    }
+
+    fn has_invalid_time(&self) -> bool {
+        !self.settings.time.is_empty()
+            && time_range::parse_time_range(&self.settings.time).is_none()
+    }
+
+    fn offset_text(&self) -> String {
+        self.settings
+            .offset
+            .map(|offset| offset.to_string())
+            .unwrap_or_default()
+    }
+}
+
+/// Splits a name into a prefix that may be shortened and a suffix that stays visible. The names
+/// share a prefix and differ at the end, so a long name is shortened in the middle.
+fn split_name_for_shortening(name: &str) -> (&str, &str) {
+    let earliest = name.len().saturating_sub(VISIBLE_NAME_SUFFIX_BYTES);
+    let split = name
+        .rfind('/')
+        .map_or(earliest, |slash| slash.max(earliest));
+    name.split_at_checked(split).unwrap_or(("", name))
+}
+
+/// Formats a field's value. A mismatch shows the stored value and then the computed one.
+fn format_entry_value(value: &Value) -> String {
+    byte_rows::format_value(value, &|stored, computed| format!("{stored} {computed}"))
+}
+
+/// Renders a labelled text field that sends its content as a message on every input.
+fn render_text_input(
+    id: &'static str,
+    label_key: &'static str,
+    value: &str,
+    to_message: fn(String) -> Msg,
+    ctx: &Context<QueueOrIndexView>,
+) -> Html {
+    let oninput = ctx
+        .link()
+        .callback(move |event: InputEvent| to_message(input_value(&event)));
+    html! {
+        <label>
+            { ctx.props().language.text(label_key) }
+            <input {id} value={value.to_owned()} {oninput} spellcheck="false" />
+        </label>
+    }
+}
+
+/// Returns the handler that runs the read when its form is submitted.
+fn read_on_submit(ctx: &Context<QueueOrIndexView>) -> Callback<SubmitEvent> {
+    ctx.link().callback(|event: SubmitEvent| {
+        event.prevent_default();
+        Msg::Read
+    })
 }
 
 /// Returns the CSS class of a field's column. Timestamps need a wider one.
@@ -305,14 +481,14 @@ fn column_class(field: &str) -> &'static str {
 
 /// Returns an entry's short badge, and the full sentence for its tooltip.
 fn entry_badge(row: &EntryRow, language: Language) -> (Html, Option<String>) {
-    let why = row.wrong.as_ref().or(row.note.as_ref());
-    let Some(why) = why else {
+    let reason = row.wrong.as_ref().or(row.note.as_ref());
+    let Some(reason) = reason else {
         return (html! {}, None);
     };
-    let title = language.plain(&format!("row.{}", why.id), &why.facts);
+    let title = language.plain(&format!("row.{}", reason.id), &reason.facts);
     let short = language
-        .find(&format!("row.{}.short", why.id))
-        .unwrap_or(&why.id);
+        .find(&format!("row.{}.short", reason.id))
+        .unwrap_or(&reason.id);
     let class = if row.wrong.is_some() {
         "badge wrong"
     } else {

@@ -9,6 +9,7 @@ mod table;
 use super::hex_view::HexView;
 use super::message_panel::{self, MessageTab};
 use crate::app::query;
+use crate::app::views::widgets::form::input_value;
 use crate::app::views::widgets::view_links::render_show_in_view_buttons;
 use crate::app::views::widgets::virtual_table::{self, ScrollState};
 use crate::app::views::{ViewProps, send_query, sentence};
@@ -18,12 +19,13 @@ use storescope::capsule::describe_read_error;
 use storescope::contents::filter::Filter;
 use storescope::contents::rows::{LogScanProgress, MessageDetails, MessageRow, ScanPosition};
 use storescope::facts;
+use storescope::language::Language;
 use storescope::recovery::Location;
 use storescope::store::ReadError;
 use storescope::view_model::browse::message_filter::{self, ParsedMessageFilter};
 use storescope::view_model::common::scroll::RowCache;
 use storescope::view_model::navigation::route::{Navigation, View};
-use web_sys::{Element, HtmlInputElement};
+use web_sys::Element;
 use yew::prelude::*;
 
 /// The number of log bytes that one query searches. The worker can answer other queries between two
@@ -34,42 +36,42 @@ const FILTER_DEBOUNCE_MS: u32 = 300;
 /// A user action or a worker reply. The `u32` in a reply identifies the search that it belongs to,
 /// so that stale replies are ignored.
 pub enum Msg {
-    Typed(String),
-    Filter(String),
-    Found(u32, Result<(u64, LogScanProgress), ReadError>),
-    Rows(u32, u64, Result<Vec<MessageRow>, ReadError>),
-    RowOf(u32, Option<u64>),
+    FilterTyped(String),
+    ApplyFilter(String),
+    ChunkSearched(u32, Result<(u64, LogScanProgress), ReadError>),
+    RowsLoaded(u32, u64, Result<Vec<MessageRow>, ReadError>),
+    SelectionFound(u32, Option<u64>),
     Stop,
     Scrolled(ScrollState),
-    Step(virtual_table::RowMove),
-    Choose(u64, Location),
-    Opened(Location, Result<Box<MessageDetails>, ReadError>),
-    Show(MessageTab),
+    MoveSelection(virtual_table::RowMove),
+    SelectRow(u64, Location),
+    DetailsLoaded(Location, Result<Box<MessageDetails>, ReadError>),
+    SelectTab(MessageTab),
     Resume,
 }
 
 /// The component of the Messages view.
 pub struct MessagesView {
-    typed: String,
+    filter_text: String,
     /// The timer that applies the filter once the user stops typing.
     debounce: Option<Timeout>,
     parsed: ParsedMessageFilter,
     /// A counter that is incremented for each new search. Replies that carry an earlier value are
     /// stale and ignored.
-    search: u32,
-    rows: u64,
-    read: LogScanProgress,
-    stopped: bool,
+    search_id: u32,
+    row_count: u64,
+    progress: LogScanProgress,
+    is_stopped: bool,
     error: Option<ReadError>,
     cached_rows: RowCache<MessageRow>,
     scroll: ScrollState,
     /// The row of the selected message, once it is known.
-    at: Option<u64>,
+    selected_row: Option<u64>,
     /// The row to scroll to after the next render.
-    reveal: Option<u64>,
+    row_to_reveal: Option<u64>,
     /// A row that was selected by keyboard and has not been fetched yet.
     pending_row: Option<u64>,
-    opened: Option<(Location, Result<Rc<MessageDetails>, ReadError>)>,
+    details: Option<(Location, Result<Rc<MessageDetails>, ReadError>)>,
     tab: MessageTab,
     node: NodeRef,
 }
@@ -80,20 +82,20 @@ impl Component for MessagesView {
 
     fn create(ctx: &Context<Self>) -> Self {
         let mut view = Self {
-            typed: ctx.props().route.filter(View::Messages).to_owned(),
+            filter_text: ctx.props().route.filter(View::Messages).to_owned(),
             debounce: None,
             parsed: ParsedMessageFilter::default(),
-            search: 0,
-            rows: 0,
-            read: LogScanProgress::default(),
-            stopped: false,
+            search_id: 0,
+            row_count: 0,
+            progress: LogScanProgress::default(),
+            is_stopped: false,
             error: None,
             cached_rows: RowCache::default(),
             scroll: ScrollState::default(),
-            at: None,
-            reveal: None,
+            selected_row: None,
+            row_to_reveal: None,
             pending_row: None,
-            opened: None,
+            details: None,
             tab: MessageTab::Fields,
             node: NodeRef::default(),
         };
@@ -105,7 +107,7 @@ impl Component for MessagesView {
     fn changed(&mut self, ctx: &Context<Self>, old: &ViewProps) -> bool {
         let now = ctx.props().route.filter(View::Messages);
         if now != old.route.filter(View::Messages) {
-            now.clone_into(&mut self.typed);
+            now.clone_into(&mut self.filter_text);
             self.restart_search(ctx);
         }
         if ctx.props().route.place != old.route.place {
@@ -118,99 +120,119 @@ impl Component for MessagesView {
         if let Some(now) = self.scroll.current_if_resized(&self.node) {
             ctx.link().send_message(Msg::Scrolled(now));
         }
-        if let Some(row) = self.reveal.take() {
-            virtual_table::scroll_to_row(&self.node, row, self.rows);
+        if let Some(row) = self.row_to_reveal.take() {
+            virtual_table::scroll_to_row(&self.node, row, self.row_count);
         }
     }
 
+    /// Applies a message, and returns true if the view must be rendered again.
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         match msg {
-            Msg::Typed(text) => {
-                self.typed.clone_from(&text);
+            Msg::FilterTyped(text) => {
+                self.filter_text.clone_from(&text);
                 let link = ctx.link().clone();
                 self.debounce = Some(Timeout::new(FILTER_DEBOUNCE_MS, move || {
-                    link.send_message(Msg::Filter(text));
+                    link.send_message(Msg::ApplyFilter(text));
                 }));
             }
-            Msg::Filter(text) => {
+            Msg::ApplyFilter(text) => {
                 self.debounce = None;
                 ctx.props()
-                    .go
+                    .on_navigate
                     .emit(Navigation::Filter(View::Messages, text));
                 return false;
             }
-            Msg::Found(search, _) | Msg::Rows(search, ..) | Msg::RowOf(search, _)
-                if search != self.search =>
+            Msg::ChunkSearched(search, _)
+            | Msg::RowsLoaded(search, ..)
+            | Msg::SelectionFound(search, _)
+                if search != self.search_id =>
             {
                 return false;
             }
-            Msg::Found(_, Ok((rows, read))) => {
-                (self.rows, self.read) = (rows, read);
-                if !self.stopped && read.next.is_some() {
+            Msg::ChunkSearched(_, Ok((rows, progress))) => {
+                self.row_count = rows;
+                self.progress = progress;
+                if !self.is_stopped && progress.next.is_some() {
                     self.search_next_chunk(ctx);
                 }
                 self.request_visible_rows(ctx);
-                if self.at.is_none() {
+                if self.selected_row.is_none() {
                     self.request_row_number_of_selection(ctx);
                 }
             }
-            Msg::Found(_, Err(error)) | Msg::Rows(_, _, Err(error)) => self.error = Some(error),
+            Msg::ChunkSearched(_, Err(error)) | Msg::RowsLoaded(_, _, Err(error)) => {
+                self.error = Some(error)
+            }
             // The worker keeps only one search at a time. An empty reply means that another search
             // has replaced ours, so start ours again.
-            Msg::Rows(_, _, Ok(rows)) if rows.is_empty() => self.restart_search(ctx),
-            Msg::Rows(_, from, Ok(rows)) => {
-                let is_missed = !self.cached_rows.has(self.scroll.visible_rows(self.rows));
+            Msg::RowsLoaded(_, _, Ok(rows)) if rows.is_empty() => self.restart_search(ctx),
+            Msg::RowsLoaded(_, from, Ok(rows)) => {
+                let shows_placeholders = !self
+                    .cached_rows
+                    .has(self.scroll.visible_rows(self.row_count));
                 self.cached_rows.put(from, rows);
                 self.select_pending_row(ctx);
                 self.request_visible_rows(ctx);
-                return is_missed;
+                return shows_placeholders;
             }
-            Msg::RowOf(_, row) => {
-                self.at = row.or(self.at);
-                self.reveal = row;
+            Msg::SelectionFound(_, row) => {
+                self.selected_row = row.or(self.selected_row);
+                self.row_to_reveal = row;
             }
-            Msg::Stop => self.stopped = true,
+            Msg::Stop => self.is_stopped = true,
             Msg::Resume => {
-                self.stopped = false;
+                self.is_stopped = false;
                 self.search_next_chunk(ctx);
             }
             Msg::Scrolled(scroll) => {
                 self.scroll = scroll;
                 self.request_visible_rows(ctx);
             }
-            Msg::Step(step) => {
-                let Some(row) = step.target_row(self.at, self.rows) else {
+            Msg::MoveSelection(step) => {
+                let Some(row) = step.target_row(self.selected_row, self.row_count) else {
                     return false;
                 };
-                self.at = Some(row);
-                self.reveal = Some(row);
+                self.selected_row = Some(row);
+                self.row_to_reveal = Some(row);
                 self.pending_row = Some(row);
                 self.select_pending_row(ctx);
             }
-            Msg::Choose(row, place) => {
-                self.at = Some(row);
-                ctx.props().go.emit(Navigation::Choose(Some(place)));
+            Msg::SelectRow(row, location) => {
+                self.selected_row = Some(row);
+                ctx.props()
+                    .on_navigate
+                    .emit(Navigation::Choose(Some(location)));
                 return false;
             }
-            Msg::Opened(place, opened) => {
-                if ctx.props().route.place.as_ref() != Some(&place) {
+            Msg::DetailsLoaded(location, details) => {
+                if ctx.props().route.place.as_ref() != Some(&location) {
                     return false;
                 }
-                self.opened = Some((place, opened.map(Rc::from)));
+                self.details = Some((location, details.map(Rc::from)));
             }
-            Msg::Show(tab) => self.tab = tab,
+            Msg::SelectTab(tab) => self.tab = tab,
         }
         true
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         html! {
-            <div class={classes!("view", "two-panes", "messages-view", ctx.props().route.place.is_none().then_some("no-detail"))} id="messages-view">
+            <div
+                 class={classes!(
+                     "view",
+                     "two-panes",
+                     "messages-view",
+                     ctx.props().route.place.is_none().then_some("no-detail")
+                 )}
+                 id="messages-view">
                 <section class="pane">
                     { self.render_toolbar(ctx) }
                     { self.render_table(ctx) }
                 </section>
-                <aside class="pane detail" aria-label={ctx.props().broker_specific_text("messages.detail")}>{ self.render_selected_message(ctx) }</aside>
+                <aside class="pane detail"
+                       aria-label={ctx.props().broker_specific_text("messages.detail")}>
+                    { self.render_selected_message(ctx) }
+                </aside>
             </div>
         }
     }
@@ -220,16 +242,17 @@ impl MessagesView {
     fn restart_search(&mut self, ctx: &Context<Self>) {
         let names = ctx.props().message_filter_fields();
         self.parsed = message_filter::parse(ctx.props().route.filter(View::Messages), names);
-        self.search = self.search.wrapping_add(1);
-        self.rows = 0;
+        self.search_id = self.search_id.wrapping_add(1);
+        self.row_count = 0;
         // Treat the search as unfinished until the first reply.
-        self.read = LogScanProgress {
+        self.progress = LogScanProgress {
             next: Some(ScanPosition::default()),
             ..LogScanProgress::default()
         };
         self.cached_rows = RowCache::default();
-        (self.at, self.error) = (None, None);
-        self.stopped = false;
+        self.selected_row = None;
+        self.error = None;
+        self.is_stopped = false;
         if let Some(element) = self.node.cast::<Element>() {
             element.set_scroll_top(0);
         }
@@ -242,44 +265,48 @@ impl MessagesView {
     }
 
     fn search_next_chunk(&self, ctx: &Context<Self>) {
-        let (filter, budget, search) = (self.filter(), SEARCH_CHUNK_BYTES, self.search);
+        let filter = self.filter();
+        let budget = SEARCH_CHUNK_BYTES;
+        let search = self.search_id;
         send_query(
             ctx,
             query::SearchMessages { filter, budget },
-            move |found| Msg::Found(search, found.map(|found| (found.rows, found.read))),
+            move |found| Msg::ChunkSearched(search, found.map(|found| (found.rows, found.read))),
         );
     }
 
     /// Asks for the row number of the selected location, which may have come from a link.
     fn request_row_number_of_selection(&self, ctx: &Context<Self>) {
-        let Some(place) = ctx.props().route.place.clone() else {
+        let Some(location) = ctx.props().route.place.clone() else {
             return;
         };
-        let (filter, search) = (self.filter(), self.search);
-        send_query(ctx, query::RowOf { filter, place }, move |row| {
-            row.ok()?.map(|row| Msg::RowOf(search, Some(row)))
+        let filter = self.filter();
+        let search = self.search_id;
+        send_query(ctx, query::RowOf { filter, location }, move |row| {
+            row.ok()?.map(|row| Msg::SelectionFound(search, Some(row)))
         });
     }
 
     fn request_visible_rows(&mut self, ctx: &Context<Self>) {
         let Some((from, count)) = self
             .cached_rows
-            .next_range_to_request(self.scroll.visible_rows(self.rows))
+            .next_range_to_request(self.scroll.visible_rows(self.row_count))
         else {
             return;
         };
-        let (filter, search) = (self.filter(), self.search);
+        let filter = self.filter();
+        let search = self.search_id;
         let query = query::MessageRows {
             filter,
             from,
             count,
         };
-        send_query(ctx, query, move |rows| Msg::Rows(search, from, rows));
+        send_query(ctx, query, move |rows| Msg::RowsLoaded(search, from, rows));
     }
 
     /// Selects the row that the keyboard moved to, once it has been fetched.
     fn select_pending_row(&mut self, ctx: &Context<Self>) {
-        let Some(place) = self
+        let Some(location) = self
             .pending_row
             .and_then(|number| self.cached_rows.row(number))
             .map(|row| row.place.clone())
@@ -287,137 +314,213 @@ impl MessagesView {
             return;
         };
         self.pending_row = None;
-        ctx.props().go.emit(Navigation::Choose(Some(place)));
+        ctx.props()
+            .on_navigate
+            .emit(Navigation::Choose(Some(location)));
     }
 
     fn open_selected_message(&mut self, ctx: &Context<Self>) {
-        let Some(place) = ctx.props().route.place.clone() else {
-            self.opened = None;
+        let Some(location) = ctx.props().route.place.clone() else {
+            self.details = None;
             return;
         };
-        let cached = self.at.and_then(|at| self.cached_rows.row(at));
-        if cached.is_none_or(|row| row.place != place) {
-            self.at = None;
+        let cached = self.selected_row.and_then(|at| self.cached_rows.row(at));
+        if cached.is_none_or(|row| row.place != location) {
+            self.selected_row = None;
             self.request_row_number_of_selection(ctx);
         }
-        let requested = place.clone();
-        send_query(ctx, query::OpenMessage { place }, move |opened| {
-            Msg::Opened(requested.clone(), opened)
+        let requested = location.clone();
+        send_query(ctx, query::OpenMessage { location }, move |opened| {
+            Msg::DetailsLoaded(requested.clone(), opened)
         });
     }
 
+    /// Renders the filter field with its shortcuts and help, and the status of the search.
     fn render_toolbar(&self, ctx: &Context<Self>) -> Html {
-        let (link, language) = (ctx.link(), ctx.props().language);
-        let value = |event: &Event| {
-            let input: HtmlInputElement = event.target_unchecked_into();
-            input.value()
-        };
-        let oninput = link.callback(move |event: InputEvent| Msg::Typed(value(&event)));
-        let onchange = link.callback(move |event: Event| Msg::Filter(value(&event)));
-        let only = |word: &'static str, key: &'static str| {
-            let words = message_filter::split_terms(&self.typed);
-            let requested = format!("is:{word}");
-            let on = words.contains(&requested);
-            let others: Vec<String> = words
-                .into_iter()
-                .filter(|word| !word.starts_with("is:"))
-                .map(|word| match word.split_once(':') {
-                    Some((name, value)) => message_filter::format_term(name, value),
-                    None => word,
-                })
-                .collect();
-            let mut text = others.join(" ");
-            if !on {
-                text = format!("{text} {requested}").trim().to_owned();
-            }
+        let props = ctx.props();
+        let link = ctx.link();
+        let language = props.language;
+        let oninput = link.callback(|event: InputEvent| Msg::FilterTyped(input_value(&event)));
+        let onchange = link.callback(|event: Event| Msg::ApplyFilter(input_value(&event)));
+        let fields = props.message_filter_fields();
+        let help_entries = fields.iter().map(|name| {
             html! {
-                <button class="small" aria-pressed={on.to_string()} data-only={word}
-                    onclick={link.callback(move |_| Msg::Filter(text.clone()))}>{ language.text(key) }</button>
+                <>
+                    <dt><code>{ format!("{name}:") }</code></dt>
+                    <dd>{ props.broker_specific_text(&format!("messages.filter.{name}")) }</dd>
+                </>
             }
-        };
-        let percent = 100 * self.read.bytes / self.read.of.max(1);
-        let reading = self.read.next.is_some() && self.error.is_none();
+        });
         html! {
             <>
-            <div class="toolbar">
-                <input id="messages-filter" type="search" value={self.typed.clone()} {oninput} {onchange} spellcheck="false"
-                    placeholder={ctx.props().broker_specific_text("messages.filter.example")} aria-label={language.text("messages.filter")}
-                    aria-describedby="messages-help" />
-                { only("cut", "messages.only.cut") }
-                { only("wrong", "messages.only.wrong") }
-                <details class="filter-help"><summary>{ language.text("messages.filter.help") }</summary>
-                    <dl class="card" id="messages-help">{ for ctx.props().message_filter_fields().iter().map(|name| html! {
-                        <><dt><code>{ format!("{name}:") }</code></dt>
-                        <dd>{ ctx.props().broker_specific_text(&format!("messages.filter.{name}")) }</dd></>
-                    }) }</dl>
-                </details>
-            </div>
-            <div class="found" aria-live="polite">
-                <span id="messages-count" data-rows={self.rows.to_string()} data-done={(!reading).to_string()}>
-                    { language.plain("messages.found", &facts! { n = self.rows }) }
-                </span>
-                if reading {
-                    <progress max="100" value={percent.to_string()}></progress>
-                    <span class="quiet">{ language.plain("messages.reading", &facts! { bytes = self.read.bytes, of = self.read.of }) }</span>
-                    if self.stopped { <button class="small" onclick={link.callback(|_| Msg::Resume)}>{ language.text("messages.go-on") }</button> }
-                    else { <button class="small" onclick={link.callback(|_| Msg::Stop)}>{ language.text("action.cancel") }</button> }
-                }
-                if !self.parsed.unknown.is_empty() {
-                    <span class="problem-inline" role="alert">{ language.plain("messages.unknown", &facts! { words = self.parsed.unknown.join(", ") }) }</span>
-                }
-                if let Some(error) = &self.error { <span class="problem-inline" role="alert">{ describe_read_error(error, language) }</span> }
-            </div>
+                <div class="toolbar">
+                    <input id="messages-filter" type="search" value={self.filter_text.clone()}
+                           {oninput} {onchange} spellcheck="false"
+                           placeholder={props.broker_specific_text("messages.filter.example")}
+                           aria-label={language.text("messages.filter")}
+                           aria-describedby="messages-help" />
+                    { self.render_state_toggle("cut", "messages.only.cut", ctx) }
+                    { self.render_state_toggle("wrong", "messages.only.wrong", ctx) }
+                    <details class="filter-help">
+                        <summary>{ language.text("messages.filter.help") }</summary>
+                        <dl class="card" id="messages-help">{ for help_entries }</dl>
+                    </details>
+                </div>
+                { self.render_search_status(ctx) }
             </>
         }
     }
 
+    /// Renders a button that toggles the filter term `is:<state>` and removes other `is:` terms.
+    fn render_state_toggle(
+        &self,
+        state: &'static str,
+        label_key: &'static str,
+        ctx: &Context<Self>,
+    ) -> Html {
+        let terms = message_filter::split_terms(&self.filter_text);
+        let state_term = format!("is:{state}");
+        let is_active = terms.contains(&state_term);
+        let mut filter = join_terms_without_states(terms);
+        if !is_active {
+            filter = format!("{filter} {state_term}").trim().to_owned();
+        }
+        let onclick = ctx
+            .link()
+            .callback(move |_| Msg::ApplyFilter(filter.clone()));
+        html! {
+            <button class="small" aria-pressed={is_active.to_string()} data-only={state} {onclick}>
+                { ctx.props().language.text(label_key) }
+            </button>
+        }
+    }
+
+    /// Renders the number of matches, the progress of the search, and any errors.
+    fn render_search_status(&self, ctx: &Context<Self>) -> Html {
+        let link = ctx.link();
+        let language = ctx.props().language;
+        let percent = 100 * self.progress.bytes / self.progress.of.max(1);
+        let progress = facts! { bytes = self.progress.bytes, of = self.progress.of };
+        let is_unfinished = self.progress.next.is_some() && self.error.is_none();
+        let unknown = &self.parsed.unknown;
+        html! {
+            <div class="found" aria-live="polite">
+                <span id="messages-count" data-rows={self.row_count.to_string()}
+                      data-done={(!is_unfinished).to_string()}>
+                    { language.plain("messages.found", &facts! { n = self.row_count }) }
+                </span>
+                if is_unfinished {
+                    <progress max="100" value={percent.to_string()}></progress>
+                    <span class="quiet">{ language.plain("messages.reading", &progress) }</span>
+                    if self.is_stopped {
+                        <button class="small" onclick={link.callback(|_| Msg::Resume)}>
+                            { language.text("messages.go-on") }
+                        </button>
+                    } else {
+                        <button class="small" onclick={link.callback(|_| Msg::Stop)}>
+                            { language.text("action.cancel") }
+                        </button>
+                    }
+                }
+                if !unknown.is_empty() {
+                    <span class="problem-inline" role="alert">
+                        { language
+                            .plain("messages.unknown", &facts! { words = unknown.join(", ") }) }
+                    </span>
+                }
+                if let Some(error) = &self.error {
+                    <span class="problem-inline" role="alert">
+                        { describe_read_error(error, language) }
+                    </span>
+                }
+            </div>
+        }
+    }
+
+    /// Renders the detail pane: the selected message with its tabs, or why it cannot be shown.
     fn render_selected_message(&self, ctx: &Context<Self>) -> Html {
         let props = ctx.props();
         let language = props.language;
-        let say = |text: &str| html! { <p class="quiet say">{ text.to_owned() }</p> };
-        let Some(place) = &props.route.place else {
-            return say(props.broker_specific_text("messages.choose"));
+        let notice = |text: &str| html! { <p class="quiet say">{ text.to_owned() }</p> };
+        let Some(location) = &props.route.place else {
+            return notice(props.broker_specific_text("messages.choose"));
         };
-        let opened = match &self.opened {
-            Some((of, opened)) if of == place => opened,
-            _ => return say(language.text("bytes.waiting")),
+        let details = match &self.details {
+            Some((opened_location, details)) if opened_location == location => details,
+            _ => return notice(language.text("bytes.waiting")),
         };
-        let message = match opened {
+        let message = match details {
             Ok(message) => message,
-            Err(error) => return say(&describe_read_error(error, language)),
+            Err(error) => return notice(&describe_read_error(error, language)),
         };
-        // Use the row only if it contains the selected byte. A link may select any byte of a
-        // message, not just its first.
-        let row = self.at.and_then(|at| self.cached_rows.row(at));
-        let row = row.filter(|row| {
-            let end = row.place.offset + row.place.length;
-            row.place.file == place.file && (row.begins()..end).contains(&place.offset)
-        });
-        let tab = |tab: MessageTab| {
-            let on = self.tab == tab;
+        let heading = message
+            .heading
+            .clone()
+            .unwrap_or_else(|| format!("{} @ {}", location.file, location.offset));
+        let tab_button = |tab: MessageTab| {
+            let is_selected = self.tab == tab;
             html! {
-                <button role="tab" aria-selected={on.to_string()} data-tab={tab.id()}
-                    onclick={ctx.link().callback(move |_| Msg::Show(tab))}>{ props.broker_specific_text(tab.title_key()) }</button>
+                <button role="tab" aria-selected={is_selected.to_string()} data-tab={tab.id()}
+                        onclick={ctx.link().callback(move |_| Msg::SelectTab(tab))}>
+                    { props.broker_specific_text(tab.title_key()) }
+                </button>
             }
         };
         html! {
-            <div class="message" id="message" data-place={format!("{}@{}", place.file, place.offset)}>
-                <h2>{ message.heading.clone().unwrap_or_else(|| format!("{} @ {}", place.file, place.offset)) }</h2>
-                if let Some(row) = row {
-                    <p class="marks-line">
-                        <span class={format!("badge fate-{}", table::kept_or_truncated_id(row.fate))}>{ language.text(table::kept_or_truncated_text_key(row.fate)) }</span>
-                        { for row.wrong.iter().map(|why| html! {
-                            <span class="badge wrong">{ sentence::render_sentence(&language.sentence(&format!("row.{}", why.id), &why.facts)) }</span>
-                        }) }
-                    </p>
+            <div class="message" id="message"
+                 data-place={format!("{}@{}", location.file, location.offset)}>
+                <h2>{ heading }</h2>
+                if let Some(row) = self.selected_row_containing(location) {
+                    { render_row_badges(row, language) }
                 }
-                { render_show_in_view_buttons(place, props) }
-                <div role="tablist" class="tabs">{ for MessageTab::ALL.map(tab) }</div>
+                { render_show_in_view_buttons(location, props) }
+                <div role="tablist" class="tabs">{ for MessageTab::ALL.map(tab_button) }</div>
                 <div class="tab-body" role="tabpanel" tabindex="0">
-                    if self.tab == MessageTab::Bytes { <HexView ..props.clone() /> }
-                    else { { message_panel::render_message_tab(self.tab, message, props) } }
+                    if self.tab == MessageTab::Bytes {
+                        <HexView ..props.clone() />
+                    } else {
+                        { message_panel::render_message_tab(self.tab, message, props) }
+                    }
                 </div>
             </div>
         }
+    }
+
+    /// Returns the selected row if it contains the selected byte. A link may select any byte of a
+    /// message, not just its first.
+    fn selected_row_containing(&self, location: &Location) -> Option<&MessageRow> {
+        let row = self.cached_rows.row(self.selected_row?)?;
+        let end = row.place.offset + row.place.length;
+        (row.place.file == location.file && (row.begins()..end).contains(&location.offset))
+            .then_some(row)
+    }
+}
+
+/// Formats filter terms as the text of a filter, leaving out the `is:` terms.
+fn join_terms_without_states(terms: Vec<String>) -> String {
+    let terms: Vec<String> = terms
+        .into_iter()
+        .filter(|term| !term.starts_with("is:"))
+        .map(|term| match term.split_once(':') {
+            Some((name, value)) => message_filter::format_term(name, value),
+            None => term,
+        })
+        .collect();
+    terms.join(" ")
+}
+
+/// Renders whether recovery keeps a message, and what is wrong with it.
+fn render_row_badges(row: &MessageRow, language: Language) -> Html {
+    let problems = row.wrong.iter().map(|problem| {
+        let text = language.sentence(&format!("row.{}", problem.id), &problem.facts);
+        html! { <span class="badge wrong">{ sentence::render_sentence(&text) }</span> }
+    });
+    html! {
+        <p class="marks-line">
+            <span class={format!("badge fate-{}", table::kept_or_truncated_id(row.fate))}>
+                { language.text(table::kept_or_truncated_text_key(row.fate)) }
+            </span>
+            { for problems }
+        </p>
     }
 }

@@ -173,74 +173,76 @@ fn render_cells<R>(columns: &[Column<R>], of: &R, row: &MessageRow, language: La
 impl MessagesView {
     fn header_columns(ctx: &Context<Self>) -> Vec<(&'static str, &'static str, u16)> {
         let (class, width) = OFFSET_COLUMN;
-        let (offset, heads) = match ctx.props().loaded.outcome.broker.has_records() {
-            true => ("records.offset", column_headers(RECORD_COLUMNS)),
-            false => ("messages.offset", column_headers(MESSAGE_COLUMNS)),
+        let (offset, heads) = if ctx.props().loaded.outcome.broker.has_records() {
+            ("records.offset", column_headers(RECORD_COLUMNS))
+        } else {
+            ("messages.offset", column_headers(MESSAGE_COLUMNS))
         };
         [vec![(class, offset, width)], heads].concat()
     }
 
     /// Renders the visible rows.
     pub(super) fn render_table(&self, ctx: &Context<Self>) -> Html {
-        let (link, language) = (ctx.link(), ctx.props().language);
-        let slice = self.scroll.visible_rows(self.rows);
+        let link = ctx.link();
+        let language = ctx.props().language;
+        let slice = self.scroll.visible_rows(self.row_count);
         let rows: Html = (slice.first..slice.first + slice.count)
             .map(|number| self.render_row(number, ctx))
             .collect();
-        let heads = Self::header_columns(ctx);
+        let headers = Self::header_columns(ctx);
         render_virtual_table(
             &VirtualTable {
                 id: "messages",
                 label: ctx.props().broker_specific_text("messages.label"),
-                columns: heads
+                columns: headers
                     .iter()
                     .map(|(class, key, _)| (*class, language.text(key).to_owned()))
                     .collect(),
-                widths: heads.iter().map(|(_, _, width)| *width).collect(),
-                total: self.rows,
+                widths: headers.iter().map(|(_, _, width)| *width).collect(),
+                total: self.row_count,
                 slice,
                 node: &self.node,
                 scrolled: link.callback(Msg::Scrolled),
-                stepped: link.callback(Msg::Step),
+                stepped: link.callback(Msg::MoveSelection),
             },
             rows,
         )
     }
 
+    /// Renders one message, record or end-of-log row, or a placeholder until it has been fetched.
     fn render_row(&self, number: u64, ctx: &Context<Self>) -> Html {
         let language = ctx.props().language;
-        let index = (number + 1).to_string();
-        let columns = Self::header_columns(ctx).len();
+        let aria_index = (number + 1).to_string();
+        let column_count = Self::header_columns(ctx).len();
         let has_records = ctx.props().loaded.outcome.broker.has_records();
         let Some(row) = self.cached_rows.row(number) else {
-            return html! { <tr key={self.cached_rows.key(number)} aria-rowindex={index} class="coming"><td colspan={columns.to_string()}>{ "…" }</td></tr> };
+            return html! {
+                <tr key={self.cached_rows.key(number)} aria-rowindex={aria_index} class="coming">
+                    <td colspan={column_count.to_string()}>{ "…" }</td>
+                </tr>
+            };
         };
-        let on = self.at == Some(number);
-        let place = row.place.clone();
+        let is_selected = self.selected_row == Some(number);
+        let location = row.place.clone();
         let onclick = ctx
             .link()
-            .callback(move |_: MouseEvent| Msg::Choose(number, place.clone()));
+            .callback(move |_: MouseEvent| Msg::SelectRow(number, location.clone()));
         let class = classes!(
-            on.then_some("on"),
+            is_selected.then_some("on"),
             format!("row-{}", kept_or_truncated_id(row.fate)),
             (!row.wrong.is_empty()).then_some("wrong"),
             matches!(row.what, RowContent::End(_)).then_some("end"),
         );
-        let place = format!("{} @ {}", row.place.file, row.place.offset);
-        let offset = match (&row.what, row.log_offset) {
-            (RowContent::Record(record), _) => numbers::offset(record.offset),
-            (RowContent::Message(_), Some(offset)) => numbers::offset(offset),
-            // Show the offset of an end-of-log row only for RocketMQ. For Kafka the value is a
-            // position in the diagram, not a partition offset.
-            (RowContent::End(_), Some(offset)) if !has_records => numbers::offset(offset),
-            _ => place.clone(),
-        };
+        let position = format!("{} @ {}", row.place.file, row.place.offset);
+        let offset_label =
+            displayed_offset(row, has_records).map_or_else(|| position.clone(), numbers::offset);
+        let (offset_class, _) = OFFSET_COLUMN;
         let cells = match &row.what {
             RowContent::Message(message) => render_cells(MESSAGE_COLUMNS, message, row, language),
             RowContent::Record(record) => render_cells(RECORD_COLUMNS, record, row, language),
-            RowContent::End(why) => {
-                let says = readout::describe_gap(why, row, language);
-                html! { <td colspan={(columns - 1).to_string()}>{ says }</td> }
+            RowContent::End(gap) => {
+                let description = readout::describe_gap(gap, row, language);
+                html! { <td colspan={(column_count - 1).to_string()}>{ description }</td> }
             }
         };
         let data_offset = match &row.what {
@@ -248,11 +250,25 @@ impl MessagesView {
             _ => row.log_offset,
         };
         html! {
-            <tr key={self.cached_rows.key(number)} {class} aria-rowindex={index} aria-selected={on.to_string()} {onclick}
-                data-offset={data_offset.map(|offset| offset.to_string())} data-fate={kept_or_truncated_id(row.fate)}>
-                <td class={OFFSET_COLUMN.0} title={place}>{ offset }</td>{ cells }
+            <tr key={self.cached_rows.key(number)} {class} aria-rowindex={aria_index}
+                aria-selected={is_selected.to_string()} {onclick}
+                data-offset={data_offset.map(|offset| offset.to_string())}
+                data-fate={kept_or_truncated_id(row.fate)}>
+                <td class={offset_class} title={position}>{ offset_label }</td>
+                { cells }
             </tr>
         }
+    }
+}
+
+/// Returns the offset to show in a row's first column, if it has a meaningful one.
+fn displayed_offset(row: &MessageRow, has_records: bool) -> Option<i64> {
+    match &row.what {
+        RowContent::Record(record) => Some(record.offset),
+        // Show the offset of an end-of-log row only for RocketMQ. For Kafka the value is a position
+        // in the diagram, not a partition offset.
+        RowContent::End(_) if has_records => None,
+        RowContent::Message(_) | RowContent::End(_) => row.log_offset,
     }
 }
 
@@ -264,13 +280,20 @@ fn time_cell(ms: Option<i64>, language: Language) -> Cell {
 fn batch_cell(batch: &Batch, language: Language) -> Cell {
     let codec = batch.codec.as_deref().unwrap_or("?");
     let facts = facts! {
-        base = batch.base_offset, position = batch.position, size = batch.size, magic = i64::from(batch.magic), codec = codec.to_owned(),
+        base = batch.base_offset,
+        position = batch.position,
+        size = batch.size,
+        magic = i64::from(batch.magic),
+        codec = codec.to_owned(),
     };
-    let (base, position) = (batch.base_offset, long_of(batch.position));
+    let base = batch.base_offset;
+    let position = long_of(batch.position);
     let says = html! {
         <>
-        { numbers::offset(base) }<span class="quiet">{ " @ " }</span>{ numbers::offset(position) }
-        if codec != "none" { <span class="quiet">{ format!(" {codec}") }</span> }
+            { numbers::offset(base) }
+            <span class="quiet">{ " @ " }</span>
+            { numbers::offset(position) }
+            if codec != "none" { <span class="quiet">{ format!(" {codec}") }</span> }
         </>
     };
     Cell {
@@ -297,9 +320,13 @@ fn producer_cell(batch: &Batch, language: Language) -> Cell {
         (batch.producer_id >= 0).then(|| format!("{}/{}", batch.producer_id, batch.producer_epoch));
     let says = html! {
         <>
-        { producer.unwrap_or_default() }
-        if batch.transactional { <span class="badge" title={language.text("records.transactional")}>{ "txn" }</span> }
-        if batch.control { <span class="badge" title={language.text("records.control")}>{ "ctl" }</span> }
+            { producer.unwrap_or_default() }
+            if batch.transactional {
+                <span class="badge" title={language.text("records.transactional")}>{ "txn" }</span>
+            }
+            if batch.control {
+                <span class="badge" title={language.text("records.control")}>{ "ctl" }</span>
+            }
         </>
     };
     says.into()
@@ -315,7 +342,8 @@ fn key_and_value_text(record: &BatchRecord) -> (String, String) {
         return (text(&record.key), text(&record.value));
     };
     let differs = |stored: &str, computed: &str| format!("{stored} {computed}");
-    let (mut key, mut value) = (Vec::new(), vec![means.kind.clone()]);
+    let mut key = Vec::new();
+    let mut value = vec![means.kind.clone()];
     for (name, field_value) in &means.fields {
         let field_value = byte_rows::format_value(field_value, &differs);
         match name.strip_prefix("key.") {
@@ -353,8 +381,12 @@ fn render_truncated_and_invalid_badges(row: &MessageRow, language: Language) -> 
     let why = wrong.map(|why| language.plain(&format!("row.{}", why.id), &why.facts));
     html! {
         <>
-        if row.fate == RowFate::Cut { <span class="badge fate-cut">{ language.text("row.fate.cut") }</span> }
-        if let Some(why) = why { <span class="badge wrong" title={why}>{ language.text("row.wrong") }</span> }
+            if row.fate == RowFate::Cut {
+                <span class="badge fate-cut">{ language.text("row.fate.cut") }</span>
+            }
+            if let Some(why) = why {
+                <span class="badge wrong" title={why}>{ language.text("row.wrong") }</span>
+            }
         </>
     }
 }

@@ -34,7 +34,7 @@ pub struct DesignComparisonProps {
     /// The number of the current question, counted from 1. `None` shows all the answers.
     pub step: Option<u32>,
     pub language: Language,
-    pub go: Callback<Navigation>,
+    pub on_navigate: Callback<Navigation>,
 }
 
 /// A worker event or an action of the playback controls. The `usize` is the index of one of the two
@@ -85,26 +85,26 @@ impl Component for BrokerDesignComparisonView {
         }
     }
 
+    /// Applies a message, and returns true if the screen must be rendered again.
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         let link = ctx.link();
         match msg {
-            Msg::Fetched(at, files) => {
-                if let Some(recovery) = self.recoveries.get_mut(at) {
+            Msg::Fetched(index, files) => {
+                if let Some(recovery) = self.recoveries.get_mut(index) {
                     recovery.on_files_fetched(
                         files,
-                        link.callback(move |event| Msg::Worker(at, event)),
+                        link.callback(move |event| Msg::Worker(index, event)),
                     );
                 }
                 true
             }
-            Msg::Worker(at, event) => {
-                let recovery = self.recoveries.get_mut(at);
+            Msg::Worker(index, event) => {
+                let recovery = self.recoveries.get_mut(index);
                 recovery.is_some_and(|recovery| recovery.on_worker_event(event))
             }
             Msg::Key(event) => {
-                if let Some(step) = is_shortcut_key(&event)
-                    .then(|| question_for_key(&event, ctx.props().step))
-                    .flatten()
+                if is_shortcut_key(&event)
+                    && let Some(step) = question_for_key(&event, ctx.props().step)
                 {
                     event.prevent_default();
                     link.send_message(Msg::Step(step));
@@ -113,7 +113,7 @@ impl Component for BrokerDesignComparisonView {
             }
             Msg::Step(step) => {
                 self.playing = None;
-                ctx.props().go.emit(Navigation::Step(step));
+                ctx.props().on_navigate.emit(Navigation::Step(step));
                 true
             }
             Msg::Play if self.playing.is_some() => {
@@ -121,8 +121,9 @@ impl Component for BrokerDesignComparisonView {
                 true
             }
             Msg::Play | Msg::Tick => {
+                // After the last question, playback starts again from the first.
                 let next = next_question(ctx.props().step).unwrap_or(1);
-                ctx.props().go.emit(Navigation::Step(next));
+                ctx.props().on_navigate.emit(Navigation::Step(next));
                 let link = link.clone();
                 self.playing = (next < LAST_QUESTION)
                     .then(|| Timeout::new(ANSWER_MS, move || link.send_message(Msg::Tick)));
@@ -131,66 +132,42 @@ impl Component for BrokerDesignComparisonView {
         }
     }
 
+    /// Renders the comparison table, or the progress until both samples have been recovered.
     fn view(&self, ctx: &Context<Self>) -> Html {
+        let props = ctx.props();
         let DesignComparisonProps {
             scene,
             step,
             language,
             ..
-        } = ctx.props();
-        let language = *language;
-        let sides = self
-            .recoveries
-            .each_ref()
-            .map(|recovery| match &recovery.side {
-                Some(Ok(side)) => Some(&**side),
-                _ => None,
-            });
-        let failed = self
-            .recoveries
-            .iter()
-            .find_map(|recovery| match &recovery.side {
-                Some(Err(error)) => Some(failure::failure_message(error, language)),
-                _ => None,
-            });
-        let [Some(left), Some(right)] = sides else {
-            return html! {
-                <main class="alone"><section class="card work">
-                    if let Some(why) = failed {
-                        <p class="problem" role="alert">{ why }</p>
-                    } else {
-                        <progress /><p class="quiet" role="status">{ language.text("work.start") }</p>
-                    }
-                </section></main>
-            };
+        } = *props;
+        let results = self.recoveries.each_ref().map(|recovery| &recovery.result);
+        let [Some(Ok(left)), Some(Ok(right))] = results else {
+            return self.render_progress_or_failure(language);
         };
-        let now = DesignQuestion::from_number(*step);
-        let by = now.unwrap_or(DesignQuestion::After);
+        let columns = [&**left, &**right];
+        let last_revealed = DesignQuestion::from_number(step).unwrap_or(DesignQuestion::After);
+        let scenario_links = FaultScenario::ALL
+            .map(|target| render_crash_scenario_link(target, target == scene, language));
+        let story = language.sentence(
+            &format!("designs.{}.happened", scene.id()),
+            &facts! { n = left.sent() },
+        );
+        let headers = columns.map(|column| render_broker_header(column, last_revealed, language));
+        let rows = DesignQuestion::ALL
+            .map(|question| render_question_row(question, last_revealed, columns, props));
         html! {
-            <main class="designs" id="designs" data-scene={scene.id()} data-step={step.map(|step| step.to_string())}>
+            <main class="designs" id="designs" data-scene={scene.id()}
+                  data-step={step.map(|step| step.to_string())}>
                 <div class="designs-head">
                     <h1>{ language.text("designs.head") }</h1>
-                    <nav aria-label={language.text("designs.scenes")}>{ for FaultScenario::ALL.map(|to| render_crash_scenario_link(to, to == *scene, language)) }</nav>
+                    <nav aria-label={language.text("designs.scenes")}>{ for scenario_links }</nav>
                     { self.render_question_playback_controls(ctx) }
                 </div>
-                <p class="designs-story">{ sentence::render_sentence(&language.sentence(&format!("designs.{}.happened", scene.id()), &facts! { n = left.sent() })) }</p>
+                <p class="designs-story">{ sentence::render_sentence(&story) }</p>
                 <table>
-                    <thead><tr><td></td>{ for [left, right].map(|side| render_broker_header(side, by, language)) }</tr></thead>
-                    <tbody>{ for DesignQuestion::ALL.map(|question| {
-                        let is_now = now == Some(question);
-                        html! {
-                            <tr class={classes!(is_now.then_some("now"), (question > by).then_some("later"))} data-question={question.id()}
-                                aria-current={is_now.then_some("step")}>
-                                <th scope="row">{ localized_design_text(language, question.id()) }</th>
-                                { for RELEASES.iter().zip([left, right]).map(|(release, side)| {
-                                    let there = sample_route(*scene, release);
-                                    html! { <td data-broker={side.outcome.broker.family.clone()}>
-                                        if question <= by { { render_answer(side, question, &there, language) } }
-                                    </td> }
-                                }) }
-                            </tr>
-                        }
-                    }) }</tbody>
+                    <thead><tr><td></td>{ for headers }</tr></thead>
+                    <tbody>{ for rows }</tbody>
                 </table>
                 { legend::render_custom_legend(&LEGEND, language) }
             </main>
@@ -199,18 +176,43 @@ impl Component for BrokerDesignComparisonView {
 }
 
 impl BrokerDesignComparisonView {
+    fn render_progress_or_failure(&self, language: Language) -> Html {
+        let error = self
+            .recoveries
+            .iter()
+            .find_map(|recovery| recovery.result.as_ref()?.as_ref().err());
+        html! {
+            <main class="alone">
+                <section class="card work">
+                    if let Some(error) = error {
+                        <p class="problem" role="alert">
+                            { failure::failure_message(error, language) }
+                        </p>
+                    } else {
+                        <progress />
+                        <p class="quiet" role="status">{ language.text("work.start") }</p>
+                    }
+                </section>
+            </main>
+        }
+    }
+
+    /// Renders the back, play and forward buttons, and the number of the current question.
     fn render_question_playback_controls(&self, ctx: &Context<Self>) -> Html {
         let DesignComparisonProps { step, language, .. } = ctx.props();
         let step = *step;
-        let playing = self.playing.is_some();
-        let button = |id: &'static str, key, icon: Html, to: Option<u32>| {
+        let is_playing = self.playing.is_some();
+        let step_button = |id: &'static str, key, icon: Html, target: Option<u32>| {
             let label = language.text(key);
             html! {
-                <button {id} class="icon-button" title={label} aria-label={label} disabled={to.is_none()}
-                    onclick={ctx.link().batch_callback(move |_| to.map(Msg::Step))}>{ icon }</button>
+                <button {id} class="icon-button" title={label} aria-label={label}
+                        disabled={target.is_none()}
+                        onclick={ctx.link().batch_callback(move |_| target.map(Msg::Step))}>
+                    { icon }
+                </button>
             }
         };
-        let play = language.text(if playing {
+        let play_label = language.text(if is_playing {
             "player.pause"
         } else {
             "player.play"
@@ -224,12 +226,23 @@ impl BrokerDesignComparisonView {
         html! {
             <div class="player">
                 <div class="buttons">
-                    { button("previous-step", "player.back", icons::step_back_icon(), previous_question(step)) }
-                    <button id="play" class="icon-button" title={play} aria-label={play} aria-pressed={playing.to_string()}
-                        onclick={ctx.link().callback(|_| Msg::Play)}>
-                        if playing { { icons::pause() } } else { { icons::play() } }
+                    { step_button(
+                        "previous-step",
+                        "player.back",
+                        icons::step_back_icon(),
+                        previous_question(step),
+                    ) }
+                    <button id="play" class="icon-button" title={play_label} aria-label={play_label}
+                            aria-pressed={is_playing.to_string()}
+                            onclick={ctx.link().callback(|_| Msg::Play)}>
+                        if is_playing { { icons::pause() } } else { { icons::play() } }
                     </button>
-                    { button("next-step", "player.forward", icons::step_forward_icon(), next_question(step)) }
+                    { step_button(
+                        "next-step",
+                        "player.forward",
+                        icons::step_forward_icon(),
+                        next_question(step),
+                    ) }
                 </div>
                 <span class="position">{ position }</span>
             </div>
@@ -269,8 +282,10 @@ fn render_crash_scenario_link(scene: FaultScenario, is_here: bool, language: Lan
         ..Route::default()
     };
     html! {
-        <a class="button" id={format!("scene-{}", scene.id())} href={format!("#{}", to.fragment())} aria-current={is_here.then_some("page")}>
-            { localized_design_text(language, scene.id()) }</a>
+        <a class="button" id={format!("scene-{}", scene.id())} href={format!("#{}", to.fragment())}
+           aria-current={is_here.then_some("page")}>
+            { localized_design_text(language, scene.id()) }
+        </a>
     }
 }
 
@@ -278,17 +293,21 @@ fn render_crash_scenario_link(scene: FaultScenario, is_here: bool, language: Lan
 /// survive, and a bar that shows what happens to each.
 fn render_broker_header(
     side: &DesignComparisonColumn,
-    by: DesignQuestion,
+    last_revealed: DesignQuestion,
     language: Language,
 ) -> Html {
     let broker = &side.outcome.broker;
-    let (sent, left) = (side.sent(), side.surviving_order_count(by));
+    let sent = side.sent();
+    let left = side.surviving_order_count(last_revealed);
     let mut from = 0;
-    let part = |orders: u32| format!("{:.3}%", f64::from(orders) * 100.0 / sent as f64);
-    let bars = side.row(by).into_iter().map(|(tone, count)| {
-        let x = part(from);
+    let percent = |orders: u32| format!("{:.3}%", f64::from(orders) * 100.0 / sent as f64);
+    let bars = side.row(last_revealed).into_iter().map(|(tone, count)| {
+        let x = percent(from);
         from += count;
-        html! { <rect {x} width={part(count)} height="100%" fill={legend::fill_for_tone(tone)} data-tone={tone.id()} /> }
+        html! {
+            <rect {x} width={percent(count)} height="100%" fill={legend::fill_for_tone(tone)}
+                  data-tone={tone.id()} />
+        }
     });
     let summary = language.sentence("designs.left", &facts! { left = left, of = sent });
     html! {
@@ -300,20 +319,51 @@ fn render_broker_header(
     }
 }
 
+/// Renders a question with both brokers' answers. Answers after `last_revealed` are left blank.
+fn render_question_row(
+    question: DesignQuestion,
+    last_revealed: DesignQuestion,
+    columns: [&DesignComparisonColumn; 2],
+    props: &DesignComparisonProps,
+) -> Html {
+    let is_current = DesignQuestion::from_number(props.step) == Some(question);
+    let is_revealed = question <= last_revealed;
+    let class = classes!(
+        is_current.then_some("now"),
+        (!is_revealed).then_some("later")
+    );
+    let cells = RELEASES.iter().zip(columns).map(|(release, column)| {
+        let route = sample_route(props.scene, release);
+        html! {
+            <td data-broker={column.outcome.broker.family.clone()}>
+                if is_revealed { { render_answer(column, question, &route, props.language) } }
+            </td>
+        }
+    });
+    html! {
+        <tr {class} data-question={question.id()} aria-current={is_current.then_some("step")}>
+            <th scope="row">{ localized_design_text(props.language, question.id()) }</th>
+            { for cells }
+        </tr>
+    }
+}
+
 fn render_answer(
     side: &DesignComparisonColumn,
     question: DesignQuestion,
-    there: &Route,
+    route: &Route,
     language: Language,
 ) -> Html {
     let Some(answer) = side.answer(question, language) else {
         return html! {};
     };
-    let to = there.at_step(answer.step).fragment();
+    let to = route.at_step(answer.step).fragment();
     html! {
         <>
-        { sentence::render_sentence(&answer.says) }{ " " }
-        <a href={format!("#{to}")} data-step={answer.step.to_string()}>{ language.plain("designs.see", &facts! { step = answer.step }) }</a>
+            { sentence::render_sentence(&answer.says) }{ " " }
+            <a href={format!("#{to}")} data-step={answer.step.to_string()}>
+                { language.plain("designs.see", &facts! { step = answer.step }) }
+            </a>
         </>
     }
 }

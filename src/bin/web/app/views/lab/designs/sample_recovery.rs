@@ -17,11 +17,11 @@ use yew::Callback;
 
 /// The recovery of one broker's sample, from fetching its files to the finished result.
 pub struct SampleRecovery {
-    request: RecoveryOptions,
+    options: RecoveryOptions,
     /// `None` before the files arrive, and again once the result is complete.
     worker: Option<WorkerConnection>,
     outcome: Option<Outcome>,
-    pub side: Option<Result<Rc<DesignComparisonColumn>, FailureCause>>,
+    pub result: Option<Result<Rc<DesignComparisonColumn>, FailureCause>>,
 }
 
 /// The number of lost messages to fetch. No crash scenario of the comparison loses more.
@@ -38,13 +38,13 @@ impl SampleRecovery {
     /// Prepares a recovery with the given release.
     pub fn with_release(release: &str) -> Self {
         Self {
-            request: RecoveryOptions {
+            options: RecoveryOptions {
                 release: Some(release.to_owned()),
                 ..RecoveryOptions::default()
             },
             worker: None,
             outcome: None,
-            side: None,
+            result: None,
         }
     }
 
@@ -56,11 +56,11 @@ impl SampleRecovery {
     ) {
         match files {
             Ok(files) => {
-                if let Err(why) = self.start_worker(files, on_event) {
-                    self.fail(FailureCause::WorkerCrash(CrashReason::Error(why)));
+                if let Err(error) = self.start_worker(files, on_event) {
+                    self.fail(FailureCause::WorkerCrash(CrashReason::Error(error)));
                 }
             }
-            Err(why) => self.fail(FailureCause::Fetch(why)),
+            Err(error) => self.fail(FailureCause::Fetch(error)),
         }
     }
 
@@ -71,7 +71,7 @@ impl SampleRecovery {
     ) -> Result<(), String> {
         let worker = WorkerConnection::start("recover", on_event)?;
         worker.open_store(&files.into());
-        let options = self.request.clone();
+        let options = self.options.clone();
         worker.send(Request::Recover { asked: options });
         worker.send_single_query(query::Losses {
             filter: Box::default(),
@@ -85,21 +85,19 @@ impl SampleRecovery {
     /// Handles a worker event. Returns true if there is something new to show.
     pub fn on_worker_event(&mut self, event: WorkerEvent) -> bool {
         match event {
-            WorkerEvent::Part(part, _) => {
-                part.merge_into(&mut self.outcome);
+            WorkerEvent::Part(chunk, _) => {
+                chunk.merge_into(&mut self.outcome);
                 return false;
             }
-            WorkerEvent::Crashed(death) => self.fail(FailureCause::WorkerCrash(death)),
+            WorkerEvent::Crashed(reason) => self.fail(FailureCause::WorkerCrash(reason)),
             WorkerEvent::Response(response) => match *response {
                 Response::Answered { answer, .. } => {
-                    let Some(Ok(lost)) = query::Losses::reply_from(answer) else {
+                    let Some(Ok(losses)) = query::Losses::reply_from(answer) else {
                         return false;
                     };
-                    let side = self
-                        .outcome
-                        .take()
-                        .map(|outcome| DesignComparisonColumn::new(outcome, &lost.rows));
-                    self.side = side.map(|side| Ok(Rc::new(side)));
+                    self.result = self.outcome.take().map(|outcome| {
+                        Ok(Rc::new(DesignComparisonColumn::new(outcome, &losses.rows)))
+                    });
                     self.worker = None;
                 }
                 Response::Failed { why } | Response::Died { why } => {
@@ -113,6 +111,6 @@ impl SampleRecovery {
 
     fn fail(&mut self, error: FailureCause) {
         self.worker = None;
-        self.side = Some(Err(error));
+        self.result = Some(Err(error));
     }
 }

@@ -4,98 +4,111 @@
 use super::phase_strip::NAME_COLUMN_WIDTH;
 use crate::app::views::StepRenderContext;
 use crate::app::views::timeline::messages::{TimelineMsg, TimelineSender, ZoomedRecordsAndBytes};
+use crate::app::views::widgets::byte_fields::field_colour_class;
 use crate::app::views::widgets::legend::fill_for_tone;
 use storescope::broker::RecordKind;
+use storescope::language::Language;
 use storescope::view_model::common::scale::Scale;
 use storescope::view_model::layout::close_up;
-use storescope::view_model::layout::magnifier::{self, ScanState};
-use storescope::view_model::layout::timeline;
+use storescope::view_model::layout::magnifier::{self, RecordBox};
+
 use yew::prelude::*;
 
 /// The minimum width in pixels at which a byte shows its hex value.
 const MIN_HEX_WIDTH: f64 = 15.0;
 
+/// The position of a record's label, in pixels from the top left corner of its box.
+const LABEL_INDENT: f64 = 6.0;
+const LABEL_BASELINE: f64 = 19.0;
+/// The baseline of a byte's hex value, in pixels below the log row.
+const HEX_BASELINE: f64 = 10.0;
+
 /// Draws the records and bytes that have been fetched for the visible range.
 pub fn render_zoomed_records_and_bytes(
-    shown: &StepRenderContext<'_>,
-    near: &ZoomedRecordsAndBytes,
+    context: &StepRenderContext<'_>,
+    zoomed: &ZoomedRecordsAndBytes,
     scale: &Scale,
     (y, height): (f64, f64),
-    link: &TimelineSender,
+    sender: &TimelineSender,
 ) -> Html {
     html! {
         <g class="close-up">
-            { render_records(shown, near, scale, (y, height), link) }
-            { render_bytes(near, scale, y + height) }
+            { render_records(context, zoomed, scale, (y, height), sender) }
+            { render_bytes(zoomed, scale, y + height) }
         </g>
     }
 }
 
+/// Draws a box for each record in the log row, which has the given top and height. A click on a box
+/// selects its record.
 fn render_records(
-    shown: &StepRenderContext<'_>,
-    near: &ZoomedRecordsAndBytes,
+    context: &StepRenderContext<'_>,
+    zoomed: &ZoomedRecordsAndBytes,
     scale: &Scale,
     (y, height): (f64, f64),
-    link: &TimelineSender,
+    sender: &TimelineSender,
 ) -> Html {
-    let Some(Ok(records)) = &near.records else {
+    let Some(Ok(records)) = &zoomed.records else {
         return html! {};
     };
-    let read_log = ScanState {
-        read: &shown.now.log,
-        end: timeline::process_offset(shown.now),
-    };
-    let boxes = close_up::record_boxes(records, scale, &read_log);
-    boxes
-        .iter()
-        .filter_map(|one| {
-            let record = records.get(one.record)?;
-            let place = record.place.clone();
-            let title = magnifier::record_tooltip(record, shown.language);
-            let x = NAME_COLUMN_WIDTH + one.x;
-            let label = if record.kind == RecordKind::Message {
-                one.label.as_deref()
-            } else {
-                (one.width >= magnifier::KIND_LABEL_WIDTH)
-                    .then(|| magnifier::kind_label(record.kind, shown.language))
-            };
-            Some(html! {
-                <g class={classes!("record", format!("record-{}", one.tone.id()))} data-offset={record.log_offset.to_string()}
-                    onclick={link.callback(move |_: MouseEvent| TimelineMsg::Record(place.clone()))}>
-                    <title>{ title }</title>
-                    <rect fill={fill_for_tone(one.tone)} x={format_svg_coordinate(x)} y={format_svg_coordinate(y)} width={format_svg_coordinate(one.width - 1.0)} height={format_svg_coordinate(height)} />
-                    if let Some(label) = label { <text x={format_svg_coordinate(x + 6.0)} y={format_svg_coordinate(y + 19.0)}>{ label.to_owned() }</text> }
-                </g>
-            })
+    let boxes = close_up::record_boxes(records, scale, &context.scan_state());
+    let render_box = |record_box: &RecordBox| {
+        let record = records.get(record_box.record)?;
+        let location = record.place.clone();
+        let onclick = sender.callback(move |_: MouseEvent| TimelineMsg::Record(location.clone()));
+        let x = NAME_COLUMN_WIDTH + record_box.x;
+        Some(html! {
+            <g class={classes!("record", format!("record-{}", record_box.tone.id()))}
+               data-offset={record.log_offset.to_string()} {onclick}>
+                <title>{ magnifier::record_tooltip(record, context.language) }</title>
+                <rect fill={fill_for_tone(record_box.tone)} x={format_svg_coordinate(x)}
+                      y={format_svg_coordinate(y)}
+                      width={format_svg_coordinate(record_box.width - 1.0)}
+                      height={format_svg_coordinate(height)} />
+                if let Some(label) = box_label(record_box, record.kind, context.language) {
+                    <text x={format_svg_coordinate(x + LABEL_INDENT)}
+                          y={format_svg_coordinate(y + LABEL_BASELINE)}>
+                        { label }
+                    </text>
+                }
+            </g>
         })
-        .collect()
+    };
+    boxes.iter().filter_map(render_box).collect()
 }
 
-fn render_bytes(near: &ZoomedRecordsAndBytes, scale: &Scale, y: f64) -> Html {
-    let Some(Ok(seen)) = &near.bytes else {
+/// Returns a message's own label, or the kind of any other record if the box is wide enough.
+fn box_label(record_box: &RecordBox, kind: RecordKind, language: Language) -> Option<&str> {
+    if kind == RecordKind::Message {
+        return record_box.label.as_deref();
+    }
+    (record_box.width >= magnifier::KIND_LABEL_WIDTH).then(|| magnifier::kind_label(kind, language))
+}
+
+/// Draws the single bytes below the height `y`. A tick marks the first byte of each field.
+fn render_bytes(zoomed: &ZoomedRecordsAndBytes, scale: &Scale, y: f64) -> Html {
+    let Some(Ok(inspected)) = &zoomed.bytes else {
         return html! {};
     };
-    let boxes = close_up::byte_boxes(seen, near.file_start, scale);
-    let mut last = None;
-    boxes
-        .iter()
-        .map(|byte| {
-            // A tick marks the first byte of each field.
-            let is_first = byte.field != last;
-            last = byte.field;
-            let x = NAME_COLUMN_WIDTH + byte.x;
-            let class = classes!("near-byte", byte.field.map(|field| format!("f{}", field % 6)));
-            html! {
-                <g {class}>
-                    <title>{ &byte.name }</title>
-                    if byte.width >= MIN_HEX_WIDTH {
-                        <text class="mono" x={format_svg_coordinate(x + byte.width / 2.0)} y={format_svg_coordinate(y + 10.0)} text-anchor="middle">{ &byte.hex }</text>
-                    }
-                    if is_first { <path d={format!("M{} {}v12", format_svg_coordinate(x), format_svg_coordinate(y))} /> }
-                </g>
-            }
-        })
-        .collect()
+    let mut groups = Vec::new();
+    let mut previous_field = None;
+    for byte in &close_up::byte_boxes(inspected, zoomed.file_start, scale) {
+        let x = NAME_COLUMN_WIDTH + byte.x;
+        groups.push(html! {
+            <g class={classes!("near-byte", byte.field.map(field_colour_class))}>
+                <title>{ &byte.name }</title>
+                if byte.width >= MIN_HEX_WIDTH {
+                    <text class="mono" x={format_svg_coordinate(x + byte.width / 2.0)}
+                          y={format_svg_coordinate(y + HEX_BASELINE)} text-anchor="middle">
+                        { &byte.hex }
+                    </text>
+                }
+                if byte.field != previous_field { <path d={format!("M{x:.1} {y:.1}v12")} /> }
+            </g>
+        });
+        previous_field = byte.field;
+    }
+    groups.into_iter().collect()
 }
 
 fn format_svg_coordinate(number: f64) -> String {

@@ -53,38 +53,38 @@ impl LogDiagramOptions<'_> {
     }
 }
 
-/// Renders the diagram of the log and its queues at the selected step, and highlights `place`.
+/// Renders the diagram of the log and its queues at the selected step, and highlights `location`.
 pub fn render_log_diagram(
-    shown: &StepRenderContext<'_>,
-    place: Option<&Location>,
+    context: &StepRenderContext<'_>,
+    location: Option<&Location>,
     options: &LogDiagramOptions<'_>,
 ) -> Html {
-    let subject = shown.loaded.diagram_input(shown.language);
+    let input = context.loaded.diagram_input(context.language);
     let controls = options.controls.as_ref();
-    let view = StepDiagramOptions {
-        before: shown.before,
-        now: shown.now,
-        step: shown.selected,
-        chosen: MapSelection::new(&shown.loaded.replay, place),
+    let step_options = StepDiagramOptions {
+        before: context.before,
+        now: context.now,
+        step: context.selected,
+        chosen: MapSelection::new(&context.loaded.replay, location),
         window: options.window,
-        queues: controls.map_or(&subject.ground.queues, |controls| controls.queues),
+        queues: controls.map_or(&input.ground.queues, |controls| controls.queues),
         choice: controls.map(|controls| controls.choice),
         folds: controls.map(|controls| controls.folds).unwrap_or_default(),
         readers: controls.and_then(|controls| controls.readers),
         previews_process_offset: options.previews_process_offset,
     };
-    let terms = shown.broker_glossary();
+    let glossary = context.broker_glossary();
     let interaction = DiagramInteraction {
         on_command: controls.map(|controls| &controls.on_command),
-        terms: Some(&terms),
+        terms: Some(&glossary),
     };
     let overlay = (options.overlay)(
-        &steps::step_diagram_scale(&subject, options.window, shown.width),
+        &steps::step_diagram_scale(&input, options.window, context.width),
         LOG_ROW,
     );
     svg::render_diagram(
         options.id,
-        &steps::draw(&subject, &view, shown.width),
+        &steps::draw(&input, &step_options, context.width),
         interaction,
         overlay,
     )

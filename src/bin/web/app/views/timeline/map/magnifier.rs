@@ -11,62 +11,88 @@ use storescope::facts;
 use storescope::language::{Language, numbers};
 use storescope::recovery::Location;
 use storescope::view_model::diagram::svg::shorten_to_width;
-use storescope::view_model::layout::magnifier::{self, RecordBox, ScanState};
-use storescope::view_model::layout::timeline;
+use storescope::view_model::layout::magnifier::{self, RecordBox};
+
 use yew::prelude::*;
+
+/// The space in pixels between the strip's frame and the boxes, on each side.
+const BOX_MARGIN: f64 = 4.0;
+/// The space in pixels between the strip's frame and a notice, on each side.
+const NOTICE_MARGIN: f64 = 12.0;
+/// The space in pixels between the left edge of a box and its label.
+const LABEL_INDENT: f64 = 6.0;
 
 /// Renders the records, or a message while they are loading or missing.
 pub fn render_nearby_records_strip(
-    shown: &StepRenderContext<'_>,
-    fetched: Option<&RecordsRequest>,
-    chosen: Option<&Location>,
-    choose: &Callback<Location>,
+    context: &StepRenderContext<'_>,
+    request: Option<&RecordsRequest>,
+    selected: Option<&Location>,
+    on_select: &Callback<Location>,
 ) -> Html {
-    let language = shown.language;
-    let say = |text: String| html! { <text class="count" x={(NAME_COLUMN_WIDTH + 12.0).to_string()} y="34"><title>{ text.clone() }</title>{ shorten_to_width(&text, shown.width - NAME_COLUMN_WIDTH - 24.0) }</text> };
-    let content = match fetched
-        .and_then(|fetched| Some((fetched.around, fetched.records.as_ref()?)))
-    {
-        None => say(language.text("bytes.waiting").to_owned()),
-        Some((_, Err(error))) => say(language.plain(
-            "zoom.error",
-            &facts! { why = describe_read_error(error, language) },
-        )),
-        Some((_, Ok(records))) if records.is_empty() => say(language.text("zoom.none").to_owned()),
-        Some((around, Ok(records))) => {
-            let read_log = ScanState {
-                read: &shown.now.log,
-                end: timeline::process_offset(shown.now),
-            };
-            let boxes = magnifier::lay_out_magnified_records(
-                records,
-                around,
-                &read_log,
-                (shown.width - NAME_COLUMN_WIDTH - 8.0).max(1.0),
-            );
-            let show = |one: &RecordBox| {
-                Some(render_record_box(
-                    one,
-                    records.get(one.record)?,
-                    chosen,
-                    language,
-                    choose,
-                ))
-            };
-            boxes.iter().filter_map(show).collect()
+    let language = context.language;
+    let content = match request {
+        Some(RecordsRequest {
+            records: Some(Err(error)),
+            ..
+        }) => {
+            let reason = describe_read_error(error, language);
+            render_notice(
+                &language.plain("zoom.error", &facts! { why = reason }),
+                context.width,
+            )
         }
+        Some(RecordsRequest {
+            records: Some(Ok(records)),
+            around,
+        }) => render_record_boxes(context, records, *around, selected, on_select),
+        _ => render_notice(language.text("bytes.waiting"), context.width),
     };
-    let around = fetched.map(|fetched| numbers::offset(focused_record_start(fetched)));
+    let frame_width = (context.width - NAME_COLUMN_WIDTH - 1.0).max(1.0);
+    let focused_offset = request.map(|request| numbers::offset(focused_record_start(request)));
     html! {
         <div class="zoom" id="zoom">
-            <svg width={shown.width.to_string()} height="58" role="group" aria-label={language.text("zoom.head")}>
+            <svg width={context.width.to_string()} height="58" role="group"
+                 aria-label={language.text("zoom.head")}>
                 <text class="name" x="0" y="26">{ language.text("zoom.head") }</text>
-                <text class="mono count" x="0" y="41">{ around }</text>
-                <rect class="frame" x={NAME_COLUMN_WIDTH.to_string()} y="1" width={(shown.width - NAME_COLUMN_WIDTH - 1.0).max(1.0).to_string()} height="55" rx="4" />
+                <text class="mono count" x="0" y="41">{ focused_offset }</text>
+                <rect class="frame" x={NAME_COLUMN_WIDTH.to_string()} y="1"
+                      width={frame_width.to_string()} height="55" rx="4" />
                 { content }
             </svg>
         </div>
     }
+}
+
+/// Renders a text in place of the records, shortened to fit a strip of this width.
+fn render_notice(text: &str, strip_width: f64) -> Html {
+    let x = NAME_COLUMN_WIDTH + NOTICE_MARGIN;
+    let shortened = shorten_to_width(text, strip_width - NAME_COLUMN_WIDTH - 2.0 * NOTICE_MARGIN);
+    html! {
+        <text class="count" x={x.to_string()} y="34"><title>{ text }</title>{ shortened }</text>
+    }
+}
+
+/// Lays out and draws the records around the log offset `around`.
+fn render_record_boxes(
+    context: &StepRenderContext<'_>,
+    records: &[LogRecordSpan],
+    around: i64,
+    selected: Option<&Location>,
+    on_select: &Callback<Location>,
+) -> Html {
+    let language = context.language;
+    if records.is_empty() {
+        return render_notice(language.text("zoom.none"), context.width);
+    }
+    let width = (context.width - NAME_COLUMN_WIDTH - 2.0 * BOX_MARGIN).max(1.0);
+    let boxes = magnifier::lay_out_magnified_records(records, around, &context.scan_state(), width);
+    let render_box = |record_box: &RecordBox| {
+        let record = records.get(record_box.record)?;
+        Some(render_record_box(
+            record_box, record, selected, language, on_select,
+        ))
+    };
+    boxes.iter().filter_map(render_box).collect()
 }
 
 /// Returns the start offset of the record that contains the requested offset.
@@ -83,37 +109,47 @@ fn focused_record_start(fetched: &RecordsRequest) -> i64 {
     before.max().unwrap_or(fetched.around)
 }
 
+/// Draws one record as a button that selects it. Without a selection, the record on which the strip
+/// is centred is highlighted.
 fn render_record_box(
-    one: &RecordBox,
+    record_box: &RecordBox,
     record: &LogRecordSpan,
-    chosen: Option<&Location>,
+    selected: Option<&Location>,
     language: Language,
-    choose: &Callback<Location>,
+    on_select: &Callback<Location>,
 ) -> Html {
-    let chosen = chosen.map_or(one.chosen, |place| *place == record.place);
+    let is_highlighted = selected.map_or(record_box.chosen, |location| *location == record.place);
     let title = magnifier::record_tooltip(record, language);
-    let place = record.place.clone();
-    let onclick = choose.reform(move |_: MouseEvent| place.clone());
-    let place = record.place.clone();
-    let on_enter = choose.clone();
+    let location = record.place.clone();
+    let onclick = on_select.reform(move |_: MouseEvent| location.clone());
+    let location = record.place.clone();
+    let on_enter = on_select.clone();
     let onkeydown = move |event: KeyboardEvent| {
         if matches!(event.key().as_str(), "Enter" | " ") {
             event.prevent_default();
-            on_enter.emit(place.clone());
+            on_enter.emit(location.clone());
         }
     };
-    let x = NAME_COLUMN_WIDTH + 4.0 + one.x;
-    let words = magnifier::kind_label(record.kind, language);
-    let label = one
-        .label
-        .clone()
-        .or_else(|| (one.width >= magnifier::KIND_LABEL_WIDTH).then(|| words.to_owned()));
+    let x = NAME_COLUMN_WIDTH + BOX_MARGIN + record_box.x;
+    let kind_label = (record_box.width >= magnifier::KIND_LABEL_WIDTH)
+        .then(|| magnifier::kind_label(record.kind, language));
+    let label = record_box.label.as_deref().or(kind_label);
     html! {
-        <g class={classes!("record", format!("record-{}", one.tone.id()), chosen.then_some("chosen"))} role="button" tabindex="0"
-            aria-label={title.clone()} data-offset={record.log_offset.to_string()} data-kind={record_kind_id(record.kind)} {onclick} {onkeydown}>
+        <g
+           class={classes!(
+               "record",
+               format!("record-{}", record_box.tone.id()),
+               is_highlighted.then_some("chosen")
+           )}
+           role="button" tabindex="0" aria-label={title.clone()}
+           data-offset={record.log_offset.to_string()} data-kind={record_kind_id(record.kind)}
+           {onclick} {onkeydown}>
             <title>{ title }</title>
-            <rect fill={fill_for_tone(one.tone)} x={format!("{x:.1}")} y="8" width={format!("{:.1}", one.width)} height="41" rx="2" />
-            if let Some(label) = label { <text x={format!("{:.1}", x + 6.0)} y="33">{ label }</text> }
+            <rect fill={fill_for_tone(record_box.tone)} x={format!("{x:.1}")} y="8"
+                  width={format!("{:.1}", record_box.width)} height="41" rx="2" />
+            if let Some(label) = label {
+                <text x={format!("{:.1}", x + LABEL_INDENT)} y="33">{ label }</text>
+            }
         </g>
     }
 }

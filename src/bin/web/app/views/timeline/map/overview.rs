@@ -1,11 +1,11 @@
 //! The overview strip above the tracks. It shows the entire log and the zoomed range, which a click
 //! or a drag moves.
 
-use super::phase_strip::{NAME_COLUMN_WIDTH, closest_target_ancestor};
+use super::phase_strip::{NAME_COLUMN_WIDTH, closest_target_ancestor, is_primary_button_held};
 use crate::app::state::{LoadedStore, PtrEqRc};
 use crate::app::views::widgets::svg;
 use storescope::language::Language;
-use storescope::view_model::common::scale;
+use storescope::view_model::common::scale::{self, Scale};
 use storescope::view_model::diagram::{overview, steps};
 use storescope::view_model::navigation::route::Navigation;
 use yew::prelude::*;
@@ -18,7 +18,7 @@ pub struct OverviewProps {
     pub window: Option<(i64, i64)>,
     pub width: f64,
     pub language: Language,
-    pub go: Callback<Navigation>,
+    pub on_navigate: Callback<Navigation>,
 }
 
 /// The share of the strip that a click zooms to if the tracks show the entire log.
@@ -26,51 +26,61 @@ const FIRST_ZOOM_SHARE: f64 = 0.2;
 /// The minimum width of the zoomed range in pixels, so that it stays visible.
 const MIN_WINDOW_WIDTH: f64 = 4.0;
 
-/// The overview strip.
+/// Draws the entire log with a frame around the zoomed range. A click or a drag moves that range.
 #[component]
 pub fn Overview(props: &OverviewProps) -> Html {
-    let (loaded, window, language) = (&props.loaded, props.window, props.language);
+    let loaded = &props.loaded;
+    let window = props.window;
+    let language = props.language;
     let bars = use_memo(
         (loaded.clone(), props.width, language),
         |(loaded, width, language)| {
-            let drawn = overview::draw(&loaded.diagram_input(*language), *width);
-            let elements = drawn.elements.iter();
+            let drawing = overview::draw(&loaded.diagram_input(*language), *width);
+            let elements = drawing.elements.iter();
             elements.map(svg::render_static_element).collect::<Html>()
         },
     );
     let scale = steps::step_diagram_scale(&loaded.diagram_input(language), None, props.width);
-    let go = props.go.clone();
+    let on_navigate = props.on_navigate.clone();
     let move_window = move |event: PointerEvent| {
-        let strip = closest_target_ancestor(&event, "#overview");
-        let Some(strip) = strip.filter(|_| event.buttons() == 1) else {
+        if !is_primary_button_held(&event) {
+            return;
+        }
+        let Some(strip) = closest_target_ancestor(&event, "#overview") else {
             return;
         };
         // If capturing fails, the drag merely ends when the pointer leaves the strip.
         let _ = strip.set_pointer_capture(event.pointer_id());
         let left = strip.get_bounding_client_rect().left() + NAME_COLUMN_WIDTH;
         let x = f64::from(event.client_x()) - left;
-        let reach = scale.width * FIRST_ZOOM_SHARE / 2.0;
-        let next = match window {
-            Some(window) => {
-                let by = scale.offset(x) - window.0.midpoint(window.1);
-                scale::pan_window((scale.from, scale.to), window, by)
-            }
-            None => (scale.offset(x - reach), scale.offset(x + reach)),
-        };
-        if next.0 < next.1 {
-            go.emit(Navigation::Zoom(Some(next)));
+        let (from, to) = window_centred_at(x, window, &scale);
+        if from < to {
+            on_navigate.emit(Navigation::Zoom(Some((from, to))));
         }
     };
     let frame = window.map(|(from, to)| scale.pixel_extent(from, to, MIN_WINDOW_WIDTH));
     html! {
-        <div id="overview" class="map overview" title={language.text("overview.title")} onpointerdown={move_window.clone()} onpointermove={move_window}>
-            <svg width={props.width.to_string()} height={overview::HEIGHT.to_string()} aria-hidden="true">
+        <div id="overview" class="map overview" title={language.text("overview.title")}
+             onpointerdown={move_window.clone()} onpointermove={move_window}>
+            <svg width={props.width.to_string()} height={overview::HEIGHT.to_string()}
+                 aria-hidden="true">
                 { (*bars).clone() }
                 if let Some((x, width)) = frame {
-                    <rect id="overview-window" x={format!("{:.1}", NAME_COLUMN_WIDTH + x)} y="1" width={format!("{width:.1}")}
-                        height={(overview::HEIGHT - 2.0).to_string()} rx="2" />
+                    <rect id="overview-window" x={format!("{:.1}", NAME_COLUMN_WIDTH + x)} y="1"
+                          width={format!("{width:.1}")}
+                          height={(overview::HEIGHT - 2.0).to_string()} rx="2" />
                 }
             </svg>
         </div>
     }
+}
+
+/// Moves the zoomed range so that it is centred on the pixel `x`, or creates one there.
+fn window_centred_at(x: f64, window: Option<(i64, i64)>, scale: &Scale) -> (i64, i64) {
+    let Some((from, to)) = window else {
+        let half_width = scale.width * FIRST_ZOOM_SHARE / 2.0;
+        return (scale.offset(x - half_width), scale.offset(x + half_width));
+    };
+    let distance = scale.offset(x) - from.midpoint(to);
+    scale::pan_window((scale.from, scale.to), (from, to), distance)
 }

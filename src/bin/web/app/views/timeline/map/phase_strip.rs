@@ -30,71 +30,89 @@ pub fn closest_target_ancestor(event: &PointerEvent, css: &str) -> Option<Elemen
         .ok()?
 }
 
+/// Returns true if the primary button, and no other, is held down.
+pub fn is_primary_button_held(event: &PointerEvent) -> bool {
+    event.buttons() == 1
+}
+
+/// Returns true if the event's target is a button or a record, which handles clicks itself.
+pub fn is_on_diagram_control(event: &PointerEvent) -> bool {
+    closest_target_ancestor(event, "[role=button], .record").is_some()
+}
+
 /// Returns the step under the pointer.
-pub fn step_at_pointer(shown: &StepRenderContext<'_>, event: &PointerEvent) -> Option<u32> {
+pub fn step_at_pointer(context: &StepRenderContext<'_>, event: &PointerEvent) -> Option<u32> {
     let element = closest_target_ancestor(event, "#strip")?;
     let x =
         f64::from(event.client_x()) - element.get_bounding_client_rect().left() - NAME_COLUMN_WIDTH;
-    phase_strip::step_at(&layout_phases(shown), x)
+    phase_strip::step_at(&layout_phases(context), x)
 }
 
-fn layout_phases(shown: &StepRenderContext<'_>) -> Vec<phase_strip::PhaseSection> {
+fn layout_phases(context: &StepRenderContext<'_>) -> Vec<phase_strip::PhaseSection> {
     phase_strip::lay_out_sections(
-        &shown.loaded.phases,
-        (shown.width - NAME_COLUMN_WIDTH).max(1.0),
+        &context.loaded.phases,
+        (context.width - NAME_COLUMN_WIDTH).max(1.0),
     )
 }
 
 /// Renders the bar of startup phases below the log diagram. The bar is also a slider that selects a
 /// recovery step.
-pub fn render_startup_phase_slider(shown: &StepRenderContext<'_>, link: &TimelineSender) -> Html {
-    let language = shown.language;
-    let sections = layout_phases(shown);
-    let x = NAME_COLUMN_WIDTH + phase_strip::step_x(&sections, shown.selected);
-    let step = steps::step(&shown.loaded.outcome.trace, shown.selected);
+pub fn render_startup_phase_slider(
+    context: &StepRenderContext<'_>,
+    sender: &TimelineSender,
+) -> Html {
+    let language = context.language;
+    let sections = layout_phases(context);
+    let x = NAME_COLUMN_WIDTH + phase_strip::step_x(&sections, context.selected);
+    let step = steps::step(&context.loaded.outcome.trace, context.selected);
     let phase = step.map(|step| language.text(steps::phase_key("phase", step.phase)));
-    let value = language.plain(
+    let position = language.plain(
         "player.position",
-        &facts! { step = shown.selected, of = shown.step_count() },
+        &facts! { step = context.selected, of = context.step_count() },
     );
-    let onpointerdown = link.callback(|event: PointerEvent| {
+    let onpointerdown = sender.callback(|event: PointerEvent| {
         if let Some(element) = closest_target_ancestor(&event, "#strip") {
             // If capturing fails, the drag merely ends when the pointer leaves the strip.
             let _ = element.set_pointer_capture(event.pointer_id());
         }
         TimelineMsg::Scrub(event)
     });
-    let onpointermove = link.batch_callback(|event: PointerEvent| {
-        (event.buttons() == 1).then_some(TimelineMsg::Scrub(event))
+    let onpointermove = sender.batch_callback(|event: PointerEvent| {
+        is_primary_button_held(&event).then_some(TimelineMsg::Scrub(event))
     });
-    let onkeydown = link.batch_callback(|event: KeyboardEvent| {
-        let to = match event.key().as_str() {
-            "ArrowRight" | "ArrowDown" => StepMove::Next,
-            "ArrowLeft" | "ArrowUp" => StepMove::Previous,
-            "Home" => StepMove::First,
-            "End" => StepMove::Last,
-            "PageDown" => StepMove::NextDecision,
-            "PageUp" => StepMove::PreviousDecision,
-            _ => return None,
-        };
-        event.prevent_default();
-        Some(TimelineMsg::Move(to))
-    });
+    let onkeydown = sender.batch_callback(|event| move_slider_on_key(&event));
     html! {
-        <div class="strip" id="strip" role="slider" tabindex="0" aria-label={language.text("strip.label")} aria-valuemin="1"
-            aria-valuemax={shown.step_count().to_string()} aria-valuenow={shown.selected.to_string()} aria-valuetext={value}
-            data-own-keys="true" {onpointerdown} {onpointermove} {onkeydown}>
-            <svg width={shown.width.to_string()} height="34" aria-hidden="true">
+        <div class="strip" id="strip" role="slider" tabindex="0"
+             aria-label={language.text("strip.label")} aria-valuemin="1"
+             aria-valuemax={context.step_count().to_string()}
+             aria-valuenow={context.selected.to_string()} aria-valuetext={position}
+             data-own-keys="true" {onpointerdown} {onpointermove} {onkeydown}>
+            <svg width={context.width.to_string()} height="34" aria-hidden="true">
                 <text class="name" x="0" y="14">{ language.text("strip.steps") }</text>
                 // A bar may be too narrow for its label, and one bar covers all phases of Kafka's
                 // partitions.
                 <text id="phase" x="0" y="28">{ phase }</text>
-                <PhaseBars {sections} {language} terms={shown.broker_glossary()} />
+                <PhaseBars {sections} {language} terms={context.broker_glossary()} />
                 <path class="position-line" d={format!("M{x:.1} 3V30")} />
                 <circle class="position-knob" cx={format!("{x:.1}")} cy="5" r="4" />
             </svg>
         </div>
     }
+}
+
+/// Handles the keys that move the slider, and ignores all others.
+fn move_slider_on_key(event: &KeyboardEvent) -> Option<TimelineMsg> {
+    let step_move = match event.key().as_str() {
+        "ArrowRight" | "ArrowDown" => StepMove::Next,
+        "ArrowLeft" | "ArrowUp" => StepMove::Previous,
+        "Home" => StepMove::First,
+        "End" => StepMove::Last,
+        "PageDown" => StepMove::NextDecision,
+        "PageUp" => StepMove::PreviousDecision,
+        _ => return None,
+    };
+    event.prevent_default();
+    Some(TimelineMsg::Move(step_move))
 }
 
 #[derive(PartialEq, Properties)]
@@ -108,20 +126,26 @@ struct PhaseBarsProps {
 /// the selected step changes.
 #[component]
 fn PhaseBars(props: &PhaseBarsProps) -> Html {
-    let one = |section: &phase_strip::PhaseSection| {
+    let render_bar = |section: &phase_strip::PhaseSection| {
         let label = props
             .language
             .text(steps::phase_key("phase", section.phase));
         let fits = section.width > text_width(label) * 0.9 + 8.0;
         html! {
-            <g class={classes!("section", phase_class(section.phase))} data-term={props.terms.in_label(label)}>
+            <g class={classes!("section", phase_class(section.phase))}
+               data-term={props.terms.in_label(label)}>
                 <title>{ label }</title>
-                <rect x={(NAME_COLUMN_WIDTH + section.x).to_string()} y="6" width={section.width.to_string()} height="20" rx="3" />
-                if fits { <text x={(NAME_COLUMN_WIDTH + section.x + 7.0).to_string()} y="20">{ label }</text> }
+                <rect x={(NAME_COLUMN_WIDTH + section.x).to_string()} y="6"
+                      width={section.width.to_string()} height="20" rx="3" />
+                if fits {
+                    <text x={(NAME_COLUMN_WIDTH + section.x + 7.0).to_string()} y="20">
+                        { label }
+                    </text>
+                }
             </g>
         }
     };
-    props.sections.iter().map(one).collect()
+    props.sections.iter().map(render_bar).collect()
 }
 
 fn phase_class(phase: Phase) -> &'static str {

@@ -3,12 +3,13 @@
 //! This component lies over the diagram and listens to the diagram's pointer events, so that moving
 //! the pointer does not draw the diagram again.
 
-use super::phase_strip::{NAME_COLUMN_WIDTH, closest_target_ancestor};
+use super::phase_strip::{NAME_COLUMN_WIDTH, is_on_diagram_control};
 use super::range_bar::{RangeCounts, render_range_bar};
 use crate::app::query;
 use crate::app::views::ViewProps;
 use gloo::events::EventListener;
 use storescope::capsule::describe_read_error;
+use storescope::contents::filter::RowCategory;
 use storescope::contents::rows::MessageRow;
 use storescope::protocol::SearchProgress;
 use storescope::store::ReadError;
@@ -42,7 +43,7 @@ pub enum Msg {
 pub struct Probe {
     /// The crosshair's distance in pixels from the left end of the tracks, and that of its readout
     /// from their top.
-    at: Option<(f64, f64)>,
+    crosshair: Option<(f64, f64)>,
     /// The position at which a selection began, while the user is extending it.
     anchor: Option<f64>,
     /// The latest reply, with the offset that it is for.
@@ -63,6 +64,13 @@ const MIN_DRAG_PIXELS: f64 = 4.0;
 const KEY_STEPS: f64 = 50.0;
 /// The height at which the readout appears when the keyboard moves the crosshair.
 const KEYBOARD_Y: f64 = 70.0;
+
+/// The distance in pixels between the pointer and the readout below it.
+const READOUT_OFFSET: f64 = 14.0;
+/// The minimum width of the selected range in pixels, so that it stays visible.
+const MIN_SHADE_WIDTH: f64 = 2.0;
+/// The value of `PointerEvent::button` for the primary button.
+const PRIMARY_BUTTON: i16 = 0;
 /// The number of bytes that one query reads, so that the worker can answer other queries in
 /// between.
 const SEARCH_BUDGET: u64 = 32 << 20;
@@ -99,8 +107,14 @@ impl Component for Probe {
         match msg {
             Msg::Pointer(event) => self.on_pointer(ctx, &event),
             Msg::Key(event) => self.on_key(ctx, &event),
-            Msg::Hide => (self.at, self.anchor) = (None, None),
-            Msg::Row(offset, row) => (self.row, self.is_waiting) = (Some((offset, row)), false),
+            Msg::Hide => {
+                self.crosshair = None;
+                self.anchor = None;
+            }
+            Msg::Row(offset, row) => {
+                self.row = Some((offset, row));
+                self.is_waiting = false;
+            }
             Msg::Counted(range, progress) => {
                 self.is_waiting = false;
                 if let Some(counts) = self.counts.as_mut().filter(|counts| counts.range == range) {
@@ -111,36 +125,38 @@ impl Component for Probe {
         true
     }
 
+    /// Renders the selected range and the crosshair on top of the tracks, and the range's bar.
     fn view(&self, ctx: &Context<Self>) -> Html {
         let ProbeProps { view, scale, .. } = ctx.props();
-        let offset = self.at.map(|(x, _)| scale.offset(x));
+        let offset = self.crosshair.map(|(x, _)| scale.offset(x));
         let lines = offset.map(|offset| self.readout_lines(view, offset));
         let range = self.dragged_range(scale).or(view.route.range);
-        let shade = range.filter(|(from, to)| scale.overlaps(*from, *to));
-        let shade = shade.map(|(from, to)| scale.pixel_extent(from, to, 2.0));
+        let shade = range
+            .filter(|(from, to)| scale.overlaps(*from, *to))
+            .map(|(from, to)| scale.pixel_extent(from, to, MIN_SHADE_WIDTH));
         let counts = (self.counts.as_ref()).filter(|counts| Some(counts.range) == view.route.range);
         html! {
             <>
-            <div id="probe" class="probe" role="slider" tabindex="0" data-own-keys="true"
-                aria-label={view.language.text("readout.label")} aria-valuemin={scale.from.to_string()} aria-valuemax={scale.to.to_string()}
-                aria-valuenow={offset.unwrap_or(scale.from).to_string()} aria-valuetext={lines.as_ref().map(|lines| lines.join(". "))}
-                onkeydown={ctx.link().callback(Msg::Key)} onblur={ctx.link().callback(|_| Msg::Hide)}>
-                // The page's security policy forbids inline styles, so the parts are positioned by
-                // SVG attributes.
-                <svg aria-hidden="true">
-                    if let Some((x, width)) = shade { <rect class="shade" x={pixels(x)} y={pixels(AXIS_HEIGHT)} width={pixels(width)} /> }
-                    if let (Some((x, y)), Some(lines)) = (self.at, lines) {
-                        <rect class="crosshair" x={pixels(x)} y={pixels(AXIS_HEIGHT)} width="1" />
-                        <foreignObject x={pixels(readout_left(x, scale.width))} y={pixels(y + 14.0)} width={pixels(READOUT_WIDTH)} height="1">
-                            <div xmlns="http://www.w3.org/1999/xhtml" id="readout" data-offset={offset.map(|offset| offset.to_string())}
-                                data-known={offset.and_then(|offset| self.reply_for(offset)).is_some().to_string()}>
-                                { for lines.into_iter().map(|line| html! { <p xmlns="http://www.w3.org/1999/xhtml">{ line }</p> }) }
-                            </div>
-                        </foreignObject>
-                    }
-                </svg>
-            </div>
-            if let Some(range) = view.route.range { { render_range_bar(view, range, counts) } }
+                <div id="probe" class="probe" role="slider" tabindex="0" data-own-keys="true"
+                     aria-label={view.language.text("readout.label")}
+                     aria-valuemin={scale.from.to_string()} aria-valuemax={scale.to.to_string()}
+                     aria-valuenow={offset.unwrap_or(scale.from).to_string()}
+                     aria-valuetext={lines.as_ref().map(|lines| lines.join(". "))}
+                     onkeydown={ctx.link().callback(Msg::Key)}
+                     onblur={ctx.link().callback(|_| Msg::Hide)}>
+                    // The page's security policy forbids inline styles, so the parts are
+                    // positioned by SVG attributes.
+                    <svg aria-hidden="true">
+                        if let Some((x, width)) = shade {
+                            <rect class="shade" x={pixels(x)} y={pixels(AXIS_HEIGHT)}
+                                  width={pixels(width)} />
+                        }
+                        if let (Some((x, y)), Some(lines)) = (self.crosshair, lines) {
+                            { self.render_crosshair(x, y, lines, scale) }
+                        }
+                    </svg>
+                </div>
+                if let Some(range) = view.route.range { { render_range_bar(view, range, counts) } }
             </>
         }
     }
@@ -153,13 +169,36 @@ fn pixels(length: f64) -> String {
 /// Places the readout to the right of the crosshair if it fits there, and otherwise to its left.
 fn readout_left(x: f64, width: f64) -> f64 {
     const GAP: f64 = 12.0;
-    match x + GAP + READOUT_WIDTH <= width {
-        true => x + GAP,
-        false => (x - GAP - READOUT_WIDTH).max(-NAME_COLUMN_WIDTH),
+    if x + GAP + READOUT_WIDTH <= width {
+        x + GAP
+    } else {
+        (x - GAP - READOUT_WIDTH).max(-NAME_COLUMN_WIDTH)
     }
 }
 
 impl Probe {
+    /// Draws the crosshair at `x`, and next to it a readout with these lines.
+    fn render_crosshair(&self, x: f64, y: f64, lines: Vec<String>, scale: &Scale) -> Html {
+        let offset = scale.offset(x);
+        let paragraphs = lines
+            .into_iter()
+            .map(|line| html! { <p xmlns="http://www.w3.org/1999/xhtml">{ line }</p> });
+        html! {
+            <>
+                <rect class="crosshair" x={pixels(x)} y={pixels(AXIS_HEIGHT)} width="1" />
+                <foreignObject x={pixels(readout_left(x, scale.width))}
+                    y={pixels(y + READOUT_OFFSET)} width={pixels(READOUT_WIDTH)} height="1">
+                    <div xmlns="http://www.w3.org/1999/xhtml" id="readout"
+                         data-offset={offset.to_string()}
+                         data-known={self.reply_for(offset).is_some().to_string()}>
+                        { for paragraphs }
+                    </div>
+                </foreignObject>
+            </>
+        }
+    }
+
+    /// Moves the crosshair with the pointer, and selects a range when the user drags.
     fn on_pointer(&mut self, ctx: &Context<Self>, event: &PointerEvent) {
         let ProbeProps { area, scale, .. } = ctx.props();
         let Some(area) = area.cast::<Element>() else {
@@ -169,12 +208,12 @@ impl Probe {
         let x = f64::from(event.client_x()) - bounds.left() - NAME_COLUMN_WIDTH;
         let y = f64::from(event.client_y()) - bounds.top();
         let is_on_tracks = x >= 0.0 || self.anchor.is_some();
-        self.at = is_on_tracks.then(|| (x.clamp(0.0, scale.width), y.clamp(0.0, bounds.height())));
+        self.crosshair =
+            is_on_tracks.then(|| (x.clamp(0.0, scale.width), y.clamp(0.0, bounds.height())));
         match event.type_().as_str() {
             // With Shift, the timeline pans.
-            "pointerdown" if x >= 0.0 && event.button() == 0 && !event.shift_key() => {
-                let control = closest_target_ancestor(event, "[role=button], .record");
-                self.anchor = control.is_none().then_some(x);
+            "pointerdown" if x >= 0.0 && event.button() == PRIMARY_BUTTON && !event.shift_key() => {
+                self.anchor = (!is_on_diagram_control(event)).then_some(x);
                 if self.anchor.is_some() {
                     // If capturing fails, the drag merely ends when the pointer leaves the diagram.
                     let _ = area.set_pointer_capture(event.pointer_id());
@@ -184,14 +223,17 @@ impl Probe {
                 select(&ctx.props().view, self.dragged_range(scale));
                 self.anchor = None;
             }
-            "pointerleave" | "pointercancel" => (self.at, self.anchor) = (None, None),
+            "pointerleave" | "pointercancel" => {
+                self.crosshair = None;
+                self.anchor = None;
+            }
             _ => {}
         }
     }
 
     fn on_key(&mut self, ctx: &Context<Self>, event: &KeyboardEvent) {
         let ProbeProps { view, scale, .. } = ctx.props();
-        let from = self.at.map_or(0.0, |(x, _)| x);
+        let from = self.crosshair.map_or(0.0, |(x, _)| x);
         let to = match event.key().as_str() {
             "ArrowRight" => from + scale.width / KEY_STEPS,
             "ArrowLeft" => from - scale.width / KEY_STEPS,
@@ -201,7 +243,7 @@ impl Probe {
             _ => return,
         };
         event.prevent_default();
-        self.at = Some((to.clamp(0.0, scale.width), KEYBOARD_Y));
+        self.crosshair = Some((to.clamp(0.0, scale.width), KEYBOARD_Y));
         self.anchor = event.shift_key().then(|| self.anchor.unwrap_or(from));
         if self.anchor.is_some() {
             select(view, self.dragged_range(scale));
@@ -209,7 +251,7 @@ impl Probe {
     }
 
     fn dragged_range(&self, scale: &Scale) -> Option<(i64, i64)> {
-        let (anchor, (x, _)) = self.anchor.zip(self.at)?;
+        let (anchor, (x, _)) = self.anchor.zip(self.crosshair)?;
         let range = (scale.offset(anchor.min(x)), scale.offset(anchor.max(x)));
         ((anchor - x).abs() >= MIN_DRAG_PIXELS && range.0 < range.1).then_some(range)
     }
@@ -243,51 +285,59 @@ impl Probe {
         if self.is_waiting || !view.loaded.has_any_bytes() {
             return;
         }
-        let (link, budget) = (ctx.link().clone(), SEARCH_BUDGET);
-        let counting = self.counts.as_ref();
-        let offset = self.at.map(|(x, _)| scale.offset(x));
-        if let Some((range, only)) =
-            counting.and_then(|counts| Some((counts.range, counts.next()?)))
+        if let Some(counts) = &self.counts
+            && let Some(category) = counts.next()
         {
-            let filter = Box::new(readout::filter_in(range, only));
-            view.ask
-                .send(query::SearchMessages { filter, budget }, move |progress| {
-                    link.send_message(Msg::Counted(range, progress));
-                });
-        } else if let Some(offset) = offset.filter(|offset| self.reply_for(*offset).is_none()) {
-            let (filter, ask) = (Box::new(readout::filter_at(offset)), view.ask.clone());
-            let search = query::SearchMessages {
-                filter: filter.clone(),
-                budget: u64::MAX,
-            };
-            view.ask.send(search, move |found| {
-                if let Err(error) = found {
-                    return link.send_message(Msg::Row(offset, Err(error)));
-                }
-                let (link, filter) = (link.clone(), filter.clone());
-                ask.send(
-                    query::MessageRows {
-                        filter,
-                        from: 0,
-                        count: 1,
-                    },
-                    move |rows| {
-                        link.send_message(Msg::Row(
-                            offset,
-                            rows.map(|rows| rows.into_iter().next()),
-                        ));
-                    },
-                );
-            });
-        } else {
-            return;
+            request_count(ctx, counts.range, category);
+            self.is_waiting = true;
+        } else if let Some(offset) = self.crosshair.map(|(x, _)| scale.offset(x))
+            && self.reply_for(offset).is_none()
+        {
+            request_row_at(ctx, offset);
+            self.is_waiting = true;
         }
-        self.is_waiting = true;
     }
 }
 
+/// Continues counting the rows of one category in a range.
+fn request_count(ctx: &Context<Probe>, range: (i64, i64), category: RowCategory) {
+    let link = ctx.link().clone();
+    let search = query::SearchMessages {
+        filter: Box::new(readout::filter_in(range, category)),
+        budget: SEARCH_BUDGET,
+    };
+    ctx.props().view.queries.send(search, move |progress| {
+        link.send_message(Msg::Counted(range, progress));
+    });
+}
+
+/// Searches for the message at a log offset, and then fetches its row.
+fn request_row_at(ctx: &Context<Probe>, offset: i64) {
+    let on_row = ctx.link().callback(move |row| Msg::Row(offset, row));
+    let queries = ctx.props().view.queries.clone();
+    let filter = Box::new(readout::filter_at(offset));
+    let search = query::SearchMessages {
+        filter: filter.clone(),
+        budget: u64::MAX,
+    };
+    ctx.props().view.queries.send(search, move |progress| {
+        if let Err(error) = progress {
+            return on_row.emit(Err(error));
+        }
+        let on_row = on_row.clone();
+        let first_row = query::MessageRows {
+            filter: filter.clone(),
+            from: 0,
+            count: 1,
+        };
+        queries.send(first_row, move |rows| {
+            on_row.emit(rows.map(|rows| rows.into_iter().next()))
+        });
+    });
+}
+
 fn select(view: &ViewProps, range: Option<(i64, i64)>) {
-    view.go.emit(Navigation::To(Box::new(Route {
+    view.on_navigate.emit(Navigation::To(Box::new(Route {
         range,
         ..view.route.clone()
     })));

@@ -47,40 +47,64 @@ impl RangeCounts {
 
 /// Renders the range, its counts and its buttons.
 pub fn render_range_bar(view: &ViewProps, range: (i64, i64), counts: Option<&RangeCounts>) -> Html {
-    let (outcome, language, route) = (&view.loaded.outcome, view.language, &view.route);
-    let [from, to] = [range.0, range.1].map(|end| readout::describe_offset(outcome, end, language));
-    let head = facts! { from = from, to = to, bytes = range.1.saturating_sub(range.0) };
-    let rows = counts.map(|counts| counts.rows.as_deref());
-    let says = match rows {
-        Some(Ok(&[kept, truncated, damaged])) => {
-            let key = match outcome.end.is_loaded() {
-                true => broker_specific_text_key(outcome, "range.counts", language),
-                false => "range.undecided".to_owned(),
-            };
-            let damage =
-                (damaged > 0).then(|| language.sentence("range.damaged", &facts! { n = damaged }));
-            let counts = language.sentence(&key, &facts! { kept = kept, truncated = truncated });
-            counts.then(damage.unwrap_or_default())
+    let outcome = &view.loaded.outcome;
+    let language = view.language;
+    let route = &view.route;
+    let (from, to) = range;
+    let describe = |offset| readout::describe_offset(outcome, offset, language);
+    let heading = language.sentence(
+        "range.head",
+        &facts! { from = describe(from), to = describe(to), bytes = to.saturating_sub(from) },
+    );
+    let [kept, truncated, damaged] = std::array::from_fn(|category| {
+        Some(counts?.rows.as_ref().ok()?.get(category)?.to_string())
+    });
+    let button = |id: &'static str, key: &str, target: Route| {
+        html! {
+            <button {id} class="small" onclick={view.navigate_on_click(target)}>
+                { view.broker_specific_text(key) }
+            </button>
         }
-        Some(Err(error)) => Sentence::plain(&describe_read_error(error, language)),
-        _ => Sentence::plain(language.text("range.counting")),
-    };
-    let count = |at: usize| Some(rows?.ok()?.get(at)?.to_string());
-    let button = |id: &'static str, key: &str, to: Route| {
-        html! { <button {id} class="small" onclick={view.navigate_on_click(to)}>{ view.broker_specific_text(key) }</button> }
     };
     html! {
-        <div id="range" class="range-bar" data-from={range.0.to_string()} data-to={range.1.to_string()}
-            data-kept={count(0)} data-truncated={count(1)} data-damaged={count(2)}>
+        <div id="range" class="range-bar" data-from={from.to_string()} data-to={to.to_string()}
+             data-kept={kept} data-truncated={truncated} data-damaged={damaged}>
             <div aria-live="polite">
-                <p>{ sentence::render_sentence(&language.sentence("range.head", &head)) }</p>
-                if view.loaded.has_any_bytes() { <p>{ sentence::render_sentence(&says) }</p> }
+                <p>{ sentence::render_sentence(&heading) }</p>
+                if view.loaded.has_any_bytes() {
+                    <p>{ sentence::render_sentence(&describe_counts(counts, view)) }</p>
+                }
             </div>
             if view.loaded.has_view(View::Messages) {
-                { button("range-messages", "range.messages", route.in_filtered(View::Messages, readout::filter_text(range))) }
+                { button(
+                    "range-messages",
+                    "range.messages",
+                    route.in_filtered(View::Messages, readout::filter_text(range)),
+                ) }
             }
             { button("range-zoom", "range.zoom", Route { zoom: Some(range), ..route.clone() }) }
             { button("range-clear", "range.clear", Route { range: None, ..route.clone() }) }
         </div>
+    }
+}
+
+/// Says how many rows of the range are kept, truncated and damaged, or that counting continues.
+fn describe_counts(counts: Option<&RangeCounts>, view: &ViewProps) -> Sentence {
+    let outcome = &view.loaded.outcome;
+    let language = view.language;
+    match counts.map(|counts| counts.rows.as_deref()) {
+        Some(Ok(&[kept, truncated, damaged])) => {
+            let key = if outcome.end.is_loaded() {
+                broker_specific_text_key(outcome, "range.counts", language)
+            } else {
+                "range.undecided".to_owned()
+            };
+            let damage =
+                (damaged > 0).then(|| language.sentence("range.damaged", &facts! { n = damaged }));
+            let totals = language.sentence(&key, &facts! { kept = kept, truncated = truncated });
+            totals.then(damage.unwrap_or_default())
+        }
+        Some(Err(error)) => Sentence::plain(&describe_read_error(error, language)),
+        _ => Sentence::plain(language.text("range.counting")),
     }
 }

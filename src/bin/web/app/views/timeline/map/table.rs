@@ -13,65 +13,110 @@ use yew::prelude::*;
 const MAX_HIDDEN_ROWS: usize = 120;
 const SHORTENED_ROWS: usize = 8;
 
+/// The number of columns that a row across the entire table spans.
+const COLUMN_SPAN: &str = "7";
+const OFFSET_COLUMNS: [&str; 2] = ["table.mark", "table.value"];
+const FILE_COLUMNS: [&str; 6] = [
+    "table.file",
+    "table.lane",
+    "table.start",
+    "table.size",
+    "table.wrote",
+    "table.fate",
+];
+const QUEUE_COLUMNS: [&str; 5] = [
+    "table.lane",
+    "table.end",
+    "table.log-offset",
+    "table.rebuilt",
+    "table.cut",
+];
+
 /// Renders the offsets, files and queues at the selected step.
-pub fn render_log_diagram_as_table(shown: &StepRenderContext<'_>, visible: bool) -> Html {
+pub fn render_log_diagram_as_table(context: &StepRenderContext<'_>, is_visible: bool) -> Html {
     let StepRenderContext {
         loaded, language, ..
-    } = *shown;
-    let last = &loaded.replay.last;
-    let is_small = last.files.len().max(last.lanes.len()) <= MAX_HIDDEN_ROWS;
-    let max_rows = if visible || is_small {
+    } = *context;
+    let final_state = &loaded.replay.last;
+    let is_small = final_state.files.len().max(final_state.lanes.len()) <= MAX_HIDDEN_ROWS;
+    let max_rows = if is_visible || is_small {
         map_table::MAX_TABLE_ROWS
     } else {
         SHORTENED_ROWS
     };
-    let table = map_table::table(&loaded.layout, shown.before, shown.now, max_rows);
-    let text = |key| language.text(key);
-    let more = |rows: usize, columns: usize| {
-        let hidden = rows.saturating_sub(max_rows);
-        html! {
-            if hidden > 0 {
-                <tr class="more"><td colspan={columns.to_string()}>{ language.plain("table.more", &facts! { n = hidden }) }</td></tr>
-            }
-        }
-    };
-    let heads = |keys: &[&'static str]| -> Html {
-        keys.iter()
-            .map(|key| html! { <th scope="col">{ text(key) }</th> })
-            .collect()
-    };
-    let group = |key, columns: usize| {
-        html! {
-            <tr class="group"><th scope="colgroup" colspan={columns.to_string()}>{ text(key) }</th></tr>
-        }
-    };
+    let table = map_table::table(&loaded.layout, context.before, context.now, max_rows);
+    let caption = language.plain(
+        "table.title",
+        &facts! { step = context.selected, of = context.step_count() },
+    );
+    let offset_rows = table
+        .marks
+        .iter()
+        .map(|line| render_offset_row(line, language));
+    let file_rows = table
+        .files
+        .into_iter()
+        .map(|line| html! { <FileRow {line} {language} /> });
+    let queue_rows = table
+        .lanes
+        .into_iter()
+        .map(|line| html! { <QueueOrIndexRow {line} {language} /> });
     // Each list of rows has its own fragment. Otherwise one added row would make Yew recreate the
     // headings above it.
     html! {
-        <div class={classes!("table-area", (!visible).then_some("visually-hidden"))} tabindex={visible.then_some("0")}
-            data-own-keys={visible.then_some("true")}>
-            <table id="map-table" data-step={shown.selected.to_string()} data-files={table.all_files.to_string()}
-                data-lanes={table.all_lanes.to_string()}>
-                <caption>{ language.plain("table.title", &facts! { step = shown.selected, of = shown.step_count() }) }</caption>
+        <div class={classes!("table-area", (!is_visible).then_some("visually-hidden"))}
+             tabindex={is_visible.then_some("0")} data-own-keys={is_visible.then_some("true")}>
+            <table id="map-table" data-step={context.selected.to_string()}
+                   data-files={table.all_files.to_string()}
+                   data-lanes={table.all_lanes.to_string()}>
+                <caption>{ caption }</caption>
                 <tbody>
-                    { group("table.marks", 7) }
-                    <tr>{ heads(&["table.mark", "table.value"]) }</tr>
-                    <>{ for table.marks.iter().map(|line| render_offset_row(line, language)) }</>
+                    { render_headings("table.marks", &OFFSET_COLUMNS, language) }
+                    <>{ for offset_rows }</>
                 </tbody>
                 <tbody>
-                    { group("table.files", 7) }
-                    <tr>{ heads(&["table.file", "table.lane", "table.start", "table.size", "table.wrote", "table.fate"]) }</tr>
-                    <>{ for table.files.into_iter().map(|line| html! { <FileRow {line} {language} /> }) }</>
-                    { more(table.all_files, 7) }
+                    { render_headings("table.files", &FILE_COLUMNS, language) }
+                    <>{ for file_rows }</>
+                    { render_omitted_row_count(table.all_files.saturating_sub(max_rows), language) }
                 </tbody>
                 <tbody>
-                    { group("table.lanes", 7) }
-                    <tr>{ heads(&["table.lane", "table.end", "table.log-offset", "table.rebuilt", "table.cut"]) }</tr>
-                    <>{ for table.lanes.into_iter().map(|line| html! { <QueueOrIndexRow {line} {language} /> }) }</>
-                    { more(table.all_lanes, 7) }
+                    { render_headings("table.lanes", &QUEUE_COLUMNS, language) }
+                    <>{ for queue_rows }</>
+                    { render_omitted_row_count(table.all_lanes.saturating_sub(max_rows), language) }
                 </tbody>
             </table>
         </div>
+    }
+}
+
+/// Renders the title of one part of the table, and the headings of its columns.
+fn render_headings(
+    title_key: &'static str,
+    column_keys: &[&'static str],
+    language: Language,
+) -> Html {
+    let headings = column_keys
+        .iter()
+        .map(|key| html! { <th scope="col">{ language.text(key) }</th> });
+    html! {
+        <>
+            <tr class="group">
+                <th scope="colgroup" colspan={COLUMN_SPAN}>{ language.text(title_key) }</th>
+            </tr>
+            <tr>{ for headings }</tr>
+        </>
+    }
+}
+
+fn render_omitted_row_count(count: usize, language: Language) -> Html {
+    html! {
+        if count > 0 {
+            <tr class="more">
+                <td colspan={COLUMN_SPAN}>
+                    { language.plain("table.more", &facts! { n = count }) }
+                </td>
+            </tr>
+        }
     }
 }
 
@@ -83,8 +128,10 @@ fn render_offset_row(line: &MarkLine, language: Language) -> Html {
         None => language.text("table.not-known").to_owned(),
     };
     html! {
-        <tr class={line.changed.then_some("changed")} data-row="mark" data-mark={line.name.clone()} data-value={line.value.map(|value| value.to_string())}>
-            <th scope="row">{ &line.name }</th><td class="number" colspan="2">{ value }</td>
+        <tr class={line.changed.then_some("changed")} data-row="mark" data-mark={line.name.clone()}
+            data-value={line.value.map(|value| value.to_string())}>
+            <th scope="row">{ &line.name }</th>
+            <td class="number" colspan="2">{ value }</td>
         </tr>
     }
 }
@@ -97,6 +144,7 @@ struct RowProps<L: PartialEq> {
     language: Language,
 }
 
+/// The row of one file, with its size and what recovery has done to it by the selected step.
 #[component]
 fn FileRow(RowProps { line, language }: &RowProps<FileLine>) -> Html {
     let number = |value: u64| numbers::grouped(i64::try_from(value).unwrap_or(i64::MAX));
@@ -109,16 +157,21 @@ fn FileRow(RowProps { line, language }: &RowProps<FileLine>) -> Html {
         None => "",
     };
     html! {
-        <tr class={line.changed.then_some("changed")} data-row="file" data-path={line.path.clone()} data-start={line.start.to_string()} data-size={line.size.to_string()}
-            data-wrote={line.wrote.to_string()} data-deleted={line.deleted.to_string()} data-created={line.created.to_string()}
-            data-fate={line.fate.map(map_table::fate_id)}>
-            <th scope="row">{ &line.path }</th><td>{ &line.lane }</td>
-            <td class="number">{ numbers::offset(line.start) }</td><td class="number">{ number(line.size) }</td>
-            <td class="number">{ number(line.wrote) }</td><td>{ fate }</td>
+        <tr class={line.changed.then_some("changed")} data-row="file" data-path={line.path.clone()}
+            data-start={line.start.to_string()} data-size={line.size.to_string()}
+            data-wrote={line.wrote.to_string()} data-deleted={line.deleted.to_string()}
+            data-created={line.created.to_string()} data-fate={line.fate.map(map_table::fate_id)}>
+            <th scope="row">{ &line.path }</th>
+            <td>{ &line.lane }</td>
+            <td class="number">{ numbers::offset(line.start) }</td>
+            <td class="number">{ number(line.size) }</td>
+            <td class="number">{ number(line.wrote) }</td>
+            <td>{ fate }</td>
         </tr>
     }
 }
 
+/// The row of one queue or index file, with its entry counts at the selected step.
 #[component]
 fn QueueOrIndexRow(RowProps { line, language }: &RowProps<LaneLine>) -> Html {
     let kind = if line.kind == LaneKind::Index {
@@ -137,11 +190,15 @@ fn QueueOrIndexRow(RowProps { line, language }: &RowProps<LaneLine>) -> Html {
         String::new()
     };
     html! {
-        <tr class={line.changed.then_some("changed")} data-row="lane" data-kind={kind} data-lane={line.name.clone()} data-known={line.known.to_string()}
+        <tr class={line.changed.then_some("changed")} data-row="lane" data-kind={kind}
+            data-lane={line.name.clone()} data-known={line.known.to_string()}
             data-entries={line.entries.to_string()} data-log-offset={line.log_offset.to_string()}
             data-rebuilt={line.rebuilt.to_string()} data-cut={line.cut.to_string()}>
-            <th scope="row">{ &line.name }</th><td class="number">{ entries }</td><td class="number">{ offset }</td>
-            <td class="number">{ numbers::grouped(line.rebuilt) }</td><td class="number">{ numbers::grouped(line.cut) }</td>
+            <th scope="row">{ &line.name }</th>
+            <td class="number">{ entries }</td>
+            <td class="number">{ offset }</td>
+            <td class="number">{ numbers::grouped(line.rebuilt) }</td>
+            <td class="number">{ numbers::grouped(line.cut) }</td>
         </tr>
     }
 }

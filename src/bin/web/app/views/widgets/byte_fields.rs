@@ -1,0 +1,49 @@
+//! Helpers that the hex view, the timeline and the message panel share for showing a record's bytes
+//! and fields.
+
+use std::ops::Range;
+use storescope::contents::InspectedBytes;
+use storescope::decode::Value;
+use storescope::facts;
+use storescope::language::Language;
+use storescope::view_model::browse::byte_rows::{self, ByteRun};
+use yew::{Classes, classes};
+
+/// The number of field colours in the style sheet.
+const FIELD_COLOURS: usize = 6;
+
+/// Returns the CSS class that colours the field with this index.
+pub fn field_colour_class(index: usize) -> String {
+    format!("f{}", index % FIELD_COLOURS)
+}
+
+/// Returns the CSS classes of adjacent bytes in a hex dump.
+pub fn run_classes(run: &ByteRun, selected_field: Option<usize>) -> Classes {
+    let is_unused = run.zero && run.field.is_none();
+    let is_selected = run.field.is_some() && run.field == selected_field;
+    classes!(
+        "run",
+        run.field.map(field_colour_class),
+        run.wrong.then_some("wrong"),
+        is_unused.then_some("zero"),
+        is_selected.then_some("on")
+    )
+}
+
+/// Returns the name of the field that the bytes belong to, if there is one.
+pub fn field_name(run: &ByteRun, inspected: &InspectedBytes) -> Option<String> {
+    Some(inspected.fields.rows.get(run.field?)?.name.clone())
+}
+
+/// Returns the file offsets of the inspected bytes.
+pub fn page_range(inspected: &InspectedBytes) -> Range<u64> {
+    inspected.from..inspected.from + inspected.bytes.len() as u64
+}
+
+/// Formats a field's value. A checksum mismatch shows both the stored and the computed value.
+pub fn format_field_value(value: &Value, language: Language) -> String {
+    byte_rows::format_value(value, &|stored, computed| {
+        let facts = facts! { stored = stored.to_owned(), computed = computed.to_owned() };
+        language.plain("bytes.differs", &facts)
+    })
+}
