@@ -102,7 +102,9 @@ fn write_check_results(report: &ReportContext<'_>, document: &mut Document) {
         .filter(|finding| finding.severity == Severity::Error)
         .count();
     let facts = facts! {
-        messages = check.seen.messages, errors = error_count, warnings = problems.len().saturating_sub(error_count),
+        messages = check.seen.messages,
+        errors = error_count,
+        warnings = problems.len().saturating_sub(error_count),
     };
     document.add_translated_paragraph(
         &broker_specific_text_key(report.outcome, "report.check.found", report.language),

@@ -151,7 +151,10 @@ fn append_calls(text: &mut String, function: &str, directories: &[&PlannedDirect
 /// Returns true if the script's paths or edits can reveal user data, such as topic names.
 fn contains_user_data(plan: &Plan, layout: &CopyLayout<'_>, listings: &[FileListing]) -> bool {
     let is_user_path = |path: &StorePath| !reserved_names::is_broker_defined_path(path.as_str());
-    let lists_several_paths = |setting: &PathSetting| matches!(setting, PathSetting::Value { entries, .. } if entries.len() > 1);
+    let lists_several_paths = |setting: &PathSetting| match setting {
+        PathSetting::Value { entries, .. } => entries.len() > 1,
+        PathSetting::ReplaceEntry { .. } => false,
+    };
     let mut files = listings.iter().flatten().map(|(input, _)| &input.path);
     let mut folders = layout
         .copied()

@@ -186,7 +186,11 @@ pub fn group_details(group: &GroupProgress, language: Language) -> Vec<Sentence>
         details.push(describe_span("skipped", span, language));
     }
     if let Some(retention) = group.kept {
-        let facts = facts! { left = duration_fact(retention.left), until = retention.until, files = retention.files_before };
+        let facts = facts! {
+            left = duration_fact(retention.left),
+            until = retention.until,
+            files = retention.files_before,
+        };
         let key = if retention.left <= 0 {
             "positions.kept-due"
         } else if retention.files_before == 0 {
