@@ -400,7 +400,7 @@ impl Settings {
         let integer = |takes| java::parse_int(value.trim()).ok_or_else(|| invalid(takes));
         let positive = || {
             java::parse_int(value.trim())
-                .filter(|positive| *positive > 0)
+                .filter(|number| *number > 0)
                 .ok_or_else(|| invalid("a whole number from 1 to 2147483647"))
         };
         let flag = || match value.trim().to_ascii_lowercase().as_str() {

@@ -60,24 +60,9 @@ pub fn report_unconfirmed_messages(
     let has_queue_folder = original.is_dir(&layout::consume_queue_dir());
     let mut messages = 0i64;
     for queue in queues {
-        let is_unconfirmed = |queue_offset| {
-            let entry = running.unit(&queue.topic, queue.queue_id, queue_offset)?;
-            Ok(entry.is_some_and(|entry| entry.offset >= confirm_offset))
-        };
-        let first_unconfirmed =
-            running.first_offset_where((queue.min_offset, queue.max_offset), is_unconfirmed)?;
-        // Unconfirmed messages that already had a queue entry before startup keep their offsets, so
-        // they are not counted.
-        let end_before_startup = match queue.before {
-            Some(ends) => ends.max_offset,
-            None if has_queue_folder => queue.max_offset,
-            None => 0,
-        };
-        let unqueued = queue
-            .max_offset
-            .saturating_sub(first_unconfirmed.max(end_before_startup))
-            .max(0);
-        messages = messages.saturating_add(unqueued);
+        let count =
+            count_unconfirmed_and_unqueued(running, queue, confirm_offset, has_queue_folder)?;
+        messages = messages.saturating_add(count);
     }
     if messages > 0 {
         let log_end = running.memory.log.max_offset();
@@ -95,4 +80,27 @@ pub fn report_unconfirmed_messages(
         );
     }
     Ok(())
+}
+
+/// Counts a queue's messages from the log offset `confirm_offset` that had no queue entry before
+/// startup. Those that had one keep their queue offsets.
+fn count_unconfirmed_and_unqueued(
+    running: &RunningBroker<'_>,
+    queue: &QueueEnds,
+    confirm_offset: i64,
+    has_queue_folder: bool,
+) -> Result<i64, ReadError> {
+    let is_unconfirmed = |queue_offset| {
+        let entry = running.unit(&queue.topic, queue.queue_id, queue_offset)?;
+        Ok(entry.is_some_and(|entry| entry.offset >= confirm_offset))
+    };
+    let first_unconfirmed =
+        running.first_offset_where((queue.min_offset, queue.max_offset), is_unconfirmed)?;
+    let end_before_startup = match queue.before {
+        Some(ends) => ends.max_offset,
+        None if has_queue_folder => queue.max_offset,
+        None => 0,
+    };
+    let first_counted = first_unconfirmed.max(end_before_startup);
+    Ok(queue.max_offset.saturating_sub(first_counted).max(0))
 }

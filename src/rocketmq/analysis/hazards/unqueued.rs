@@ -22,7 +22,7 @@ use crate::rocketmq::startup::queues::consume_queues::{ConsumeQueue, QueueEntryR
 use crate::rocketmq::startup::record::check_message::RecordCheckResult;
 use crate::rocketmq::startup::record::dispatch_request::{DispatchRequest, belongs_to_a_queue};
 use crate::rocketmq::startup::record::log_scanner::LogScanner;
-use crate::rocketmq::startup::recover::RecoveryMode;
+use crate::rocketmq::startup::recover::{RecoveryMode, ScannedFile};
 use crate::store::{ReadError, ReadWindow};
 use foldhash::HashMap;
 use std::collections::{BTreeMap, BTreeSet};
@@ -272,50 +272,58 @@ fn for_each_scanned_message(
     broker: &StartupContext<'_>,
     mut visit: impl FnMut(ScannedMessage<'_>) -> Result<(), ReadError>,
 ) -> Result<(), ReadError> {
+    broker
+        .scan
+        .files
+        .iter()
+        .try_for_each(|file| for_each_message_in_file(broker, file, &mut visit))
+}
+
+/// Rereads the part of a log file that recovery keeps, and visits the messages that belong to a
+/// queue.
+fn for_each_message_in_file(
+    broker: &StartupContext<'_>,
+    file: &ScannedFile,
+    visit: &mut impl FnMut(ScannedMessage<'_>) -> Result<(), ReadError>,
+) -> Result<(), ReadError> {
+    let Some(data) = broker.store.get(&file.path) else {
+        return Ok(());
+    };
     let check_crc = false;
     let read_body = true;
     let options = broker.record_validation_options(check_crc, read_body);
-    for scanned in &broker.scan.files {
-        let Some(file) = broker.store.get(&scanned.path) else {
-            continue;
-        };
-        let kept_bytes = scanned.kept_bytes(broker.scan.end());
-        let mut scanner = LogScanner::new(&**file, 0..kept_bytes);
-
-        let mut position = 0;
-        // The end of the current DLedger entry, which need not hold a message.
-        let mut entry_end = None;
-        while position < kept_bytes {
-            if broker.settings.dledger_commit_log
-                && let Some(entry) = dledger::parse_valid_entry_header(
-                    scanner.window.bytes_at(position, dledger::HEADER)?,
-                )
-            {
-                entry_end = Some(position.saturating_add(pos_of(entry.size.into())));
+    let kept_bytes = file.kept_bytes(broker.scan.end());
+    let mut scanner = LogScanner::new(&**data, 0..kept_bytes);
+    let mut position = 0u64;
+    // The end of the current DLedger entry, which need not hold a message.
+    let mut entry_end = 0;
+    while position < kept_bytes {
+        if broker.settings.dledger_commit_log {
+            let header = scanner.window.bytes_at(position, dledger::HEADER)?;
+            if let Some(entry) = dledger::parse_valid_entry_header(header) {
+                entry_end = position.saturating_add(pos_of(entry.size.into()));
                 position = position.saturating_add(dledger::BODY_AT);
                 continue;
             }
-            let (request, bytes) = match scanner.check_at(position, &options)? {
-                (RecordCheckResult::Message(request), bytes) => (request, bytes),
-                _ if let Some(end) = entry_end.filter(|end| *end > position) => {
-                    position = end;
-                    continue;
+        }
+        match scanner.check_at(position, &options)? {
+            (RecordCheckResult::Message(request), bytes) => {
+                let length = pos_of(i64::from(request.msg_size));
+                let topic = request.topic(bytes);
+                if belongs_to_a_queue(&request) && !broker.special_queues.is_unsimulated(&topic) {
+                    visit(ScannedMessage {
+                        offset: file.from.wrapping_add(long_of(position)),
+                        place: Location::before(&file.path, position, length),
+                        topic: &topic,
+                        request: &request,
+                    })?;
                 }
-                // The recovery scan accepted these bytes. They can fail here only if that scan was
-                // simulated with one of its checks disabled.
-                _ => break,
-            };
-            let length = pos_of(i64::from(request.msg_size));
-            let topic = request.topic(bytes);
-            if belongs_to_a_queue(&request) && !broker.special_queues.is_unsimulated(&topic) {
-                visit(ScannedMessage {
-                    offset: scanned.from.wrapping_add(long_of(position)),
-                    place: Location::before(&scanned.path, position, length),
-                    topic: &topic,
-                    request: &request,
-                })?;
+                position = position.saturating_add(length.max(1));
             }
-            position = position.saturating_add(length.max(1));
+            _ if entry_end > position => position = entry_end,
+            // The recovery scan accepted these bytes. They can fail here only if that scan was
+            // simulated with one of its checks disabled.
+            _ => break,
         }
     }
     Ok(())
