@@ -130,22 +130,27 @@ impl Component for LandingPage {
         true
     }
 
+    /// Renders the landing page, or a progress bar while the full application is loading.
     fn view(&self, ctx: &Context<Self>) -> Html {
         let link = ctx.link();
         let language = self.language;
         let on_files = link.callback(Msg::FilesPicked);
         let on_sample = link.callback(Msg::OpenSample);
+        let preference_buttons = landing::render_language_and_theme_buttons(
+            language,
+            self.theme,
+            &link.callback(Msg::SetLanguage),
+            &link.callback(Msg::SetTheme),
+        );
+        // Only the full application can recover an example or follow a link to a local store.
+        let example = None;
+        let awaited_store = None;
         html! {
             <div class="app" aria-busy={self.opening.to_string()}>
                 <header class="bar">
                     <span class="logo">{ icons::logo() }{ "storescope" }</span>
                     <div class="grow"></div>
-                    { landing::render_language_and_theme_buttons(
-                        language,
-                        self.theme,
-                        &link.callback(Msg::SetLanguage),
-                        &link.callback(Msg::SetTheme),
-                    ) }
+                    { preference_buttons }
                 </header>
                 if self.opening {
                     <main class="alone">
@@ -157,8 +162,8 @@ impl Component for LandingPage {
                 } else {
                     { landing::render_landing_page(
                         &self.samples,
-                        None,
-                        None,
+                        example,
+                        awaited_store,
                         language,
                         &on_files,
                         &on_sample,

@@ -236,19 +236,19 @@ pub fn render_language_and_theme_buttons(
     on_theme: &Callback<Theme>,
 ) -> Html {
     let text = |key| language.text(key);
-    let other = language.other();
-    let theme = theme.opposite();
-    let theme_title = text(match theme {
+    let other_language = language.other();
+    let other_theme = theme.opposite();
+    let theme_title = text(match other_theme {
         Theme::Dark => "action.theme.dark",
         Theme::Light => "action.theme.light",
     });
     html! {
         <>
-            <button id="language" onclick={on_language.reform(move |_| other)}
-                    title={text("action.language.title")} lang={other.tag()}>
+            <button id="language" onclick={on_language.reform(move |_| other_language)}
+                    title={text("action.language.title")} lang={other_language.tag()}>
                 { text("action.language") }
             </button>
-            <button id="theme" class="icon-button" onclick={on_theme.reform(move |_| theme)}
+            <button id="theme" class="icon-button" onclick={on_theme.reform(move |_| other_theme)}
                     aria-label={theme_title} title={theme_title}>
                 { icons::theme_toggle_icon() }
             </button>

@@ -43,7 +43,8 @@ use views::lab::designs::BrokerDesignComparisonView;
 use views::shell::inventory::FileActions;
 use views::shell::landing_example::LandingPageRecoveryDemo;
 use views::shell::workbench::{Dialog, OpenStoreScreen};
-use views::shell::{explained_log, no_store};
+use views::shell::{explained_log, header, no_store, progress};
+use views::widgets::failure;
 use wasm_bindgen::prelude::*;
 use worker_link::{WorkerConnection, WorkerEvent};
 use workers::{WorkerRole, Workers};
@@ -320,34 +321,27 @@ impl Component for App {
         true
     }
 
+    /// Renders the header and the current screen, with any query notice or drop overlay on top.
     fn view(&self, ctx: &Context<Self>) -> Html {
+        let link = ctx.link();
+        let language = self.language;
         let loaded = match &self.screen {
             Screen::Recovery(loaded) => Some(loaded),
             _ => None,
         };
         let class = classes!("app", loaded.is_some().then_some("app-recovery"));
-        let busy = self.load.as_ref().is_some_and(|load| !load.hidden);
+        let is_busy = self.load.as_ref().is_some_and(|load| !load.hidden);
         html! {
-            <div {class} aria-busy={busy.to_string()}>
-                { views::shell::header::render_header(
-                    loaded,
-                    &self.route,
-                    self.theme,
-                    self.language,
-                    ctx.link(),
-                ) }
+            <div {class} aria-busy={is_busy.to_string()}>
+                { header::render_header(loaded, &self.route, self.theme, language, link) }
                 { views::widgets::legend::render_pattern_defs() }
                 { self.view_screen(ctx) }
-                if let Some(what) = &self.query_error {
-                    { views::widgets::failure::render_query_error(what, self.language, ctx.link()) }
+                if let Some(error) = &self.query_error {
+                    { failure::render_query_error(error, language, link) }
                 } else if let Some(slow_query) = self.visible_slow_query() {
-                    { views::shell::progress::render_query_progress(
-                        slow_query.progress,
-                        self.language,
-                        ctx.link(),
-                    ) }
+                    { progress::render_query_progress(slow_query.progress, language, link) }
                 }
-                if self.dragging { { landing::render_drop_overlay(self.language) } }
+                if self.dragging { { landing::render_drop_overlay(language) } }
             </div>
         }
     }
@@ -437,7 +431,7 @@ impl App {
         let link = ctx.link();
         let language = self.language;
         if let Some(load) = self.load.as_ref().filter(|load| load.visible) {
-            return views::shell::progress::render_load_progress(load, language, link);
+            return progress::render_load_progress(load, language, link);
         }
         match &self.screen {
             Screen::Landing => self.view_landing_screen(ctx),
@@ -454,9 +448,7 @@ impl App {
                     },
                 )
             }
-            Screen::Failed(failure) => {
-                views::widgets::failure::render_failure_screen(failure, language, link)
-            }
+            Screen::Failed(failure) => failure::render_failure_screen(failure, language, link),
             Screen::Recovery(loaded) => self.view_open_store(loaded, ctx),
         }
     }

@@ -68,28 +68,39 @@ impl InputFiles {
     /// store within this input.
     pub fn combined_with(&self, store: &str, dropped: &Self) -> Self {
         let paths = drops::combine(self.listing(), store, dropped.listing());
-        let mut both = Self::default();
+        let mut combined = Self::default();
         if paths.keeps_folder {
-            both.names.name = self.names.name.clone();
-            both.names.is_folder = true;
+            combined.names.name = self.names.name.clone();
+            combined.names.is_folder = true;
         }
-        let added = paths.dropped.into_iter().map(Some).collect();
-        for (input, prefix, files) in [
-            (self, paths.prefixes.0, paths.open),
-            (dropped, paths.prefixes.1, added),
-        ] {
-            let dirs = input.names.dirs.iter().map(|dir| format!("{prefix}{dir}"));
-            let folder = prefix.strip_suffix('/').map(str::to_owned);
-            both.names.dirs.extend(folder.into_iter().chain(dirs));
-            for ((path, handle), size) in files.into_iter().zip(&input.handles).zip(&input.sizes) {
-                if let Some(path) = path {
-                    both.names.files.push(path);
-                    both.handles.push(handle.clone());
-                    both.sizes.push(*size);
-                }
+        let (open_prefix, dropped_prefix) = paths.prefixes;
+        combined.append(self, &open_prefix, paths.open);
+        combined.append(
+            dropped,
+            &dropped_prefix,
+            paths.dropped.into_iter().map(Some),
+        );
+        combined
+    }
+
+    /// Adds the folders of `input` under `prefix`, and its files under their `new_paths`. A file
+    /// without a new path is left out.
+    fn append(
+        &mut self,
+        input: &Self,
+        prefix: &str,
+        new_paths: impl IntoIterator<Item = Option<String>>,
+    ) {
+        let dirs = input.names.dirs.iter().map(|dir| format!("{prefix}{dir}"));
+        let folder = prefix.strip_suffix('/').map(str::to_owned);
+        self.names.dirs.extend(folder.into_iter().chain(dirs));
+        for ((path, handle), size) in new_paths.into_iter().zip(&input.handles).zip(&input.sizes) {
+            if let Some(path) = path {
+                self.names.files.push(path);
+                self.handles.push(handle.clone());
+                self.sizes.push(*size);
             }
         }
-        both
     }
 
     /// If everything is inside one folder, names the input after that folder and makes the paths

@@ -231,6 +231,9 @@ pub fn render_file_options(
     }
 }
 
+/// The summary of a recovery without some files, or the reason why it failed.
+type DeletionResult = Result<Box<OutcomeSummary>, String>;
+
 #[derive(PartialEq, Properties)]
 struct SimulateDeletionButtonProps {
     files: Vec<StorePath>,
@@ -241,30 +244,10 @@ struct SimulateDeletionButtonProps {
 #[component]
 fn SimulateDeletionButton(props: &SimulateDeletionButtonProps) -> Html {
     let ViewProps {
-        loaded,
-        language,
-        queries,
-        ..
+        loaded, language, ..
     } = &props.view;
     let is_requested = use_state(|| false);
-    let summary = use_state(|| None::<Result<Box<OutcomeSummary>, String>>);
-    let onclick = {
-        let is_requested = is_requested.clone();
-        let summary = summary.clone();
-        let queries = queries.clone();
-        let what_if = WhatIf {
-            asked: loaded.options.clone(),
-            edits: props.files.iter().cloned().map(Edit::delete).collect(),
-        };
-        Callback::from(move |_: MouseEvent| {
-            is_requested.set(true);
-            let summary = summary.clone();
-            let what_if = what_if.clone();
-            queries.send(query::SummarizeWhatIf { what_if }, move |reply| {
-                summary.set(Some(reply))
-            });
-        })
-    };
+    let summary = use_state(|| None::<DeletionResult>);
     if !loaded.has_file_contents() {
         return html! {};
     }
@@ -283,6 +266,8 @@ fn SimulateDeletionButton(props: &SimulateDeletionButtonProps) -> Html {
         Some(Err(error)) => error.clone(),
         None if *is_requested => language.text("files.without.running").to_owned(),
         None => {
+            let onclick =
+                simulate_deletion_on_click(props, is_requested.setter(), summary.setter());
             return html! {
                 <p>
                     <button class="small" data-without={file_count.to_string()} {onclick}>
@@ -297,6 +282,27 @@ fn SimulateDeletionButton(props: &SimulateDeletionButtonProps) -> Html {
             <b>{ label }</b>{ " " }{ description }
         </p>
     }
+}
+
+/// Returns a click handler that starts the simulation and stores its result in `summary`.
+fn simulate_deletion_on_click(
+    props: &SimulateDeletionButtonProps,
+    is_requested: UseStateSetter<bool>,
+    summary: UseStateSetter<Option<DeletionResult>>,
+) -> Callback<MouseEvent> {
+    let queries = props.view.queries.clone();
+    let what_if = WhatIf {
+        asked: props.view.loaded.options.clone(),
+        edits: props.files.iter().cloned().map(Edit::delete).collect(),
+    };
+    Callback::from(move |_| {
+        is_requested.set(true);
+        let summary = summary.clone();
+        let what_if = what_if.clone();
+        queries.send(query::SummarizeWhatIf { what_if }, move |reply| {
+            summary.set(Some(reply))
+        });
+    })
 }
 
 fn fate_label(fate: Fate, language: Language) -> &'static str {
@@ -390,13 +396,9 @@ fn FileRecoveryStepList(props: &FileRecoveryStepListProps) -> Html {
     match file_steps.as_deref() {
         None => html! { <p class="quiet">{ "…" }</p> },
         Some([]) => html! { <p class="quiet">{ view.language.text("files.no-steps") }</p> },
-        Some(steps) => {
-            html! {
-                <ol class="touching">
-                    { for steps.iter().map(|step| render_step_link(step, view)) }
-                </ol>
-            }
-        }
+        Some(steps) => html! {
+            <ol class="touching">{ for steps.iter().map(|step| render_step_link(step, view)) }</ol>
+        },
     }
 }
 

@@ -9,7 +9,7 @@ use crate::app::views::widgets::byte_fields::{
     field_colour_class, field_name, format_field_value, page_range, run_classes,
 };
 use crate::app::views::widgets::clipboard;
-use crate::app::views::widgets::form::input_value;
+use crate::app::views::widgets::form::{input_value, select_value};
 use crate::app::views::widgets::view_links::render_show_in_view_buttons;
 use crate::app::views::{ViewProps, send_query};
 use std::ops::Range;
@@ -24,7 +24,6 @@ use storescope::store::{ReadError, StorePath};
 use storescope::view_model::Tone;
 use storescope::view_model::browse::{byte_rows, field_gaps, file_rows};
 use storescope::view_model::navigation::route::{Navigation, View};
-use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
 const BYTES_PER_ROW: u64 = 16;
@@ -151,6 +150,7 @@ impl Component for HexView {
         true
     }
 
+    /// Renders the bytes at the selected location, or a list of files if nothing is selected.
     fn view(&self, ctx: &Context<Self>) -> Html {
         let language = ctx.props().language;
         let Some(location) = &ctx.props().route.place else {
@@ -158,14 +158,10 @@ impl Component for HexView {
         };
         let content = match &self.inspected {
             None => html! { <p class="quiet say">{ language.text("bytes.waiting") }</p> },
-            Some(Err(error)) => html! {
-                <p class="quiet say">
-                    { language.plain(
-                        "bytes.error",
-                        &facts! { why = describe_read_error(error, language) },
-                    ) }
-                </p>
-            },
+            Some(Err(error)) => {
+                let facts = facts! { why = describe_read_error(error, language) };
+                html! { <p class="quiet say">{ language.plain("bytes.error", &facts) }</p> }
+            }
             Some(Ok(inspected)) => self.render_bytes(inspected, location, ctx),
         };
         let is_full_page = ctx.props().route.view == View::Bytes;
@@ -251,25 +247,22 @@ impl HexView {
         });
     }
 
+    /// Renders the drop-down list of input files that is shown until a location is selected.
     fn render_file_picker(&self, ctx: &Context<Self>) -> Html {
         let language = ctx.props().language;
-        let onchange = ctx.link().callback(|event: Event| {
-            let select: HtmlSelectElement = event.target_unchecked_into();
-            Msg::SelectFile(select.value())
-        });
+        let onchange = ctx
+            .link()
+            .callback(|event: Event| Msg::SelectFile(select_value(&event)));
         let files = file_rows::input_paths(&ctx.props().loaded.outcome);
+        let options =
+            super::files::render_file_options(&files, None, ToString::to_string, language);
         html! {
             <div class="byte-view view" id="byte-view">
                 <div class="toolbar">
                     <label for="bytes-file">{ language.text("bytes.which-file") }</label>
                     <select id="bytes-file" {onchange}>
                         <option value="" selected=true disabled=true></option>
-                        { super::files::render_file_options(
-                            &files,
-                            None,
-                            ToString::to_string,
-                            language,
-                        ) }
+                        { options }
                     </select>
                 </div>
                 <p class="quiet say">{ language.text("bytes.choose") }</p>
@@ -291,17 +284,6 @@ impl HexView {
         });
         let on_search_key = link
             .batch_callback(|event: KeyboardEvent| (event.key() == "Enter").then_some(Msg::Search));
-        let snapshot_button = |snapshot: StoreSnapshotPoint, key: &'static str| {
-            let is_selected = location.image == snapshot;
-            html! {
-                <button class="small" aria-pressed={is_selected.to_string()}
-                        data-image={key.trim_start_matches("image.").to_owned()}
-                        title={language.find(&format!("{key}.title")).unwrap_or("")}
-                        onclick={link.callback(move |_| Msg::SelectSnapshot(snapshot))}>
-                    { language.text(key) }
-                </button>
-            }
-        };
         html! {
             <div class="toolbar tight">
                 <label>
@@ -321,11 +303,7 @@ impl HexView {
                 if let Some(error_key) = self.search_error {
                     <span class="problem-inline" role="status">{ language.text(error_key) }</span>
                 }
-                <span class="images" role="group" aria-label={language.text("image.label")}>
-                    { snapshot_button(StoreSnapshotPoint::Before, "image.before") }
-                    { snapshot_button(StoreSnapshotPoint::AfterLoad, "image.load") }
-                    { snapshot_button(StoreSnapshotPoint::AfterReput, "image.reput") }
-                </span>
+                { render_snapshot_switch(location.image, ctx) }
             </div>
         }
     }
@@ -343,15 +321,9 @@ impl HexView {
         let rows =
             byte_rows::rows_of_width(BYTES_PER_ROW, inspected.from, &inspected.bytes, fields);
         let end = page_range(inspected).end;
-        let page_button = |key: &'static str, page: Option<u64>| {
-            let onclick =
-                page.map(|start| link.callback(move |_: MouseEvent| Msg::ShowPage(start)));
-            html! {
-                <button class="small" disabled={page.is_none()} {onclick}>
-                    { language.text(key) }
-                </button>
-            }
-        };
+        let hex_rows = rows
+            .iter()
+            .map(|row| self.render_hex_row(row, inspected, location, ctx));
         let previous_page = (inspected.from > 0).then(|| inspected.from.saturating_sub(PAGE_BYTES));
         let next_page = (end < inspected.file_size).then_some(end);
         let range_facts = facts! { from = inspected.from, to = end, size = inspected.file_size };
@@ -366,8 +338,8 @@ impl HexView {
         html! {
             <>
                 <div class="byte-range">
-                    { page_button("bytes.earlier", previous_page) }
-                    { page_button("bytes.later", next_page) }
+                    { render_page_button("bytes.earlier", previous_page, ctx) }
+                    { render_page_button("bytes.later", next_page, ctx) }
                     <span class="quiet">{ language.plain("bytes.range", &range_facts) }</span>
                     { clipboard::render_copy_buttons(bytes_to_copy, &ctx.props().copy, language) }
                 </div>
@@ -377,8 +349,7 @@ impl HexView {
                         if inspected.bytes.is_empty() {
                             <p class="quiet say">{ language.text("bytes.empty") }</p>
                         }
-                        { for rows.iter()
-                            .map(|row| self.render_hex_row(row, inspected, location, ctx)) }
+                        { for hex_rows }
                     </div>
                     <div class="field-area" tabindex="0">
                         { self.render_fields(inspected, ctx) }
@@ -435,14 +406,12 @@ impl HexView {
             return html! { <p class="quiet say">{ language.text("bytes.no-record") }</p> };
         }
         let row = |entry| match entry {
-            field_gaps::FieldOrGap::Gap { start, len } => {
-                html! {
-                    <tr class="gap">
-                        <th scope="row">{ language.text("bytes.gap") }</th>
-                        <td>{ language.plain("bytes.gap.of", &facts! { n = len, at = start }) }</td>
-                    </tr>
-                }
-            }
+            field_gaps::FieldOrGap::Gap { start, len } => html! {
+                <tr class="gap">
+                    <th scope="row">{ language.text("bytes.gap") }</th>
+                    <td>{ language.plain("bytes.gap.of", &facts! { n = len, at = start }) }</td>
+                </tr>
+            },
             field_gaps::FieldOrGap::Field(index) => self.render_field_row(index, inspected, ctx),
         };
         html! {
@@ -510,6 +479,38 @@ fn select_bytes(props: &ViewProps, offset: u64, length: u64) {
             ..selected.clone()
         };
         props.on_navigate.emit(Navigation::Choose(Some(location)));
+    }
+}
+
+/// Renders the buttons that show the file before recovery, after loading, or after rebuilding.
+fn render_snapshot_switch(selected: StoreSnapshotPoint, ctx: &Context<HexView>) -> Html {
+    let language = ctx.props().language;
+    let button = |snapshot: StoreSnapshotPoint, key: &'static str| {
+        html! {
+            <button class="small" aria-pressed={(snapshot == selected).to_string()}
+                    data-image={key.trim_start_matches("image.").to_owned()}
+                    title={language.find(&format!("{key}.title")).unwrap_or("")}
+                    onclick={ctx.link().callback(move |_| Msg::SelectSnapshot(snapshot))}>
+                { language.text(key) }
+            </button>
+        }
+    };
+    html! {
+        <span class="images" role="group" aria-label={language.text("image.label")}>
+            { button(StoreSnapshotPoint::Before, "image.before") }
+            { button(StoreSnapshotPoint::AfterLoad, "image.load") }
+            { button(StoreSnapshotPoint::AfterReput, "image.reput") }
+        </span>
+    }
+}
+
+/// Renders a button that shows the page at this offset. It is disabled if there is no such page.
+fn render_page_button(label_key: &'static str, page: Option<u64>, ctx: &Context<HexView>) -> Html {
+    let onclick = page.map(|start| ctx.link().callback(move |_| Msg::ShowPage(start)));
+    html! {
+        <button class="small" disabled={page.is_none()} {onclick}>
+            { ctx.props().language.text(label_key) }
+        </button>
     }
 }
 

@@ -122,28 +122,27 @@ pub fn render_omitted_row_count(rows: u64, language: Language) -> Html {
     html! { <p class="quiet">{ language.plain("message.more-rows", &facts! { n = rows }) }</p> }
 }
 
+/// Renders every part of a message's payload in the format of `tab`.
 fn render_payloads(tab: MessageTab, message: &MessageDetails, props: &ViewProps) -> Html {
     let language = props.language;
     if message.parts.is_empty() {
         return html! { <p class="quiet say">{ language.text("message.no-body") }</p> };
     }
     // Show headings only if the payload has several parts, such as a Kafka record's key and value.
-    let named = message.parts.len() > 1;
+    let shows_headings = message.parts.len() > 1;
+    let parts = message.parts.iter().map(|part| {
+        let heading = language.find(&format!("message.part.{}", part.name));
+        html! {
+            <>
+                if shows_headings { <h3>{ heading.unwrap_or(&part.name) }</h3> }
+                { render_payload(tab, part, props) }
+            </>
+        }
+    });
     html! {
         <>
             if message.compressed { <p class="quiet">{ language.text("message.compressed") }</p> }
-            { for message.parts.iter().map(|part| html! {
-                <>
-                    if named {
-                        <h3>
-                            { language
-                                .find(&format!("message.part.{}", part.name))
-                                .unwrap_or(&part.name) }
-                        </h3>
-                    }
-                    { render_payload(tab, part, props) }
-                </>
-            }) }
+            { for parts }
         </>
     }
 }
@@ -177,11 +176,9 @@ fn render_payload(tab: MessageTab, part: &PayloadPart, props: &ViewProps) -> Htm
                 notice(&language.plain(&key, &facts! { why = error }))
             }
         },
-        _ => {
-            html! {
-                <pre class="carried" {id}>{ String::from_utf8_lossy(bytes).into_owned() }</pre>
-            }
-        }
+        _ => html! {
+            <pre class="carried" {id}>{ String::from_utf8_lossy(bytes).into_owned() }</pre>
+        },
     };
     html! {
         <>

@@ -313,10 +313,15 @@ fn render_partition_detail(partition: &PartitionFate, props: &ViewProps) -> Html
 
 /// Draws the segments on the offset axis, with a tick for each of the partition's key offsets.
 fn render_segments(drawing: &PartitionDrawing) -> Html {
-    let view = format!("0 0 {DRAWING_WIDTH} 34");
+    let view_box = format!("0 0 {DRAWING_WIDTH} 34");
     let titles: Vec<&str> = drawing.bars.iter().map(|bar| bar.title.as_str()).collect();
+    let ticks = drawing.ticks.iter().filter_map(|tick| {
+        let path = format!("M{:.1} 3v28", tick.x?);
+        let title = format!("{} {}", tick.name, format_before_after(tick.moved));
+        Some(html! { <path class="tick" d={path}><title>{ title }</title></path> })
+    });
     html! {
-        <svg class="partition-axis" viewBox={view} width="100%" role="group"
+        <svg class="partition-axis" viewBox={view_box} width="100%" role="group"
              aria-label={titles.join("; ")}>
             { for drawing.bars.iter().map(|bar| html! {
                 <rect class={format!("bar bar-{}", bar.tone.id())} fill={fill_for_tone(bar.tone)}
@@ -327,17 +332,7 @@ fn render_segments(drawing: &PartitionDrawing) -> Html {
             { for drawing.bars.iter().map(|bar| html! {
                 <path class="edge" d={format!("M{:.1} 8v18", bar.x)} />
             }) }
-            { for drawing
-                .ticks
-                .iter()
-                .filter_map(|tick| Some((tick, tick.x?)))
-                .map(|(tick, x)| html! {
-                    <path class="tick" d={format!("M{x:.1} 3v28")}>
-                        <title>
-                            { format!("{} {}", tick.name, format_before_after(tick.moved)) }
-                        </title>
-                    </path>
-                }) }
+            { for ticks }
         </svg>
     }
 }

@@ -15,6 +15,9 @@ use storescope::recovery::replay::trace::StoreSnapshotPoint;
 use storescope::view_model::navigation::route::{Route, View};
 use yew::prelude::*;
 
+/// The size of one entry of a RocketMQ consume queue.
+const QUEUE_ENTRY_BYTES: i64 = 20;
+
 /// Renders a button that opens the message that an entry points to.
 pub fn render_message_link(
     target: &TargetMessage,
@@ -47,31 +50,29 @@ pub fn render_message_link(
     }
 }
 
-fn render_reason(group: &str, reason: &Explanation, language: Language) -> Html {
+/// Renders an explanation whose text key is in `group`.
+pub fn render_reason(group: &str, reason: &Explanation, language: Language) -> Html {
     sentence::render_sentence(&language.sentence(&format!("{group}.{}", reason.id), &reason.facts))
 }
 
 /// Renders a RocketMQ key lookup: the matching messages, and the hash chain in each index file.
 pub fn render_key_lookup(
-    found: &KeyQueryResult,
+    lookup: &KeyQueryResult,
     props: &ViewProps,
     on_navigate: Callback<Box<Route>>,
 ) -> Html {
     let language = props.language;
-    let hits = found.found.iter().filter(|found| found.has_key).count();
+    let match_count = lookup.found.iter().filter(|hit| hit.has_key).count();
+    let hashing = language.sentence(
+        "look.hashed",
+        &facts! { text = &lookup.hashed, hash = lookup.hash },
+    );
     html! {
-        <div id="looked-up" data-found={hits.to_string()}>
-            <p>
-                { sentence::render_sentence(
-                    &language.sentence(
-                        "look.hashed",
-                        &facts! { text = &found.hashed, hash = found.hash },
-                    ),
-                ) }
-            </p>
-            <p><b>{ language.plain("look.result", &facts! { n = hits }) }</b></p>
+        <div id="looked-up" data-found={match_count.to_string()}>
+            <p>{ sentence::render_sentence(&hashing) }</p>
+            <p><b>{ language.plain("look.result", &facts! { n = match_count }) }</b></p>
             <ol class="found-list">
-                { for found.found.iter().map(|hit| html! {
+                { for lookup.found.iter().map(|hit| html! {
                     <li data-has-key={hit.has_key.to_string()}>
                         if let Some(target) = &hit.target {
                             { render_message_link(target, props, on_navigate.clone()) }
@@ -84,7 +85,7 @@ pub fn render_key_lookup(
                     </li>
                 }) }
             </ol>
-            { for found.files.iter().map(|file| render_hash_chain(file, language)) }
+            { for lookup.files.iter().map(|file| render_hash_chain(file, language)) }
         </div>
     }
 }
@@ -155,12 +156,15 @@ pub fn render_pull_result(
     on_navigate: Callback<Box<Route>>,
 ) -> Html {
     let language = props.language;
-    let key = format!("pull.{}", pull.status);
+    let status_key = format!("pull.{}", pull.status);
+    let returned_count = pull.units.iter().filter(|entry| entry.taken).count();
     let bounds = facts! { min = pull.min_offset, max = pull.max_offset, next = pull.next_offset };
     html! {
-        <div id="pulled" data-status={pull.status.clone()}
-             data-taken={pull.units.iter().filter(|unit| unit.taken).count().to_string()}>
-            <p><b class="mono">{ &pull.status }</b>{ " " }{ language.find(&key).unwrap_or("") }</p>
+        <div id="pulled" data-status={pull.status.clone()} data-taken={returned_count.to_string()}>
+            <p>
+                <b class="mono">{ &pull.status }</b>{ " " }
+                { language.find(&status_key).unwrap_or("") }
+            </p>
             <p class="quiet">{ language.plain("pull.bounds", &bounds) }</p>
             if !pull.codes.is_empty() {
                 <p class="quiet">
@@ -170,26 +174,26 @@ pub fn render_pull_result(
                 </p>
             }
             <ol class="found-list">
-                { for pull.units.iter().map(|unit| html! {
-                    <li data-taken={unit.taken.to_string()}>
-                        <span class="no">
-                            { format!(
-                                "#{} × 20 = {}",
-                                unit.entry.number,
-                                numbers::offset(unit.entry.number.saturating_mul(20))
-                            ) }
-                        </span>
-                        if let Some(target) = &unit.entry.target {
+                { for pull.units.iter().map(|pulled| html! {
+                    <li data-taken={pulled.taken.to_string()}>
+                        <span class="no">{ describe_entry_position(pulled.entry.number) }</span>
+                        if let Some(target) = &pulled.entry.target {
                             { render_message_link(target, props, on_navigate.clone()) }
                         }
-                        <span class={classes!((!unit.taken).then_some("quiet"))}>
-                            { render_reason("pulled", &unit.why, language) }
+                        <span class={classes!((!pulled.taken).then_some("quiet"))}>
+                            { render_reason("pulled", &pulled.why, language) }
                         </span>
                     </li>
                 }) }
             </ol>
         </div>
     }
+}
+
+/// Shows how an entry's number gives its byte offset in the queue.
+fn describe_entry_position(number: i64) -> String {
+    let offset = numbers::offset(number.saturating_mul(QUEUE_ENTRY_BYTES));
+    format!("#{number} × {QUEUE_ENTRY_BYTES} = {offset}")
 }
 
 /// Renders each step of a Kafka fetch, with a link to the bytes that the step read.
@@ -200,7 +204,6 @@ pub fn render_fetch_result(
 ) -> Html {
     let language = props.language;
     let status_key = format!("fetch.{}", response.status);
-
     let bytes_button = |location: &Location| {
         let route = props.route.at(View::Bytes, location.clone());
         let on_navigate = on_navigate.clone();

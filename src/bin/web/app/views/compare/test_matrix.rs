@@ -3,6 +3,7 @@
 
 use crate::app::query;
 use crate::app::views::ViewProps;
+use crate::app::views::widgets::table_head::render_table_head;
 use storescope::facts;
 use storescope::recovery::versions::matrix::{ReleaseTestResult, TestedRelease};
 use yew::prelude::*;
@@ -20,35 +21,30 @@ const COLUMN_KEYS: [&str; 5] = [
 pub fn TestedReleasesTable(props: &ViewProps) -> Html {
     let language = props.language;
     let family = &props.loaded.outcome.broker.family;
-    let lines = use_state(Vec::new);
+    let releases = use_state(Vec::new);
     let queries = props.queries.clone();
-    let setter = lines.setter();
+    let setter = releases.setter();
     use_effect_with(family.clone(), move |_| {
-        queries.send(query::TestedReleases, move |lines| setter.set(lines));
+        queries.send(query::TestedReleases, move |releases| setter.set(releases));
     });
     html! {
-        if !lines.is_empty() {
+        if !releases.is_empty() {
             <h2>{ language.plain("matrix.head", &facts! { family = family }) }</h2>
             <p class="say">{ language.text("matrix.lead") }</p>
             <table class="list" id="matrix">
-                <thead>
-                    <tr>
-                        { for COLUMN_KEYS.map(|key| html! {
-                            <th scope="col">{ language.text(key) }</th>
-                        }) }
-                    </tr>
-                </thead>
+                { render_table_head(&COLUMN_KEYS, language) }
                 <tbody>
-                    { for lines.iter().rev().map(|line| render_release_row(line, props)) }
+                    { for releases.iter().rev().map(|release| render_release_row(release, props)) }
                 </tbody>
             </table>
         }
     }
 }
 
-fn render_release_row(line: &TestedRelease, props: &ViewProps) -> Html {
-    let is_shown = line.release == props.loaded.outcome.broker.release;
-    let proof = match &line.proof {
+/// Renders a release with the result of its tests, or with the module that it lacks.
+fn render_release_row(tested: &TestedRelease, props: &ViewProps) -> Html {
+    let is_shown = tested.release == props.loaded.outcome.broker.release;
+    let result_cells = match &tested.proof {
         ReleaseTestResult::Run {
             cases,
             differences,
@@ -68,9 +64,9 @@ fn render_release_row(line: &TestedRelease, props: &ViewProps) -> Html {
     };
     html! {
         <tr class={is_shown.then_some("on")}>
-            <th scope="row">{ &line.release }</th>
-            <td>{ &line.rules_of }</td>
-            { proof }
+            <th scope="row">{ &tested.release }</th>
+            <td>{ &tested.rules_of }</td>
+            { result_cells }
         </tr>
     }
 }

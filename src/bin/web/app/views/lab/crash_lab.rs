@@ -11,12 +11,13 @@ use crate::app::views::timeline::map::diagram::{LogDiagramOptions, render_log_di
 use crate::app::views::timeline::map::magnifier::render_nearby_records_strip;
 use crate::app::views::timeline::map::phase_strip::NAME_COLUMN_WIDTH;
 use crate::app::views::timeline::messages::RecordsRequest;
+use crate::app::views::widgets::form::{input_value, select_value};
 use crate::app::views::widgets::width_observer::WidthObserver;
 use crate::app::views::{StepRenderContext, ViewProps, send_query, sentence};
 use storescope::broker::{LogRecordSpan, RecordKind, RecoveryOptions};
 use storescope::contents::InspectedBytes;
 use storescope::facts;
-use storescope::language::Sentence;
+use storescope::language::{Language, Sentence};
 use storescope::recovery::lab_action::{PowerLossRisk, SimulatedWriteOrFault};
 use storescope::recovery::{Fact, Location};
 use storescope::store::StorePath;
@@ -31,7 +32,7 @@ use storescope::view_model::navigation::route::{Navigation, Route, View};
 use storescope::view_model::results::plans;
 use storescope::view_model::summary::consequence;
 use storescope::what_if::WhatIf;
-use web_sys::{Element, HtmlElement, HtmlInputElement, HtmlSelectElement};
+use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
 /// A user action or a worker reply in the crash lab, the view that applies simulated damage to a
@@ -304,46 +305,19 @@ impl DamageSimulatorView {
 
     /// Renders the current verdict, and how it differs from that of the undamaged store.
     fn render_verdict(&self, props: &ViewProps) -> Html {
-        let ViewProps {
-            loaded, language, ..
-        } = props;
-        let language = *language;
-        let headline = consequence(&loaded.outcome, language);
-        let before = self.baseline.as_ref().map(|before| {
-            let rows = lab::main_differences(before, language);
-            let row = |row: &ComparedValue| {
-                html! {
-                    <li>
-                        <span>{ &row.label }</span>{ " " }<s>{ &row.left }</s>{ " → " }
-                        <b>{ &row.right }</b>
-                    </li>
-                }
-            };
-            html! {
-                <>
-                    <p id="lab-before">
-                        <b>{ language.text("lab.as-it-was") }</b>{ " " }
-                        { sentence::render_sentence(&consequence(&before.outcome, language)) }
-                    </p>
-                    if rows.is_empty() {
-                        <p class="quiet" id="lab-same">{ language.text("lab.same") }</p>
-                    } else {
-                        <ul id="lab-differs" data-differs={rows.len().to_string()}>
-                            { for rows.iter().map(row) }
-                        </ul>
-                    }
-                </>
-            }
-        });
+        let language = props.language;
+        let headline = consequence(&props.loaded.outcome, language);
         html! {
             <section class="card lab-verdict">
                 <p id="lab-now" role="status" tabindex="-1" ref={self.verdict_node.clone()}>
                     <b>{ language.text("lab.now") }</b>{ " " }
                     { sentence::render_sentence(&headline) }
                 </p>
-                { before.unwrap_or_else(|| html! {
+                if let Some(baseline) = &self.baseline {
+                    { render_baseline(baseline, language) }
+                } else {
                     <p class="quiet">{ language.text("lab.lead") }</p>
-                }) }
+                }
             </section>
         }
     }
@@ -395,13 +369,12 @@ impl DamageSimulatorView {
         let selected = selected_location(props);
         let file = selected.map(|location| location.file.clone());
         let on_file_change = link.callback(|event: Event| {
-            let file = event.target_unchecked_into::<HtmlSelectElement>().value();
-            Msg::Select(Location::before(&StorePath::new(&file), 0, 1))
+            let file = StorePath::new(&select_value(&event));
+            Msg::Select(Location::before(&file, 0, 1))
         });
         let on_offset_change = file.clone().map(|file| {
             link.batch_callback(move |event: Event| {
-                let typed = event.target_unchecked_into::<HtmlInputElement>().value();
-                let offset = typed.trim().parse().ok()?;
+                let offset = input_value(&event).trim().parse().ok()?;
                 Some(Msg::Select(Location::before(&file, offset, 1)))
             })
         });
@@ -447,27 +420,20 @@ impl DamageSimulatorView {
             field: field.clone(),
             value: value.clone(),
         };
+        let onchange = link.callback(|event: Event| Msg::SelectField(select_value(&event)));
+        let oninput = link.callback(|event: InputEvent| Msg::ValueTyped(input_value(&event)));
         html! {
             <>
                 <label>
                     { language.text("lab.field") }
-                    <select id="lab-field"
-                            onchange={link.callback(|event: Event| {
-                                Msg::SelectField(
-                                    event.target_unchecked_into::<HtmlSelectElement>().value(),
-                                )
-                            })}>
+                    <select id="lab-field" {onchange}>
                         { for fields.iter().map(|(name, _)| html! {
                             <option value={name.clone()} selected={name == field}>{ name }</option>
                         }) }
                     </select>
                 </label>
                 <input id="lab-value" class="short" aria-label={language.text("lab.value")} {value}
-                       oninput={link.callback(|event: InputEvent| {
-                           Msg::ValueTyped(
-                               event.target_unchecked_into::<HtmlInputElement>().value(),
-                           )
-                       })} />
+                       {oninput} />
                 <button class="small" id="lab-set"
                         onclick={link.callback(move |_: MouseEvent| Msg::Apply(action.clone()))}>
                     { language.text("lab.set") }
@@ -500,18 +466,14 @@ impl DamageSimulatorView {
             file,
             with: StorePath::new(partner),
         };
+        let onchange = link.callback(|event: Event| Msg::SwapWith(select_value(&event)));
         html! {
             <span class="row">
                 <button class="small" id="lab-swap"
                         onclick={link.callback(move |_: MouseEvent| Msg::Apply(action.clone()))}>
                     { props.language.text("lab.swap") }
                 </button>
-                <select id="lab-with" aria-label={props.language.text("lab.swap")}
-                        onchange={link.callback(|event: Event| {
-                            Msg::SwapWith(
-                                event.target_unchecked_into::<HtmlSelectElement>().value(),
-                            )
-                        })}>
+                <select id="lab-with" aria-label={props.language.text("lab.swap")} {onchange}>
                     { for siblings.iter().map(|other| html! {
                         <option value={(*other).to_owned()} selected={*other == partner}>
                             { short_name(StorePath::new(other).name()) }
@@ -549,30 +511,23 @@ impl DamageSimulatorView {
         let is_message = records
             .iter()
             .any(|record| record.place == *location && record.kind == RecordKind::Message);
+        let heading = lab::describe_location(location, records, language);
+        let buttons = |actions: Vec<SuggestedLabAction>| {
+            let buttons = actions
+                .into_iter()
+                .map(|action| render_damage_button(action, ctx));
+            html! { <div class="lab-offers">{ for buttons }</div> }
+        };
         html! {
             <section class="lab-do">
-                <h2 id="lab-at">
-                    { sentence::render_sentence(&lab::describe_location(
-                        location, records, language,
-                    )) }
-                </h2>
-                <div class="lab-offers">
-                    { for damage_actions
-                        .into_iter()
-                        .map(|action| render_damage_button(action, ctx)) }
-                </div>
-                if let Some(power_loss_actions) = power_loss_actions {
-                    if power_loss_actions.is_empty() {
-                        if is_message {
-                            <p class="quiet" id="lab-forced">{ language.text("lab.forced") }</p>
-                        }
-                    } else {
+                <h2 id="lab-at">{ sentence::render_sentence(&heading) }</h2>
+                { buttons(damage_actions) }
+                if let Some(actions) = power_loss_actions {
+                    if !actions.is_empty() {
                         <h2>{ language.text("lab.power") }</h2>
-                        <div class="lab-offers">
-                            { for power_loss_actions
-                                .into_iter()
-                                .map(|action| render_damage_button(action, ctx)) }
-                        </div>
+                        { buttons(actions) }
+                    } else if is_message {
+                        <p class="quiet" id="lab-forced">{ language.text("lab.forced") }</p>
                     }
                 }
             </section>
@@ -624,6 +579,34 @@ impl DamageSimulatorView {
                 { route_button("lab-steps", "lab.see-steps", Some(timeline_route)) }
             </aside>
         }
+    }
+}
+
+/// Renders the verdict of the undamaged store, and the main values that the damage has changed.
+fn render_baseline(baseline: &RecoveryComparison, language: Language) -> Html {
+    let differences = lab::main_differences(baseline, language);
+    let item = |value: &ComparedValue| {
+        html! {
+            <li>
+                <span>{ &value.label }</span>{ " " }<s>{ &value.left }</s>{ " → " }
+                <b>{ &value.right }</b>
+            </li>
+        }
+    };
+    html! {
+        <>
+            <p id="lab-before">
+                <b>{ language.text("lab.as-it-was") }</b>{ " " }
+                { sentence::render_sentence(&consequence(&baseline.outcome, language)) }
+            </p>
+            if differences.is_empty() {
+                <p class="quiet" id="lab-same">{ language.text("lab.same") }</p>
+            } else {
+                <ul id="lab-differs" data-differs={differences.len().to_string()}>
+                    { for differences.iter().map(item) }
+                </ul>
+            }
+        </>
     }
 }
 

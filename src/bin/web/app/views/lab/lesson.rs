@@ -222,27 +222,15 @@ impl LessonView {
                 language.sentence("lesson.no-answer", &facts! { path = lesson.answer.clone() });
             return html! { <p class="problem-inline">{ sentence::render_sentence(&error) }</p> };
         };
-        let is_correct = lesson
-            .choices
-            .get(chosen_index)
-            .is_some_and(|choice| choice.is == answer);
-        let answer_text = match lesson.choices.iter().find(|choice| choice.is == answer) {
-            Some(choice) => choice.says.in_language(language).to_owned(),
-            None => answer.to_string(),
-        };
-        let verdict_key = if is_correct {
-            "lesson.right"
-        } else {
-            "lesson.other"
-        };
-        let verdict = language.sentence(verdict_key, &facts! { answer = answer_text });
+        let experiments = lesson
+            .tries
+            .iter()
+            .map(|edits| render_experiment_button(edits, ctx));
         let with_tooltips =
             |text| render_with_glossary_tooltips(&lesson_sentence(text, ctx), &glossary);
         html! {
             <>
-                <p id="lesson-verdict" data-right={is_correct.to_string()}>
-                    { sentence::render_sentence(&verdict) }
-                </p>
+                { render_verdict(lesson, chosen_index, &answer, language) }
                 <p>
                     { with_tooltips(&lesson.why) }{ " " }
                     { render_rule_source(lesson, outcome, language) }
@@ -255,12 +243,7 @@ impl LessonView {
                 { render_follow_up_buttons(lesson, ctx) }
                 if !lesson.tries.is_empty() {
                     <h3>{ language.text("lesson.try") }</h3>
-                    <div class="row">
-                        { for lesson
-                            .tries
-                            .iter()
-                            .map(|edits| render_experiment_button(edits, ctx)) }
-                    </div>
+                    <div class="row">{ for experiments }</div>
                 }
             </>
         }
@@ -278,6 +261,35 @@ fn render_choice(index: usize, choice: &AnswerChoice, ctx: &Context<LessonView>)
                 onclick={ctx.link().callback(move |_| Msg::Answer(Some(index)))}>
             { sentence::render_sentence(&lesson_sentence(&choice.says, ctx)) }
         </button>
+    }
+}
+
+/// Says whether the chosen answer is the correct one, and names the correct one.
+fn render_verdict(
+    lesson: &LessonContent,
+    chosen_index: usize,
+    correct_answer: &Value,
+    language: Language,
+) -> Html {
+    let is_answer = |choice: &&AnswerChoice| choice.is == *correct_answer;
+    let is_correct = lesson
+        .choices
+        .get(chosen_index)
+        .is_some_and(|choice| is_answer(&choice));
+    let answer_text = match lesson.choices.iter().find(is_answer) {
+        Some(choice) => choice.says.in_language(language).to_owned(),
+        None => correct_answer.to_string(),
+    };
+    let key = if is_correct {
+        "lesson.right"
+    } else {
+        "lesson.other"
+    };
+    let verdict = language.sentence(key, &facts! { answer = answer_text });
+    html! {
+        <p id="lesson-verdict" data-right={is_correct.to_string()}>
+            { sentence::render_sentence(&verdict) }
+        </p>
     }
 }
 

@@ -203,10 +203,12 @@ fn render_plan_button(view: &ViewProps) -> Html {
 /// been given. This is the page's `--replicas`.
 fn render_replicas_prompt(view: &ViewProps, basis: &Basis) -> Html {
     let chosen = view.route.asked.replicas;
-    if chosen.is_none() && !basis.role.is_decisive || !view.loaded.has_file_contents() {
+    let is_relevant = chosen.is_some() || basis.role.is_decisive;
+    if !is_relevant || !view.loaded.has_file_contents() {
         return html! {};
     }
     let button = |id: &'static str, label: &'static str, copies: u32| {
+        // The buttons only distinguish one copy from several. A second click clears the answer.
         let is_chosen = chosen.is_some_and(|chosen| (chosen == 1) == (copies == 1));
         let options = RecoveryOptions {
             replicas: (!is_chosen).then_some(copies),

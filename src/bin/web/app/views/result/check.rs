@@ -7,7 +7,7 @@ use crate::app::views::widgets::view_links::render_show_in_view_buttons;
 use crate::app::views::{ViewProps, send_query, sentence};
 use storescope::facts;
 use storescope::recovery::result::check_report::CheckReport;
-use storescope::recovery::{Finding, Hazard, Severity, Step};
+use storescope::recovery::{Finding, Hazard, Location, Severity, Step};
 use storescope::view_model::text::check_totals;
 use yew::prelude::*;
 
@@ -144,13 +144,7 @@ pub fn render_finding(finding: &Finding, title: Option<String>, props: &ViewProp
                         </button>
                     }
                     if let Some(location) = &finding.place {
-                        { " · " }
-                        <code>
-                            { format!(
-                                "{} @ {}+{}",
-                                location.file, location.offset, location.length
-                            ) }
-                        </code>
+                        { " · " }{ render_byte_range(location) }
                     }
                 </p>
                 if let Some(location) = &finding.place {
@@ -177,12 +171,18 @@ fn render_affected_messages(hazard: &Hazard, props: &ViewProps) -> Html {
             <summary>{ props.language.plain("check.concerned", &facts) }</summary>
             { for others.iter().map(|location| html! {
                 <p class="quiet">
-                    <code>
-                        { format!("{} @ {}+{}", location.file, location.offset, location.length) }
-                    </code>
+                    { render_byte_range(location) }
                     { render_show_in_view_buttons(location, props) }
                 </p>
             }) }
         </details>
     }
+}
+
+fn render_byte_range(location: &Location) -> Html {
+    let text = format!(
+        "{} @ {}+{}",
+        location.file, location.offset, location.length
+    );
+    html! { <code>{ text }</code> }
 }

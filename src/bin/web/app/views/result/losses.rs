@@ -4,6 +4,7 @@
 use super::lost_topics::{render_filter_toggle, render_losses_by_topic};
 use crate::app::query;
 use crate::app::views::widgets::download;
+use crate::app::views::widgets::form::input_value;
 use crate::app::views::widgets::term_tooltips::render_with_glossary_tooltips;
 use crate::app::views::widgets::view_links::render_show_in_view_buttons;
 use crate::app::views::widgets::virtual_table::{
@@ -24,7 +25,7 @@ use storescope::view_model::common::scroll::RowCache;
 use storescope::view_model::navigation::route::{Navigation, View};
 use storescope::view_model::results::losses;
 use storescope::view_model::results::reconcile::describe_unlisted_losses;
-use web_sys::{HtmlInputElement, Url};
+use web_sys::Url;
 use yew::prelude::*;
 
 /// A user action or a worker reply. The `u32` in a reply identifies the filter that it belongs to,
@@ -176,6 +177,8 @@ impl Component for LossesView {
         true
     }
 
+    /// Renders the totals and the table of lost messages, or the scan's status until they are
+    /// counted.
     fn view(&self, ctx: &Context<Self>) -> Html {
         let ViewProps {
             loaded, language, ..
@@ -187,15 +190,10 @@ impl Component for LossesView {
                 </div>
             };
         };
+        let totals = losses::describe_totals(Some(count), &loaded.outcome.broker, *language);
         html! {
             <div class="view losses-view" id="losses-view" data-lost={count.lost().to_string()}>
-                <p class="say" id="losses-sum">
-                    { sentence::render_sentence(&losses::describe_totals(
-                        Some(count),
-                        &loaded.outcome.broker,
-                        *language,
-                    )) }
-                </p>
+                <p class="say" id="losses-sum">{ sentence::render_sentence(&totals) }</p>
                 { render_other_startup_side_effects(ctx.props()) }
                 { render_losses_by_topic(ctx.props(), &self.topics, self.lists_user_messages(ctx)) }
                 { self.render_toolbar(ctx) }
@@ -237,10 +235,10 @@ impl LossesView {
                 <span class="quiet" role="status">{ language.text("losses.counting") }</span>
             };
         }
-        let read = facts! { bytes = outcome.ledger.total.bytes };
+        let log_size = facts! { bytes = outcome.ledger.total.bytes };
         html! {
             <button id="losses-read" onclick={ctx.link().callback(|_| Msg::StartScan)}>
-                { language.plain("losses.read", &read) }
+                { language.plain("losses.read", &log_size) }
             </button>
         }
     }
@@ -314,10 +312,7 @@ impl LossesView {
         let link = ctx.link();
         let language = ctx.props().language;
         let filter = ctx.props().route.filter(View::Losses).to_owned();
-        let onchange = link.callback(|event: Event| {
-            let input: HtmlInputElement = event.target_unchecked_into();
-            Msg::Filter(input.value())
-        });
+        let onchange = link.callback(|event: Event| Msg::Filter(input_value(&event)));
         let toggle =
             |term: String, label: &str| render_filter_toggle(&[term], html! { label }, ctx.props());
         let count = ctx.props().loaded.outcome.losses.unwrap_or_default();
@@ -360,10 +355,10 @@ impl LossesView {
     fn render_download_button(&self, ctx: &Context<Self>) -> Html {
         let link = ctx.link();
         let language = ctx.props().language;
-        let to = |export: DownloadState| {
-            link.callback(move |_: MouseEvent| Msg::SetDownloadState(export.clone()))
+        let set_state = |state: DownloadState| {
+            link.callback(move |_: MouseEvent| Msg::SetDownloadState(state.clone()))
         };
-        let save = |lines: ExportFormat| link.callback(move |_: MouseEvent| Msg::Save(lines));
+        let save = |format: ExportFormat| link.callback(move |_: MouseEvent| Msg::Save(format));
         match &self.export {
             DownloadState::Confirming => html! {
                 <span class="ask" role="group" aria-label={language.text("losses.export")}>
@@ -375,24 +370,24 @@ impl LossesView {
                             onclick={save(ExportFormat::Json)}>
                         { "JSON Lines" }
                     </button>
-                    <button class="small" onclick={to(DownloadState::No)}>
+                    <button class="small" onclick={set_state(DownloadState::No)}>
                         { language.text("action.cancel") }
                     </button>
                 </span>
             },
-            other => html! {
+            state => html! {
                 <>
                     <button id="losses-export" class="small"
                             disabled={self.row_count == 0 || !self.lists_user_messages(ctx)}
-                            onclick={to(DownloadState::Confirming)}>
+                            onclick={set_state(DownloadState::Confirming)}>
                         { language.text("losses.export") }
                     </button>
-                    if *other == DownloadState::Saved {
+                    if *state == DownloadState::Saved {
                         <span class="quiet" role="status">
                             { language.text("losses.exported") }
                         </span>
                     }
-                    if let DownloadState::Failed(reason) = other {
+                    if let DownloadState::Failed(reason) = state {
                         <span class="problem-inline" role="alert">{ reason }</span>
                     }
                 </>
@@ -503,9 +498,9 @@ impl LossesView {
 fn render_other_startup_side_effects(view: &ViewProps) -> Html {
     let language = view.language;
     let glossary = view.broker_glossary();
-    let costs = view.loaded.outcome.hazards();
-    let costs = costs.filter(|hazard| !hazard.blocks_startup());
-    let items = costs.map(|hazard| {
+    let side_effects = view.loaded.outcome.hazards();
+    let side_effects = side_effects.filter(|hazard| !hazard.blocks_startup());
+    let items = side_effects.map(|hazard| {
         html! {
             <li data-finding={hazard.id.clone()}>
                 { render_with_glossary_tooltips(&language.finding(hazard), &glossary) }

@@ -141,15 +141,8 @@ impl ManualEditsForm {
             event.prevent_default();
             Msg::Run
         });
-        let on_path_input = link.callback(|event: InputEvent| Msg::Delete(input_value(&event)));
         let on_settings_input =
             link.callback(|event: InputEvent| Msg::Settings(input_value(&event)));
-        let suggested_paths = loaded
-            .outcome
-            .files
-            .iter()
-            .take(MAX_SUGGESTED_PATHS)
-            .map(|file| html! { <option value={file.path.as_str().to_owned()} /> });
         let is_running = matches!(
             props.view.background.running,
             Some(BackgroundJob::WhatIf(_))
@@ -158,12 +151,7 @@ impl ManualEditsForm {
             <>
                 <form {onsubmit}>
                     { for repairs.iter().map(|repair| self.render_repair_checkbox(repair, ctx)) }
-                    <label>
-                        { language.text("by-hand.delete") }
-                        <input id="by-hand-delete" list="by-hand-paths" value={self.deleted.clone()}
-                               spellcheck="false" oninput={on_path_input} />
-                        <datalist id="by-hand-paths">{ for suggested_paths }</datalist>
-                    </label>
+                    { self.render_deletion_input(ctx) }
                     <label>
                         { language.text("settings.release") }
                         <ReleasePicker id="by-hand-release" loaded={loaded.clone()}
@@ -185,6 +173,26 @@ impl ManualEditsForm {
                 </form>
                 { render_latest_simulation(&props.view) }
             </>
+        }
+    }
+
+    /// Renders the field for the path of a file to delete, with some of the store's paths as
+    /// suggestions.
+    fn render_deletion_input(&self, ctx: &Context<Self>) -> Html {
+        let view = &ctx.props().view;
+        let oninput = ctx
+            .link()
+            .callback(|event: InputEvent| Msg::Delete(input_value(&event)));
+        let files = view.loaded.outcome.files.iter().take(MAX_SUGGESTED_PATHS);
+        let suggestions =
+            files.map(|file| html! { <option value={file.path.as_str().to_owned()} /> });
+        html! {
+            <label>
+                { view.language.text("by-hand.delete") }
+                <input id="by-hand-delete" list="by-hand-paths" value={self.deleted.clone()}
+                       spellcheck="false" {oninput} />
+                <datalist id="by-hand-paths">{ for suggestions }</datalist>
+            </label>
         }
     }
 

@@ -73,27 +73,14 @@ fn ResultDiagram(view: &ViewProps) -> Html {
         on_command: Some(&on_command),
         terms: Some(&glossary),
     };
-    let description = what_happened(&view.loaded.outcome, language);
-    let is_table = *shows_table;
     html! {
         <section class="card result-diagram" aria-labelledby="diagram-head">
-            <header>
-                <h2 id="diagram-head" class={description.is_some().then_some("visually-hidden")}>
-                    { language.text("result.diagram") }
-                </h2>
-                if let Some(description) = &description {
-                    <p id="happened">{ sentence::render_sentence(description) }</p>
-                }
-                <button id="result-table-toggle" class="small" aria-pressed={is_table.to_string()}
-                        onclick={move |_| shows_table.set(!is_table)}>
-                    { language.text("table.show") }
-                </button>
-            </header>
+            { render_diagram_header(view, &shows_table) }
             <div ref={area}>
                 if let Some(drawing) = &drawing {
                     { svg::render_diagram("result-map", drawing, interaction, html! {}) }
                 }
-                if is_table { { render_diagram_table(&input) } }
+                if *shows_table { { render_diagram_table(&input) } }
             </div>
             if let Some(drawing) = &drawing {
                 { legend::render_fill_style_legend(&drawing.fills_needing_legend(), language) }
@@ -102,36 +89,50 @@ fn ResultDiagram(view: &ViewProps) -> Html {
     }
 }
 
-fn render_diagram_table(subject: &DiagramInput<'_>) -> Html {
-    let table = diagram::result_table(subject);
-    let more = table.rows.len().saturating_sub(MAX_TABLE_ROWS);
+/// Renders what happened to the store, and the button that toggles the table.
+fn render_diagram_header(view: &ViewProps, shows_table: &UseStateHandle<bool>) -> Html {
+    let language = view.language;
+    let description = what_happened(&view.loaded.outcome, language);
+    let is_pressed = **shows_table;
+    let setter = shows_table.setter();
+    html! {
+        <header>
+            <h2 id="diagram-head" class={description.is_some().then_some("visually-hidden")}>
+                { language.text("result.diagram") }
+            </h2>
+            if let Some(description) = &description {
+                <p id="happened">{ sentence::render_sentence(description) }</p>
+            }
+            <button id="result-table-toggle" class="small" aria-pressed={is_pressed.to_string()}
+                    onclick={move |_| setter.set(!is_pressed)}>
+                { language.text("table.show") }
+            </button>
+        </header>
+    }
+}
+
+/// Renders the diagram's data as a table with one row for each queue or partition.
+fn render_diagram_table(input: &DiagramInput<'_>) -> Html {
+    let table = diagram::result_table(input);
+    let headings = table
+        .headings
+        .iter()
+        .map(|heading| html! { <th scope="col">{ *heading }</th> });
+    let rows = table.rows.iter().take(MAX_TABLE_ROWS).filter_map(|row| {
+        let (name, values) = row.split_first()?;
+        let cells = values.iter().map(|value| html! { <td>{ value }</td> });
+        Some(html! { <tr><th scope="row">{ name }</th>{ for cells }</tr> })
+    });
+    let hidden_count = table.rows.len().saturating_sub(MAX_TABLE_ROWS);
     html! {
         <div class="table-area" tabindex="0" role="region" aria-labelledby="diagram-head">
             <table id="result-table">
-                <thead>
-                    <tr>
-                        { for table.headings.iter().map(|heading| html! {
-                            <th scope="col">{ *heading }</th>
-                        }) }
-                    </tr>
-                </thead>
-                <tbody>
-                    { for table
-                        .rows
-                        .iter()
-                        .take(MAX_TABLE_ROWS)
-                        .filter_map(|row| row.split_first())
-                        .map(|(name, cells)| html! {
-                            <tr>
-                                <th scope="row">{ name }</th>
-                                { for cells.iter().map(|cell| html! { <td>{ cell }</td> }) }
-                            </tr>
-                        }) }
-                </tbody>
+                <thead><tr>{ for headings }</tr></thead>
+                <tbody>{ for rows }</tbody>
             </table>
-            if more > 0 {
+            if hidden_count > 0 {
                 <p class="quiet">
-                    { subject.language.plain("map.more-queues", &facts! { n = more }) }
+                    { input.language.plain("map.more-queues", &facts! { n = hidden_count }) }
                 </p>
             }
         </div>

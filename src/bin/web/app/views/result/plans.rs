@@ -378,14 +378,12 @@ impl PlanCard<'_> {
                 let why = language.plain("plans.script.failed", &facts! { why = why });
                 html! { <p class="problem-inline" role="alert">{ why }</p> }
             }
-            None if background.is_pending(&BackgroundJob::Script(self.number)) => {
-                html! {
-                    <div class="script">
-                        { render_script_usage(&props.view) }
-                        <div class="toolbar">{ render_run_progress(props) }</div>
-                    </div>
-                }
-            }
+            None if background.is_pending(&BackgroundJob::Script(self.number)) => html! {
+                <div class="script">
+                    { render_script_usage(&props.view) }
+                    <div class="toolbar">{ render_run_progress(props) }</div>
+                </div>
+            },
             None => html! { <p class="quiet">{ language.text("beside.stopped") }</p> },
         }
     }

@@ -33,7 +33,27 @@ pub fn ReplicaComparisonCard(view: &ViewProps) -> Html {
             });
         },
     );
-    let store_button = |store: &String| {
+    let store_buttons = render_store_buttons(view);
+    match &*comparison {
+        Some(Ok(comparison)) => render_comparison_card(comparison, store_buttons, view),
+        Some(Err(error)) => html! {
+            <section class="card replicas">
+                <p>{ nodes::explain_why_not_comparable(error, language) }</p>
+                { store_buttons }
+            </section>
+        },
+        None => html! {
+            <section class="card replicas">
+                <p role="status">{ language.text("replicas.working") }</p>
+                { store_buttons }
+            </section>
+        },
+    }
+}
+
+/// Renders a button for each store of the input, which opens that store.
+fn render_store_buttons(view: &ViewProps) -> Html {
+    let buttons = view.loaded.summary.stores.iter().map(|store| {
         let options = RecoveryOptions {
             store: Some(store.clone()),
             ..view.route.asked.clone()
@@ -45,32 +65,8 @@ pub fn ReplicaComparisonCard(view: &ViewProps) -> Html {
                 { store }
             </button>
         }
-    };
-    let store_buttons = html! {
-        <p class="row">
-            { language.text("replicas.analyse") }
-            { for view.loaded.summary.stores.iter().map(store_button) }
-        </p>
-    };
-    match &*comparison {
-        Some(Ok(comparison)) => render_comparison_card(comparison, store_buttons, view),
-        Some(Err(error)) => {
-            html! {
-                <section class="card replicas">
-                    <p>{ nodes::explain_why_not_comparable(error, language) }</p>
-                    { store_buttons }
-                </section>
-            }
-        }
-        None => {
-            html! {
-                <section class="card replicas">
-                    <p role="status">{ language.text("replicas.working") }</p>
-                    { store_buttons }
-                </section>
-            }
-        }
-    }
+    });
+    html! { <p class="row">{ view.language.text("replicas.analyse") }{ for buttons }</p> }
 }
 
 /// Renders the advice on which replica should lead, the table of the replicas, and the buttons that
@@ -99,14 +95,9 @@ fn render_comparison_card(
         .iter()
         .take(MAX_ROWS)
         .map(|row| html! { <tr>{ for row.iter().map(|cell| html! { <td>{ cell }</td> }) }</tr> });
+    let tone_class = format!("verdict-{}", advice.tone.id());
     html! {
-        <section id="replicas"
-                 class={classes!(
-                     "card",
-                     "banner",
-                     "replicas",
-                     format!("verdict-{}", advice.tone.id())
-                 )}
+        <section id="replicas" class={classes!("card", "banner", "replicas", tone_class)}
                  data-action={advice.action.as_str()} data-leader={leader}
                  aria-labelledby="replicas-head">
             <div class="words">

@@ -47,7 +47,6 @@ pub fn MessageExportForm(view: &ViewProps) -> Html {
         }
     };
     let is_busy = *status == MessageExportStatus::Exporting;
-
     html! {
         <section>
             <h3>{ language.text("export.messages") }</h3>

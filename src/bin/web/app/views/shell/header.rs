@@ -124,17 +124,19 @@ fn render_version_picker(
     }
 }
 
+/// Renders the drop-down menu with the dialogs and their shortcuts, and the language and theme
+/// buttons.
 fn render_menu(
     loaded: &LoadedStore,
-    switches: Html,
+    preference_buttons: Html,
     language: Language,
     link: &Scope<App>,
 ) -> Html {
-    let item = |id: &'static str, label: &'static str, key: &'static str, dialog: Dialog| {
+    let item = |id: &'static str, label: &'static str, shortcut: &'static str, dialog: Dialog| {
         html! {
             <button {id} onclick={link.callback(move |_| AppMsg::SetDialog(Some(dialog)))}>
                 { language.text(label) }
-                if !key.is_empty() { <kbd>{ key }</kbd> }
+                if !shortcut.is_empty() { <kbd>{ shortcut }</kbd> }
             </button>
         }
     };
@@ -152,7 +154,7 @@ fn render_menu(
                 }
                 { item("palette-open", "header.palette", "Ctrl K", Dialog::Palette) }
                 { item("keys", "action.keys", "?", Dialog::Help) }
-                <div class="switches">{ switches }</div>
+                <div class="switches">{ preference_buttons }</div>
             </div>
         </details>
     }

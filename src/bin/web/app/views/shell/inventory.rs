@@ -3,6 +3,7 @@
 
 use super::workbench::Dialog;
 use crate::app::views::ViewProps;
+use crate::app::views::widgets::table_head::render_table_head;
 use crate::landing::drag_drop::DroppedOrPickedFiles;
 use crate::landing::picker::render_file_pickers;
 use storescope::facts;
@@ -119,13 +120,7 @@ pub fn render_inventory_table(
     ];
     html! {
         <table id="inventory-table" class="list">
-            <thead>
-                <tr>
-                    { for headings.map(|key| html! {
-                        <th scope="col">{ language.text(key) }</th>
-                    }) }
-                </tr>
-            </thead>
+            { render_table_head(&headings, language) }
             <tbody>
                 { for inventory.kinds.iter().map(|kind| html! {
                     <tr data-kind={kind.id} data-state={kind.state.id()}>

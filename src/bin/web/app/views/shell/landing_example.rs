@@ -5,8 +5,9 @@
 use crate::app::state::{LoadedStore, PtrEqRc};
 use crate::app::views::timeline::map::diagram::{LogDiagramOptions, render_log_diagram};
 use crate::app::views::widgets::form::input_value;
+use crate::app::views::widgets::play_button::render_play_button;
 use crate::app::views::widgets::width_observer::WidthObserver;
-use crate::app::views::{StepRenderContext, icons, sentence};
+use crate::app::views::{StepRenderContext, sentence};
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use std::collections::BTreeSet;
@@ -166,22 +167,18 @@ impl LandingPageRecoveryDemo {
     /// Renders the play button and the slider, which is at `step`.
     fn render_player(&self, step: u32, ctx: &Context<Self>) -> Html {
         let language = ctx.props().language;
-        let is_playing = self.playing.is_some();
-        let label = language.text(if is_playing {
-            "player.pause"
-        } else {
-            "player.play"
-        });
+        let toggle_playback = ctx.link().callback(|_| Msg::Play);
         let oninput = ctx
             .link()
             .batch_callback(|event: InputEvent| input_value(&event).parse().ok().map(Msg::Step));
         html! {
             <div class="picture-player">
-                <button id="picture-play" class="icon-button" aria-label={label} title={label}
-                        aria-pressed={is_playing.to_string()}
-                        onclick={ctx.link().callback(|_| Msg::Play)}>
-                    if is_playing { { icons::pause() } } else { { icons::play() } }
-                </button>
+                { render_play_button(
+                    "picture-play",
+                    self.playing.is_some(),
+                    toggle_playback,
+                    language,
+                ) }
                 <input type="range" min="1" max={ctx.props().loaded.step_count().to_string()}
                        value={step.to_string()} aria-label={language.text("strip.label")}
                        {oninput} />

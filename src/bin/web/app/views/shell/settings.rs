@@ -91,6 +91,7 @@ impl Component for SettingsDialog {
             event.prevent_default();
             Msg::Run
         });
+        let setting_keys = view.loaded.outcome.options.settings.keys();
         let has_changes = self.release != view.loaded.options.release
             || self.settings != view.loaded.options.settings;
         html! {
@@ -100,25 +101,8 @@ impl Component for SettingsDialog {
                     <h2 id="settings-head">{ text("settings.head") }</h2>
                     <p class="quiet">{ text("settings.lead") }</p>
                     <table>
-                        <tr>
-                            <th scope="row">
-                                <label for="release">{ text("settings.release") }</label>
-                            </th>
-                            <td>
-                                <ReleasePicker id="release" loaded={view.loaded.clone()}
-                                    chosen={self.release.clone()} {language}
-                                    choose={link.callback(Msg::Release)} />
-                            </td>
-                            <td class="quiet">
-                                { release_source_label(view, self.release.as_deref()) }
-                            </td>
-                        </tr>
-                        { for view.loaded
-                            .outcome
-                            .options
-                            .settings
-                            .keys()
-                            .map(|key| self.render_setting_row(key, ctx)) }
+                        { self.render_release_row(ctx) }
+                        { for setting_keys.map(|key| self.render_setting_row(key, ctx)) }
                     </table>
                     <div class="dialog-buttons">
                         <button type="button" class="plain" onclick={link.callback(|_| Msg::Reset)}>
@@ -141,6 +125,24 @@ impl Component for SettingsDialog {
 }
 
 impl SettingsDialog {
+    fn render_release_row(&self, ctx: &Context<Self>) -> Html {
+        let view = &ctx.props().view;
+        let language = view.language;
+        html! {
+            <tr>
+                <th scope="row">
+                    <label for="release">{ language.text("settings.release") }</label>
+                </th>
+                <td>
+                    <ReleasePicker id="release" loaded={view.loaded.clone()}
+                        chosen={self.release.clone()} {language}
+                        choose={ctx.link().callback(Msg::Release)} />
+                </td>
+                <td class="quiet">{ release_source_label(view, self.release.as_deref()) }</td>
+            </tr>
+        }
+    }
+
     /// Renders a setting's name, the control that overrides it, and the source of its value.
     fn render_setting_row(&self, key: &str, ctx: &Context<Self>) -> Html {
         let view = &ctx.props().view;

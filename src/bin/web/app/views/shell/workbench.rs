@@ -242,27 +242,28 @@ impl Component for OpenStoreScreen {
         }
     }
 
+    /// Renders the current view with its notices and tabs, and the dialogs, tooltip and toast.
     fn view(&self, ctx: &Context<Self>) -> Html {
         let props = self.view_props(ctx);
-        let shown = props.loaded.requested_view_or_fallback(props.route.view);
+        let current_view = props.loaded.requested_view_or_fallback(props.route.view);
+        let OpenStoreScreenProps {
+            files,
+            verifying,
+            dialog,
+            set_dialog,
+            ..
+        } = ctx.props();
+        let is_export_open = matches!(dialog, Some(Dialog::Export | Dialog::ExportLostMessages));
         html! {
             <>
-                <main class="workbench" data-shown={shown.id()}>
-                    { render_notices(&props, ctx.props().verifying) }
-                    { inventory::render_inventory_notice(
-                        &props,
-                        &ctx.props().files,
-                        &ctx.props().set_dialog,
-                    ) }
-                    { render_view_tabs(&props, shown) }
-                    { self.render_current_view(ctx, props.clone(), shown) }
+                <main class="workbench" data-shown={current_view.id()}>
+                    { render_notices(&props, *verifying) }
+                    { inventory::render_inventory_notice(&props, files, set_dialog) }
+                    { render_view_tabs(&props, current_view) }
+                    { self.render_current_view(ctx, props.clone(), current_view) }
                 </main>
                 { render_dialog(ctx, &props) }
-                <ExportDialog view={props}
-                    is_open={matches!(
-                        ctx.props().dialog,
-                        Some(Dialog::Export | Dialog::ExportLostMessages)
-                    )}
+                <ExportDialog view={props} is_open={is_export_open}
                     close={ctx.link().callback(|()| Msg::Close)} />
                 <TermTooltip language={ctx.props().view.language} />
                 <div id="said" class={classes!("said", self.toast.is_some().then_some("on"))}

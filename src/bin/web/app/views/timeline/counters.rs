@@ -44,14 +44,13 @@ fn render_counter(counter: &Counter, context: &StepRenderContext<'_>) -> Html {
         &format!("counter.{}", counter.id),
         language,
     );
+    let class = classes!(
+        "counter",
+        format!("counter-{}", counter.id),
+        increase.is_some().then_some("changed")
+    );
     html! {
-        <div
-             class={classes!(
-                 "counter",
-                 format!("counter-{}", counter.id),
-                 increase.is_some().then_some("changed")
-             )}
-             data-counter={counter.id} data-value={counter.value.to_string()}
+        <div {class} data-counter={counter.id} data-value={counter.value.to_string()}
              data-more={counter.more.to_string()} title={numbers::grouped(counter.value)}>
             <dt>{ label }</dt>
             <dd>

@@ -4,8 +4,8 @@
 use super::messages::{TimelineMsg, TimelineSender};
 use super::playback::Playback;
 use crate::app::views::StepRenderContext;
+use crate::app::views::widgets::form::input_value;
 use storescope::facts;
-use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 /// Renders the slider, or nothing if the selected step reads at most one message.
@@ -27,8 +27,7 @@ pub fn render_message_slider(
         "inside.about"
     };
     let oninput = sender.batch_callback(|event: InputEvent| {
-        let input: HtmlInputElement = event.target_unchecked_into();
-        input.value().parse().ok().map(TimelineMsg::Message)
+        input_value(&event).parse().ok().map(TimelineMsg::Message)
     });
     let label = language.text("inside.label");
     let position = language.plain(key, &facts);

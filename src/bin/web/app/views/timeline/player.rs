@@ -4,6 +4,7 @@
 use super::messages::{TimelineMsg, TimelineSender};
 use super::playback::{Playback, SPEEDS};
 use crate::app::views::widgets::form::select_value;
+use crate::app::views::widgets::play_button::render_play_button;
 use crate::app::views::{StepRenderContext, icons};
 use storescope::facts;
 use storescope::view_model::layout::selection::StepMove;
@@ -58,17 +59,7 @@ fn render_buttons(
             </button>
         }
     };
-    let is_playing = playback.is_playing();
-    let play_label = language.text(if is_playing {
-        "player.pause"
-    } else {
-        "player.play"
-    });
-    let play_icon = if is_playing {
-        icons::pause()
-    } else {
-        icons::play()
-    };
+    let toggle_playback = sender.callback(|_| TimelineMsg::Play);
     let deciding_label = language.text("player.decide");
     let is_at_deciding_step = context.selected == context.loaded.basis.deciding;
     html! {
@@ -80,11 +71,7 @@ fn render_buttons(
                 icons::step_back_icon(),
                 StepMove::Previous,
             ) }
-            <button id="play" class="icon-button" title={play_label} aria-label={play_label}
-                    aria-pressed={is_playing.to_string()}
-                    onclick={sender.callback(|_| TimelineMsg::Play)}>
-                { play_icon }
-            </button>
+            { render_play_button("play", playback.is_playing(), toggle_playback, language) }
             { move_button(
                 "next-step",
                 "player.forward",

@@ -225,14 +225,12 @@ fn render_deletion_row(
         Some(Err(error)) => {
             html! { <tr><th scope="row">{ label }</th><td colspan="4">{ error }</td></tr> }
         }
-        None => {
-            html! {
-                <tr>
-                    <th scope="row">{ label }</th>
-                    <td colspan="4" class="quiet">{ language.text("check.running") }</td>
-                </tr>
-            }
-        }
+        None => html! {
+            <tr>
+                <th scope="row">{ label }</th>
+                <td colspan="4" class="quiet">{ language.text("check.running") }</td>
+            </tr>
+        },
     }
 }
 

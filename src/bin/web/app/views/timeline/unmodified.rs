@@ -43,7 +43,7 @@ impl UnmodifiedRecovery {
     pub fn render(&self, context: &StepRenderContext<'_>, window: Option<(i64, i64)>) -> Html {
         let loaded = &self.loaded;
         let language = context.language;
-        let plain = StepRenderContext {
+        let unmodified_context = StepRenderContext {
             loaded,
             before: &self.now,
             now: &self.now,
@@ -61,7 +61,7 @@ impl UnmodifiedRecovery {
                      aria-labelledby="as-it-is-head">
                 <h2 id="as-it-is-head">{ language.text("start.as-it-is") }</h2>
                 <p class="quiet">{ sentence::render_sentence(&headline) }</p>
-                { render_log_diagram(&plain, location, &options) }
+                { render_log_diagram(&unmodified_context, location, &options) }
             </section>
         }
     }

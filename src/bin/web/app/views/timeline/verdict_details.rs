@@ -73,13 +73,11 @@ fn render_verdict_reason_chip(chip: &ReasonChip, sender: &TimelineSender) -> Htm
     let class = classes!("chip", format!("chip-{}", chip.tone.id()));
     let text = sentence::render_sentence(&chip.text);
     match chip.step {
-        Some(step) => {
-            html! {
-                <button {class} onclick={sender.callback(move |_| TimelineMsg::Select(step))}>
-                    { text }
-                </button>
-            }
-        }
+        Some(step) => html! {
+            <button {class} onclick={sender.callback(move |_| TimelineMsg::Select(step))}>
+                { text }
+            </button>
+        },
         None => html! { <span {class}>{ text }</span> },
     }
 }

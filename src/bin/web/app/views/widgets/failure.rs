@@ -31,7 +31,7 @@ pub fn failure_message(cause: &FailureCause, language: Language) -> String {
 pub fn render_failure_screen(failure: &LoadFailure, language: Language, link: &Scope<App>) -> Html {
     let last_progress = failure
         .progress
-        .map(|(bytes, of)| language.plain("failure.last", &facts! { bytes = bytes, of = of }));
+        .map(|(read, total)| language.plain("failure.last", &facts! { bytes = read, of = total }));
     let has_known_remedy = matches!(
         failure.cause,
         FailureCause::EmptyInput | FailureCause::WorkerCrash(CrashReason::OutOfMemory)

@@ -9,6 +9,7 @@ pub mod form;
 pub mod icons;
 pub mod keyboard;
 pub mod legend;
+pub mod play_button;
 pub mod release_picker;
 pub mod scroll;
 pub mod svg;

@@ -133,9 +133,8 @@ fn position_tooltip(term: &Element, tooltip: &HtmlElement) {
     let Some(window) = web_sys::window() else {
         return;
     };
-    let to_pixels = |length: Result<wasm_bindgen::JsValue, _>| {
-        length.ok().and_then(|to_pixels| to_pixels.as_f64())
-    };
+    let to_pixels =
+        |length: Result<wasm_bindgen::JsValue, _>| length.ok().and_then(|value| value.as_f64());
     let (Some(width), Some(height)) = (
         to_pixels(window.inner_width()),
         to_pixels(window.inner_height()),

@@ -3,7 +3,6 @@
 
 use super::{Msg, QueueOrIndexView, available_queues_or_indexes, queue_or_index_kind};
 use crate::app::views::browse::read_results;
-use crate::app::views::sentence;
 use crate::app::views::widgets::form::input_value;
 use crate::app::views::widgets::view_links::render_show_in_view_buttons;
 use crate::app::views::widgets::virtual_table::{VirtualTable, render_virtual_table};
@@ -251,11 +250,16 @@ impl QueueOrIndexView {
         let Some(row) = self.selected_row.and_then(|row| self.cached_rows.row(row)) else {
             return html! { <p class="quiet say">{ language.text("lists.choose") }</p> };
         };
+        let heading = format!(
+            "{} #{}",
+            self.settings.list.as_deref().unwrap_or(""),
+            row.number
+        );
+        let explain = |reason| read_results::render_reason("row", reason, language);
+        let on_navigate = ctx.link().callback(Msg::Navigate);
         html! {
             <div class="entry" id="entry" data-number={row.number.to_string()}>
-                <h2>
-                    { format!("{} #{}", self.settings.list.as_deref().unwrap_or(""), row.number) }
-                </h2>
+                <h2>{ heading }</h2>
                 <table class="fields wide">
                     { for row.fields.rows.iter().map(|field| html! {
                         <tr>
@@ -267,24 +271,12 @@ impl QueueOrIndexView {
                 if let Some(reason) = &row.wrong {
                     <p class="marks-line">
                         <span class="badge wrong">{ language.text("row.wrong") }</span>
-                        { sentence::render_sentence(
-                            &language.sentence(&format!("row.{}", reason.id), &reason.facts),
-                        ) }
+                        { explain(reason) }
                     </p>
                 }
-                if let Some(reason) = &row.note {
-                    <p class="quiet">
-                        { sentence::render_sentence(
-                            &language.sentence(&format!("row.{}", reason.id), &reason.facts),
-                        ) }
-                    </p>
-                }
+                if let Some(reason) = &row.note { <p class="quiet">{ explain(reason) }</p> }
                 if let Some(target) = &row.target {
-                    { read_results::render_message_link(
-                        target,
-                        props,
-                        ctx.link().callback(Msg::Navigate),
-                    ) }
+                    { read_results::render_message_link(target, props, on_navigate) }
                 }
                 { render_show_in_view_buttons(&row.place, props) }
             </div>

@@ -8,6 +8,7 @@ mod sample_recovery;
 
 use crate::app::input::InputFiles;
 use crate::app::views::widgets::keyboard::{is_shortcut_key, listen_to_keys};
+use crate::app::views::widgets::play_button::render_play_button;
 use crate::app::views::widgets::{failure, legend};
 use crate::app::views::{icons, sentence};
 use crate::app::worker_link::WorkerEvent;
@@ -201,7 +202,7 @@ impl BrokerDesignComparisonView {
     fn render_question_playback_controls(&self, ctx: &Context<Self>) -> Html {
         let DesignComparisonProps { step, language, .. } = ctx.props();
         let step = *step;
-        let is_playing = self.playing.is_some();
+        let toggle_playback = ctx.link().callback(|_| Msg::Play);
         let step_button = |id: &'static str, key, icon: Html, target: Option<u32>| {
             let label = language.text(key);
             html! {
@@ -212,11 +213,6 @@ impl BrokerDesignComparisonView {
                 </button>
             }
         };
-        let play_label = language.text(if is_playing {
-            "player.pause"
-        } else {
-            "player.play"
-        });
         let position = step.map(|step| {
             language.plain(
                 "player.position",
@@ -232,11 +228,12 @@ impl BrokerDesignComparisonView {
                         icons::step_back_icon(),
                         previous_question(step),
                     ) }
-                    <button id="play" class="icon-button" title={play_label} aria-label={play_label}
-                            aria-pressed={is_playing.to_string()}
-                            onclick={ctx.link().callback(|_| Msg::Play)}>
-                        if is_playing { { icons::pause() } } else { { icons::play() } }
-                    </button>
+                    { render_play_button(
+                        "play",
+                        self.playing.is_some(),
+                        toggle_playback,
+                        *language,
+                    ) }
                     { step_button(
                         "next-step",
                         "player.forward",
@@ -292,26 +289,26 @@ fn render_crash_scenario_link(scene: FaultScenario, is_here: bool, language: Lan
 /// Renders a column header with the broker's name, the number of messages (purchase orders) that
 /// survive, and a bar that shows what happens to each.
 fn render_broker_header(
-    side: &DesignComparisonColumn,
+    column: &DesignComparisonColumn,
     last_revealed: DesignQuestion,
     language: Language,
 ) -> Html {
-    let broker = &side.outcome.broker;
-    let sent = side.sent();
-    let left = side.surviving_order_count(last_revealed);
-    let mut from = 0;
+    let broker = &column.outcome.broker;
+    let sent = column.sent();
+    let surviving = column.surviving_order_count(last_revealed);
+    let mut orders_before = 0;
     let percent = |orders: u32| format!("{:.3}%", f64::from(orders) * 100.0 / sent as f64);
-    let bars = side.row(last_revealed).into_iter().map(|(tone, count)| {
-        let x = percent(from);
-        from += count;
+    let bars = column.row(last_revealed).into_iter().map(|(tone, count)| {
+        let x = percent(orders_before);
+        orders_before += count;
         html! {
             <rect {x} width={percent(count)} height="100%" fill={legend::fill_for_tone(tone)}
                   data-tone={tone.id()} />
         }
     });
-    let summary = language.sentence("designs.left", &facts! { left = left, of = sent });
+    let summary = language.sentence("designs.left", &facts! { left = surviving, of = sent });
     html! {
-        <th scope="col" data-left={left.to_string()}>
+        <th scope="col" data-left={surviving.to_string()}>
             <span>{ format!("{} {}", broker.family, broker.release) }</span>
             <em>{ sentence::render_sentence(&summary) }</em>
             <svg aria-hidden="true">{ for bars }</svg>

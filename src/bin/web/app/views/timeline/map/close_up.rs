@@ -11,7 +11,6 @@ use storescope::language::Language;
 use storescope::view_model::common::scale::Scale;
 use storescope::view_model::layout::close_up;
 use storescope::view_model::layout::magnifier::{self, RecordBox};
-
 use yew::prelude::*;
 
 /// The minimum width in pixels at which a byte shows its hex value.

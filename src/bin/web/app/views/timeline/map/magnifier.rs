@@ -12,7 +12,6 @@ use storescope::language::{Language, numbers};
 use storescope::recovery::Location;
 use storescope::view_model::diagram::svg::shorten_to_width;
 use storescope::view_model::layout::magnifier::{self, RecordBox};
-
 use yew::prelude::*;
 
 /// The space in pixels between the strip's frame and the boxes, on each side.
@@ -134,14 +133,13 @@ fn render_record_box(
     let kind_label = (record_box.width >= magnifier::KIND_LABEL_WIDTH)
         .then(|| magnifier::kind_label(record.kind, language));
     let label = record_box.label.as_deref().or(kind_label);
+    let class = classes!(
+        "record",
+        format!("record-{}", record_box.tone.id()),
+        is_highlighted.then_some("chosen")
+    );
     html! {
-        <g
-           class={classes!(
-               "record",
-               format!("record-{}", record_box.tone.id()),
-               is_highlighted.then_some("chosen")
-           )}
-           role="button" tabindex="0" aria-label={title.clone()}
+        <g {class} role="button" tabindex="0" aria-label={title.clone()}
            data-offset={record.log_offset.to_string()} data-kind={record_kind_id(record.kind)}
            {onclick} {onkeydown}>
             <title>{ title }</title>

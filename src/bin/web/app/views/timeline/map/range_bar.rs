@@ -43,6 +43,14 @@ impl RangeCounts {
             _ => {}
         }
     }
+
+    /// Returns the kept, truncated and damaged counts as text, each `None` until it is known.
+    fn as_attributes(&self) -> [Option<String>; 3] {
+        match &self.rows {
+            Ok(rows) => std::array::from_fn(|category| rows.get(category).map(u64::to_string)),
+            Err(_) => Default::default(),
+        }
+    }
 }
 
 /// Renders the range, its counts and its buttons.
@@ -56,9 +64,7 @@ pub fn render_range_bar(view: &ViewProps, range: (i64, i64), counts: Option<&Ran
         "range.head",
         &facts! { from = describe(from), to = describe(to), bytes = to.saturating_sub(from) },
     );
-    let [kept, truncated, damaged] = std::array::from_fn(|category| {
-        Some(counts?.rows.as_ref().ok()?.get(category)?.to_string())
-    });
+    let [kept, truncated, damaged] = counts.map(RangeCounts::as_attributes).unwrap_or_default();
     let button = |id: &'static str, key: &str, target: Route| {
         html! {
             <button {id} class="small" onclick={view.navigate_on_click(target)}>

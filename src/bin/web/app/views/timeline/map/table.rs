@@ -49,18 +49,9 @@ pub fn render_log_diagram_as_table(context: &StepRenderContext<'_>, is_visible: 
         "table.title",
         &facts! { step = context.selected, of = context.step_count() },
     );
-    let offset_rows = table
-        .marks
-        .iter()
-        .map(|line| render_offset_row(line, language));
-    let file_rows = table
-        .files
-        .into_iter()
-        .map(|line| html! { <FileRow {line} {language} /> });
-    let queue_rows = table
-        .lanes
-        .into_iter()
-        .map(|line| html! { <QueueOrIndexRow {line} {language} /> });
+    let offset_row = |line| render_offset_row(line, language);
+    let file_row = |line| html! { <FileRow {line} {language} /> };
+    let queue_row = |line| html! { <QueueOrIndexRow {line} {language} /> };
     // Each list of rows has its own fragment. Otherwise one added row would make Yew recreate the
     // headings above it.
     html! {
@@ -72,16 +63,16 @@ pub fn render_log_diagram_as_table(context: &StepRenderContext<'_>, is_visible: 
                 <caption>{ caption }</caption>
                 <tbody>
                     { render_headings("table.marks", &OFFSET_COLUMNS, language) }
-                    <>{ for offset_rows }</>
+                    <>{ for table.marks.iter().map(offset_row) }</>
                 </tbody>
                 <tbody>
                     { render_headings("table.files", &FILE_COLUMNS, language) }
-                    <>{ for file_rows }</>
+                    <>{ for table.files.into_iter().map(file_row) }</>
                     { render_omitted_row_count(table.all_files.saturating_sub(max_rows), language) }
                 </tbody>
                 <tbody>
                     { render_headings("table.lanes", &QUEUE_COLUMNS, language) }
-                    <>{ for queue_rows }</>
+                    <>{ for table.lanes.into_iter().map(queue_row) }</>
                     { render_omitted_row_count(table.all_lanes.saturating_sub(max_rows), language) }
                 </tbody>
             </table>
