@@ -262,6 +262,7 @@ impl StartupContext<'_> {
         if self.copy.is_some() {
             self.put_in_rocksdb_copy(request, &record.topic());
         }
+        // Batch queues are not simulated. The first test avoids decoding the topic in most stores.
         if !self.special_queues.is_empty() && self.special_queues.contains(&record.topic()) {
             return Ok(());
         }
@@ -410,18 +411,16 @@ impl StartupContext<'_> {
     /// so that it contains byte offset `expected`; any later file follows the last one. Returns
     /// false if the file cannot be created.
     fn ensure_queue_file(&mut self, queue_index: usize, expected: i64) -> StartupResult<bool> {
-        let may_create = self.is_rule_enabled(&rules::DISPATCH_NEW_FILE);
         let Some(queue) = self.queues.get(queue_index) else {
             return Ok(false);
         };
-        let Some(from) = queue.files.new_file_for(expected) else {
+        let Some(file_start) = queue.files.new_file_for(expected) else {
             return Ok(true);
         };
-        let name = file_name(from);
         let folder = queue.key.folder();
-        let path = folder.join(&name);
+        let path = folder.join(&file_name(file_start));
         // Java refuses to open a path that contains NUL.
-        if !may_create || path.as_str().contains('\0') {
+        if !self.is_rule_enabled(&rules::DISPATCH_NEW_FILE) || path.as_str().contains('\0') {
             return Ok(false);
         }
         let first_in_queue = queue.files.files.is_empty();
@@ -431,38 +430,45 @@ impl StartupContext<'_> {
         }
         let facts = facts! { path = &path, queue = Fact::queue(queue.key.label()) };
         let size = pos_of(i64::from(queue.files.file_size));
-        // The file may already exist if `load()` skipped it. The broker then reuses it with its old
-        // content.
-        let file;
-        let on_map;
-        let change;
-        if let Some(existing) = self.disk.find(&path) {
-            file = existing;
+        let (mut file, change) = self.open_queue_file(&path, queue.lane, file_start, size);
+        file.first_in_queue = first_in_queue;
+        if let Some(queue) = self.queues.get_mut(queue_index) {
+            queue.files.files.push(file);
+        }
+        self.record_queue_file_step(&rules::DISPATCH_NEW_FILE, &path, facts, change);
+        Ok(true)
+    }
+
+    /// Opens an empty queue file that starts at byte offset `start`, and returns it with the change
+    /// to the diagram of the store. The file may already exist if `load()` skipped it. The broker
+    /// then reuses it with its old content.
+    fn open_queue_file(
+        &mut self,
+        path: &StorePath,
+        lane: usize,
+        start: i64,
+        size: u64,
+    ) -> (MappedFile, Change) {
+        let name = file_name(start);
+        if let Some(file) = self.disk.find(path) {
             self.disk.extend(file, size);
-            on_map = self.diagram_file_index(&path);
-            change = Change::Wrote {
+            let on_map = self.diagram_file_index(path);
+            let rewound = Change::Wrote {
                 file: on_map,
                 from: size,
                 to: 0,
             };
-        } else {
-            file = self.disk.create(path.clone(), size);
-            on_map = self.map.allocate_file_index();
-            change = Change::Created {
-                path: path.clone(),
-                lane: queue.lane,
-                start: from,
-                size,
-            };
+            return (MappedFile::empty(file, on_map, name, start), rewound);
         }
-        if let Some(queue) = self.queues.get_mut(queue_index) {
-            queue.files.files.push(MappedFile {
-                first_in_queue,
-                ..MappedFile::empty(file, on_map, name, from)
-            });
-        }
-        self.record_queue_file_step(&rules::DISPATCH_NEW_FILE, &path, facts, change);
-        Ok(true)
+        let file = self.disk.create(path.clone(), size);
+        let on_map = self.map.allocate_file_index();
+        let created = Change::Created {
+            path: path.clone(),
+            lane,
+            start,
+            size,
+        };
+        (MappedFile::empty(file, on_map, name, start), created)
     }
 
     /// Records a trace step about a queue file. The step includes the pending changes to the

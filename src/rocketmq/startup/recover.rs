@@ -308,6 +308,7 @@ impl StartupContext<'_> {
         let block_end = scan.at.saturating_add(BLOCK_BYTES);
         while scan.at < block_end {
             let position = scan.at;
+            // The broker's copy buffer may have grown for the previous record.
             scan.check.buffer = self.buffer;
             let (result, texts) = scan
                 .scanner

@@ -74,13 +74,7 @@ impl StartupContext<'_> {
     /// last file.
     fn redispatch_dledger(&mut self) -> StartupResult<i64> {
         let files = self.log.files.clone();
-        let mut first_file = 0;
-        for (file_index, file) in files.iter().enumerate().rev() {
-            if self.is_covered_by_checkpoint(file)? {
-                first_file = file_index;
-                break;
-            }
-        }
+        let first_file = self.last_file_covered_by_checkpoint()?.unwrap_or(0);
         let mut log_end = 0;
         for file in files.iter().skip(first_file) {
             let Some(data) = self.store.get(&self.disk.path(file.file)) else {
@@ -104,11 +98,22 @@ impl StartupContext<'_> {
             let location = Location::before(&self.disk.path(file.file), 0, position);
             let facts = facts! { path = &location.file, messages = messages };
             self.record_step_with_dispatch(&rules::DLEDGER_AGAIN, Some(location), facts);
+            // Only end-of-file padding leads on to the next file.
             if last_result != RecordCheckResult::Blank {
                 break;
             }
         }
         Ok(log_end)
+    }
+
+    /// Returns the index of the last log file before which everything was dispatched.
+    fn last_file_covered_by_checkpoint(&self) -> StartupResult<Option<usize>> {
+        for (file_index, file) in self.log.files.iter().enumerate().rev() {
+            if self.is_covered_by_checkpoint(file)? {
+                return Ok(Some(file_index));
+            }
+        }
+        Ok(None)
     }
 
     /// Returns true if the checkpoint shows that everything before this file was dispatched

@@ -138,7 +138,7 @@ impl StartupContext<'_> {
                 let facts = facts! { queue = Fact::queue(queue.key.label()) };
                 return Err(self.record_startup_hang(&rules::LOGIC_ENDLESS, None, facts));
             }
-            // The broker read the whole file without finding an entry to truncate. If the queue's
+            // The broker read the entire file without finding an entry to truncate. If the queue's
             // end moved anyway, the cause is the file's first entry, which the broker does not
             // validate.
             None => (&rules::LOGIC_FIRST_KEPT, 0),

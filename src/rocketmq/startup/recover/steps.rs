@@ -176,21 +176,19 @@ impl StartupContext<'_> {
                 .print(&lines::HALF_MESSAGE, || facts! { offset = offset });
         }
         self.record_step(invalid.reject.rule(), Some(location), facts, Vec::new());
-        if self.is_rule_enabled(&rules::SCAN_END) {
-            let parser_position = position.saturating_add(u64_of(invalid.stopped_at));
-            let line = match mode {
-                RecoveryMode::Normal => &lines::END_NORMALLY,
-                RecoveryMode::Abnormal => &lines::END_ABNORMALLY,
-            };
-            self.store_log
-                .print(line, || facts! { file = &path, position = parser_position });
-            self.record_step(
-                &rules::SCAN_END,
-                Some(Location::before(&path, position, 0)),
-                facts! { path = &path, offset = offset },
-                Vec::new(),
-            );
+        if !self.is_rule_enabled(&rules::SCAN_END) {
+            return;
         }
+        let parser_position = position.saturating_add(u64_of(invalid.stopped_at));
+        let line = match mode {
+            RecoveryMode::Normal => &lines::END_NORMALLY,
+            RecoveryMode::Abnormal => &lines::END_ABNORMALLY,
+        };
+        self.store_log
+            .print(line, || facts! { file = &path, position = parser_position });
+        let log_end = Location::before(&path, position, 0);
+        let end_facts = facts! { path = &path, offset = offset };
+        self.record_step(&rules::SCAN_END, Some(log_end), end_facts, Vec::new());
     }
 
     /// Adds a warning if a record's size field makes the broker allocate an array that may exceed
