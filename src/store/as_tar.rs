@@ -10,41 +10,42 @@ use tar::{Builder, EntryType, Header};
 /// megabyte.
 const READ_BYTES: usize = 1 << 20;
 
-/// Writes all files and folders of a store to `to`. They get the modification time `now_s`, in Unix
-/// seconds, so that retention does not delete them. `progress` receives the number of bytes
+/// Writes all files and folders of a store to `output`. They get the modification time `now_s`, in
+/// Unix seconds, so that retention does not delete them. `progress` receives the number of bytes
 /// written.
 pub fn write_tar(
     store: &Store,
     now_s: u64,
-    to: &mut dyn Write,
+    output: &mut dyn Write,
     progress: &mut dyn FnMut(u64),
 ) -> io::Result<()> {
-    let mut archive = Builder::new(to);
-    let header = |kind: EntryType, size: u64| {
-        let mut header = Header::new_gnu();
-        header.set_entry_type(kind);
-        header.set_mode(if kind.is_dir() { 0o755 } else { 0o644 });
-        header.set_mtime(now_s);
-        header.set_size(size);
-        header
-    };
+    let mut archive = Builder::new(output);
     for dir in store.dirs().filter(|dir| !dir.as_str().is_empty()) {
-        let mut header = header(EntryType::Directory, 0);
+        let mut header = new_header(EntryType::Directory, 0, now_s);
         archive.append_data(&mut header, format!("{dir}/"), io::empty())?;
     }
-    let mut before = 0u64;
+    let mut bytes_written = 0u64;
     for (path, file) in store.files() {
-        let mut header = header(EntryType::Regular, file.size());
-        let bytes = ProgressReader {
-            file: &**file,
+        let mut header = new_header(EntryType::Regular, file.size(), now_s);
+        let reader = ProgressReader {
+            file: file.as_ref(),
             at: 0,
-            progress: &mut |at| progress(before.saturating_add(at)),
+            progress: &mut |offset| progress(bytes_written.saturating_add(offset)),
         };
-        let bytes = BufReader::with_capacity(READ_BYTES, bytes);
-        archive.append_data(&mut header, path.as_str(), bytes)?;
-        before = before.saturating_add(file.size());
+        let content = BufReader::with_capacity(READ_BYTES, reader);
+        archive.append_data(&mut header, path.as_str(), content)?;
+        bytes_written = bytes_written.saturating_add(file.size());
     }
     archive.finish()
+}
+
+fn new_header(kind: EntryType, size: u64, modified_s: u64) -> Header {
+    let mut header = Header::new_gnu();
+    header.set_entry_type(kind);
+    header.set_mode(if kind.is_dir() { 0o755 } else { 0o644 });
+    header.set_mtime(modified_s);
+    header.set_size(size);
+    header
 }
 
 struct ProgressReader<'f> {

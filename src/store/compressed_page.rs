@@ -13,6 +13,8 @@ const ROW_LENGTHS: [usize; 2] = [5, 6];
 /// The maximum size of a column's dictionary.
 const MAX_DICTIONARY_LEN: usize = 32;
 
+const WORD_BITS: u8 = 32;
+
 /// A page of fixed-size entries, such as consume queue entries, that is compressed column by
 /// column.
 #[derive(Clone)]
@@ -74,78 +76,100 @@ impl CompressedPage {
             words: &self.bits,
             at: 0,
         };
-        for (no, column) in self.columns.iter().enumerate() {
-            let dictionary: Vec<u32> = (0..column.dictionary_len)
-                .map(|_| bits.read_bits(32))
-                .collect();
-            let mut before = column.before;
-            let has_bits = column.width > 0 || column.is_rice_coded;
-            for word in words.iter_mut().skip(no).step_by(self.columns.len()) {
-                let more = if has_bits { bits.read_value(column) } else { 0 };
-                let value = match dictionary.get(usize_of(u64::from(more))) {
-                    Some(value) => *value,
-                    None => before.wrapping_add(column.min).wrapping_add(more),
-                };
-                if column.is_delta {
-                    before = value;
-                }
-                *word = value.to_be_bytes();
-            }
+        for (index, column) in self.columns.iter().enumerate() {
+            let column_words = words.iter_mut().skip(index).step_by(self.columns.len());
+            column.decode(&mut bits, column_words);
         }
         words.into_flattened()
     }
 }
 
 impl ColumnEncoding {
+    /// Writes a column to `bits` in the encoding that needs the fewest bits for each value, and
+    /// returns that encoding.
     fn choose_and_encode(words: &[u32], bits: &mut BitWriter) -> Self {
-        let mut column = Self::plain_encoding(words);
-        let delta_coded = Self::delta_encoding(words);
-        if delta_coded.width < column.width {
-            column = delta_coded;
+        let plain = Self::plain_encoding(words);
+        let delta = Self::delta_encoding(words);
+        let encoding = if delta.width < plain.width {
+            delta
+        } else {
+            plain
+        };
+        // A constant value or a constant step needs no bits.
+        if encoding.width == 0 {
+            return encoding;
         }
-        if column.width == 0 {
-            return column;
-        }
-        if column.width > 1
+        if encoding.width > 1
             && let Some(dictionary) = distinct_words(words)
-            && index_width(dictionary.len()) < column.width
+            && index_width(dictionary.len()) < encoding.width
         {
-            let column = Self {
-                width: index_width(dictionary.len()),
-                dictionary_len: u8::try_from(dictionary.len()).unwrap_or(0),
-                ..Self::default()
+            return Self::encode_with_dictionary(words, &dictionary, bits);
+        }
+        encoding.encode_differences(words, bits)
+    }
+
+    /// Writes `dictionary`, and then each word's index into it.
+    fn encode_with_dictionary(words: &[u32], dictionary: &[u32], bits: &mut BitWriter) -> Self {
+        let width = index_width(dictionary.len());
+        for entry in dictionary {
+            bits.write(*entry, WORD_BITS);
+        }
+        for word in words {
+            let index = dictionary.iter().position(|entry| entry == word);
+            bits.write(u32::try_from(index.unwrap_or(0)).unwrap_or(0), width);
+        }
+        Self {
+            width,
+            dictionary_len: u8::try_from(dictionary.len()).unwrap_or(0),
+            ..Self::default()
+        }
+    }
+
+    /// Writes how much each word or delta exceeds `min`. Returns this encoding, switched to Rice
+    /// coding if that is shorter.
+    fn encode_differences(mut self, words: &[u32], bits: &mut BitWriter) -> Self {
+        let mut previous = self.before;
+        let mut differences = Vec::with_capacity(words.len());
+        for word in words {
+            differences.push(word.wrapping_sub(previous).wrapping_sub(self.min));
+            if self.is_delta {
+                previous = *word;
+            }
+        }
+        if let Some(width) = rice_width(&differences, self.width) {
+            self.width = width;
+            self.is_rice_coded = true;
+        }
+        for difference in differences {
+            if self.is_rice_coded {
+                // The high part is written in unary: that many zeros, and then a one.
+                let high = difference.wrapping_shr(u32::from(self.width));
+                let unary_bits = saturating_u8(high).saturating_add(1);
+                bits.write(1u32.wrapping_shl(high), unary_bits);
+            }
+            bits.write(difference & low_bits_mask(self.width), self.width);
+        }
+        self
+    }
+
+    /// Reads one column from `bits` into `words`.
+    fn decode<'w>(&self, bits: &mut BitReader<'_>, words: impl Iterator<Item = &'w mut [u8; 4]>) {
+        let dictionary: Vec<u32> = (0..self.dictionary_len)
+            .map(|_| bits.read_bits(WORD_BITS))
+            .collect();
+        let has_bits = self.width > 0 || self.is_rice_coded;
+        let mut previous = self.before;
+        for word in words {
+            let code = if has_bits { bits.read_value(self) } else { 0 };
+            let value = match dictionary.get(usize_of(u64::from(code))) {
+                Some(entry) => *entry,
+                None => previous.wrapping_add(self.min).wrapping_add(code),
             };
-            dictionary.iter().for_each(|word| bits.write(*word, 32));
-            for word in words {
-                let at = dictionary.iter().position(|known| known == word);
-                bits.write(u32::try_from(at.unwrap_or(0)).unwrap_or(0), column.width);
+            if self.is_delta {
+                previous = value;
             }
-            return column;
+            *word = value.to_be_bytes();
         }
-        let mut before = column.before;
-        let more = words.iter().map(|word| {
-            let more = word.wrapping_sub(before).wrapping_sub(column.min);
-            if column.is_delta {
-                before = *word;
-            }
-            more
-        });
-        let more: Vec<u32> = more.collect();
-        column.is_rice_coded = false;
-        if let Some(width) = rice_width(&more, column.width) {
-            (column.width, column.is_rice_coded) = (width, true);
-        }
-        for number in more {
-            if column.is_rice_coded {
-                let zeros = number.wrapping_shr(u32::from(column.width));
-                bits.write(
-                    1u32.wrapping_shl(zeros),
-                    saturating_u8(zeros).saturating_add(1),
-                );
-            }
-            bits.write(number & low_bits_mask(column.width), column.width);
-        }
-        column
     }
 
     fn plain_encoding(words: &[u32]) -> Self {

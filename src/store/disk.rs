@@ -41,49 +41,59 @@ pub fn open(root: &Path, listed: &mut dyn FnMut(usize)) -> io::Result<Store> {
 }
 
 /// Adds `directory` and everything below it to `store`, with paths relative to `root`.
+/// `on_progress` receives the number of files so far.
 fn list_tree(
     store: &mut Store,
     root: &Path,
     directory: &Path,
     handles: &Arc<FileHandleCache>,
-    listed: &mut dyn FnMut(usize),
+    on_progress: &mut dyn FnMut(usize),
 ) -> io::Result<()> {
+    // An unreadable `directory` is an error, whereas unreadable entries below it are only recorded.
     fs::read_dir(directory)?;
     let top = to_store_path(root, directory);
     #[cfg(unix)]
-    {
-        let meta = fs::metadata(directory)?;
-        // The folders between the root and the directory are not part of the input, so they count
-        // as the first directory does.
-        if store.is_empty() {
-            store.accesses.record(&StorePath::new(""), &meta);
-        }
-        store.accesses.record(&top, &meta);
-    }
+    record_directory_access(store, &top, directory)?;
     store.insert_dir(top);
-    #[cfg(unix)]
+    walk_tree(directory, |host_path, entry| {
+        let path = to_store_path(root, host_path);
+        #[cfg(unix)]
+        if let WalkEntry::Folder(meta) | WalkEntry::File(meta) = &entry {
+            store.accesses.record(&path, meta);
+        }
+        match entry {
+            WalkEntry::Folder(_) => {
+                store.link_targets.extend(link_target(root, host_path));
+                store.insert_dir(path);
+            }
+            WalkEntry::File(meta) => match open_file(host_path, &meta, handles) {
+                Ok(file) => store.insert(path, file),
+                Err(error) => record_unlisted(store, path, host_path, &error),
+            },
+            WalkEntry::Unreadable(error) => record_unlisted(store, path, host_path, &error),
+        }
+        on_progress(store.len());
+    });
+    Ok(())
+}
+
+/// Records the owner and mode of an input directory, and whether this process may write to it.
+#[cfg(unix)]
+fn record_directory_access(
+    store: &mut Store,
+    path: &StorePath,
+    directory: &Path,
+) -> io::Result<()> {
+    let meta = fs::metadata(directory)?;
+    // The folders between the root and the directory are not part of the input, so they count as
+    // the first directory does.
+    if store.is_empty() {
+        store.accesses.record(&StorePath::new(""), &meta);
+    }
+    store.accesses.record(path, &meta);
     if rustix::fs::access(directory, rustix::fs::Access::WRITE_OK).is_err() {
         store.accesses.is_read_only_here = true;
     }
-    walk_tree(directory, |path, visited| {
-        let inner = to_store_path(root, path);
-        #[cfg(unix)]
-        if let WalkEntry::Folder(meta) | WalkEntry::File(meta) = &visited {
-            store.accesses.record(&inner, meta);
-        }
-        match visited {
-            WalkEntry::Folder(_) => {
-                store.link_targets.extend(link_target(root, path));
-                store.insert_dir(inner);
-            }
-            WalkEntry::File(meta) => match open_file(path, &meta, handles) {
-                Ok(file) => store.insert(inner, file),
-                Err(error) => record_unlisted(store, inner, path, &error),
-            },
-            WalkEntry::Unreadable(error) => record_unlisted(store, inner, path, &error),
-        }
-        listed(store.len());
-    });
     Ok(())
 }
 
@@ -203,41 +213,38 @@ pub fn contains_path(root: &Path, place: &Path) -> io::Result<bool> {
     Ok(reached)
 }
 
-/// Returns `place` and all its ancestor folders, along both the given path and the targets of any
+/// Returns `start` and all its ancestor folders, along both the given path and the targets of any
 /// symbolic links in that path. The canonical path alone would miss a store whose subfolder links
 /// to another disk.
-pub fn folders_above(place: &Path) -> io::Result<Vec<PathBuf>> {
+pub fn folders_above(start: &Path) -> io::Result<Vec<PathBuf>> {
     // Fail early on a cycle of symbolic links, which `canonicalize` detects.
-    place.canonicalize()?;
-    let mut above = Vec::new();
-    let mut names = VecDeque::from([std::path::absolute(place)?]);
-    while let Some(name) = names.pop_front() {
-        if above.contains(&name) {
+    start.canonicalize()?;
+    let mut folders = Vec::new();
+    let mut pending = VecDeque::from([std::path::absolute(start)?]);
+    while let Some(path) = pending.pop_front() {
+        if folders.contains(&path) {
             continue;
         }
         // In a path, `..` means the parent of a symbolic link's target. Resolve the components
         // before `..` first.
-        let is_back = |part: &Component<'_>| *part == Component::ParentDir;
-        let head: PathBuf = name
-            .components()
-            .take_while(|part| !is_back(part))
-            .collect();
-        let rest: PathBuf = name
-            .components()
-            .skip_while(|part| !is_back(part))
-            .collect();
+        let is_not_parent_dir = |part: &Component<'_>| *part != Component::ParentDir;
+        let head: PathBuf = path.components().take_while(is_not_parent_dir).collect();
+        let tail: PathBuf = path.components().skip_while(is_not_parent_dir).collect();
         let parent = head.parent().unwrap_or(&head);
-        let target = fs::read_link(&head).map(|target| parent.join(target));
-        if rest.as_os_str().is_empty() {
-            names.push_back(parent.to_owned());
-            names.extend(target);
-            above.push(name);
+        let link_target = fs::read_link(&head).map(|target| parent.join(target));
+        if tail.as_os_str().is_empty() {
+            pending.push_back(parent.to_owned());
+            pending.extend(link_target);
+            folders.push(path);
+        } else if let Ok(link_target) = link_target {
+            pending.push_back(link_target.join(&tail));
         } else {
-            let from_parent = || parent.join(rest.components().skip(1).collect::<PathBuf>());
-            names.push_back(target.map_or_else(|_| from_parent(), |target| target.join(&rest)));
+            // `head` is not a link, so the first `..` cancels its last component.
+            let after_parent_dir: PathBuf = tail.components().skip(1).collect();
+            pending.push_back(parent.join(after_parent_dir));
         }
     }
-    Ok(above)
+    Ok(folders)
 }
 
 /// An entry that a directory walk visits.
@@ -255,58 +262,62 @@ const MAX_LINKS_PER_FOLDER: u32 = 8;
 
 /// Visits every file and folder below `root`, and continues after any that cannot be read.
 fn walk_tree(root: &Path, mut visit: impl FnMut(&Path, WalkEntry)) {
-    let mut links: HashMap<FileId, u32> = HashMap::new();
+    let unreadable = |reason| WalkEntry::Unreadable(io::Error::other(reason));
+    let mut link_counts = HashMap::new();
     let mut entries = WalkDir::new(root)
         .min_depth(1)
         .follow_links(true)
         .into_iter();
-    while let Some(entry) = entries.next() {
-        let entry = match entry {
+    while let Some(result) = entries.next() {
+        let entry = match result {
             Ok(entry) => entry,
             Err(error) => {
                 let path = error.path().unwrap_or(root).to_owned();
-                match fs::metadata(&path) {
-                    // A link to an ancestor is a folder whose contents are already being listed.
-                    Ok(meta) if error.loop_ancestor().is_some() => {
-                        visit(&path, WalkEntry::Folder(meta))
-                    }
-                    _ => visit(&path, WalkEntry::Unreadable(error.into())),
-                }
+                visit(&path, entry_for_error(&path, error));
                 continue;
             }
         };
-        let path = entry.path();
-        match current_metadata(&entry) {
+        let classified = match current_metadata(&entry) {
             Ok(meta) if meta.is_dir() => {
-                if entry.path_is_symlink()
-                    && let Ok(id) = FileId::new(path, &meta)
-                {
-                    let followed = links.entry(id).or_default();
-                    *followed = followed.saturating_add(1);
-                    if *followed > MAX_LINKS_PER_FOLDER {
-                        entries.skip_current_dir();
-                        visit(
-                            path,
-                            WalkEntry::Unreadable(io::Error::other(
-                                "too many symbolic links point to it",
-                            )),
-                        );
-                        continue;
-                    }
+                if count_link(&mut link_counts, &entry, &meta) > MAX_LINKS_PER_FOLDER {
+                    entries.skip_current_dir();
+                    unreadable("too many symbolic links point to it")
+                } else {
+                    WalkEntry::Folder(meta)
                 }
-                visit(path, WalkEntry::Folder(meta));
             }
-            Ok(meta) if meta.is_file() => visit(path, WalkEntry::File(meta)),
+            Ok(meta) if meta.is_file() => WalkEntry::File(meta),
             // Opening a special file could block or have side effects.
-            Ok(_) => visit(
-                path,
-                WalkEntry::Unreadable(io::Error::other(
-                    "it is a pipe, a socket or a device, not a regular file",
-                )),
-            ),
-            Err(error) => visit(path, WalkEntry::Unreadable(error)),
-        }
+            Ok(_) => unreadable("it is a pipe, a socket or a device, not a regular file"),
+            Err(error) => WalkEntry::Unreadable(error),
+        };
+        visit(entry.path(), classified);
     }
+}
+
+fn entry_for_error(path: &Path, error: walkdir::Error) -> WalkEntry {
+    match fs::metadata(path) {
+        // A link to an ancestor is a folder whose contents are already being listed.
+        Ok(meta) if error.loop_ancestor().is_some() => WalkEntry::Folder(meta),
+        _ => WalkEntry::Unreadable(error.into()),
+    }
+}
+
+/// Counts `entry` if it is a symbolic link, and returns the number of links to its folder so far.
+/// Returns 0 for any other entry.
+fn count_link(
+    counts: &mut HashMap<FileId, u32>,
+    entry: &walkdir::DirEntry,
+    meta: &Metadata,
+) -> u32 {
+    if entry.path_is_symlink()
+        && let Ok(id) = FileId::new(entry.path(), meta)
+    {
+        let count = counts.entry(id).or_default();
+        *count = count.saturating_add(1);
+        return *count;
+    }
+    0
 }
 
 /// Converts a host path to a path relative to the store's root.

@@ -16,6 +16,7 @@ pub enum SearchResult {
 }
 
 /// Finds the first occurrence of `needle` at or after `from`, reading about `budget` bytes at most.
+/// An empty needle is never found.
 pub fn find(
     file: &dyn ReadAt,
     needle: &[u8],
@@ -25,21 +26,19 @@ pub fn find(
     let finder = memchr::memmem::Finder::new(needle);
     let mut window = ReadWindow::scan(file);
     let size = file.size();
-    let need = u64_of(needle.len());
-    let mut at = from;
-    let stop = from.saturating_add(budget);
-    while !needle.is_empty() && at.saturating_add(need) <= size {
-        if at >= stop {
-            return Ok(SearchResult::NotYet(at));
+    let budget_end = from.saturating_add(budget);
+    let mut offset = from;
+    while !needle.is_empty() && offset.saturating_add(u64_of(needle.len())) <= size {
+        if offset >= budget_end {
+            return Ok(SearchResult::NotYet(offset));
         }
-        let want = file.block().max(needle.len());
-        let bytes = window.bytes_at(at, want)?;
-        if let Some(found) = finder.find(bytes) {
-            return Ok(SearchResult::Found(at.saturating_add(u64_of(found))));
+        let block = window.bytes_at(offset, file.block().max(needle.len()))?;
+        if let Some(index) = finder.find(block) {
+            return Ok(SearchResult::Found(offset.saturating_add(u64_of(index))));
         }
         // Blocks overlap, because a match may cross their boundary.
-        let step = bytes.len().saturating_sub(needle.len()).saturating_add(1);
-        at = at.saturating_add(u64_of(step));
+        let step = block.len().saturating_sub(needle.len()).saturating_add(1);
+        offset = offset.saturating_add(u64_of(step));
     }
     Ok(SearchResult::Nowhere)
 }
@@ -60,12 +59,11 @@ pub fn end_of_data(file: &dyn ReadAt, from: u64) -> Result<u64, ReadError> {
 const BLOCK: u64 = 1 << 20;
 
 /// Returns the offset at which the trailing zeros of `from..end` start.
-pub fn end_of_data_before(file: &dyn ReadAt, from: u64, end: u64) -> Result<u64, ReadError> {
+pub fn end_of_data_before(file: &dyn ReadAt, from: u64, mut end: u64) -> Result<u64, ReadError> {
     /// The smallest range that is worth a parallel scan.
     const MIN_PARALLEL_BYTES: u64 = 12 * BLOCK;
-    let mut end = end;
-    let mut zeros = 0;
-    let mut has_workers = true;
+    let mut zeros_read = 0;
+    let mut can_scan_in_parallel = true;
     loop {
         if end.saturating_sub(from) > BLOCK {
             end = trailing_hole_start(file, from, end);
@@ -73,24 +71,29 @@ pub fn end_of_data_before(file: &dyn ReadAt, from: u64, end: u64) -> Result<u64,
         if end <= from {
             return Ok(from);
         }
+
         // A log file may end in a gigabyte of zeros, and a browser cannot skip holes. The search
         // goes backwards, but a parallel scan only reads forwards. Each round therefore scans the
         // preceding range, as long as all zeros found so far.
-        let last = |bytes| end.saturating_sub(bytes).max(from)..end;
-        let parallel_range = last(MIN_PARALLEL_BYTES.max(zeros));
-        let parallel_end =
-            (has_workers && zeros > 0).then(|| find_end_in_parallel(file, parallel_range.clone()));
-        // After one failed parallel scan, read sequentially, because the next parallel scan would
-        // fail too.
-        has_workers &= parallel_end != Some(None);
-        let (start, found) = match parallel_end.flatten() {
-            Some(found) => (parallel_range.start, found),
-            None => (last(BLOCK).start, find_end_sequentially(file, last(BLOCK))?),
+        let is_parallel = can_scan_in_parallel && zeros_read > 0;
+        let mut start = end
+            .saturating_sub(MIN_PARALLEL_BYTES.max(zeros_read))
+            .max(from);
+        let data_end = if is_parallel && let Some(data_end) = find_end_in_parallel(file, start..end)
+        {
+            data_end
+        } else {
+            // After one failed parallel scan, the next one would fail too.
+            if is_parallel {
+                can_scan_in_parallel = false;
+            }
+            start = end.saturating_sub(BLOCK).max(from);
+            find_end_sequentially(file, start..end)?
         };
-        if found > start {
-            return Ok(found);
+        if data_end > start {
+            return Ok(data_end);
         }
-        zeros = zeros.saturating_add(end.saturating_sub(start));
+        zeros_read = zeros_read.saturating_add(end.saturating_sub(start));
         end = start;
     }
 }

@@ -142,6 +142,17 @@ pub struct DirEntry {
     pub is_dir: bool,
 }
 
+/// Yields the names of the `paths` that are directly in `dir`, up to the first path outside it.
+fn direct_children<'p>(
+    dir: &StorePath,
+    paths: impl Iterator<Item = &'p StorePath>,
+) -> impl Iterator<Item = String> {
+    paths
+        .map_while(|path| path.below(dir))
+        .filter(|name| !name.is_empty() && !name.contains('/'))
+        .map(str::to_owned)
+}
+
 /// A tree of input files. Cloning is cheap, because the file contents are shared.
 #[derive(Clone, Default)]
 pub struct Store {
@@ -357,40 +368,16 @@ impl Store {
         if !self.is_dir(dir) {
             return None;
         }
-        let mut entries: Vec<DirEntry> = Vec::new();
-        let direct = |path: &StorePath| {
-            path.below(dir)
-                .filter(|rest| !rest.is_empty() && !rest.contains('/'))
-                .map(str::to_owned)
-        };
-        // Everything below a folder sorts between "folder/" and "folder0": '0' is the character
-        // after '/'.
-        let (from, to) = if dir.as_str().is_empty() {
-            (StorePath("".into()), None)
-        } else {
-            (
-                StorePath(format!("{dir}/").into()),
-                Some(StorePath(format!("{dir}0").into())),
-            )
-        };
-        let inside = |path: &StorePath| to.as_ref().is_none_or(|to| path < to);
-        for (path, _) in self
-            .files
-            .range(&from..)
-            .take_while(|(path, _)| inside(path))
-        {
-            if let Some(name) = direct(path) {
-                entries.push(DirEntry {
-                    name,
-                    is_dir: false,
-                });
-            }
-        }
-        for path in self.dirs.range(&from..).take_while(|path| inside(path)) {
-            if let Some(name) = direct(path) {
-                entries.push(DirEntry { name, is_dir: true });
-            }
-        }
+        // The paths below a folder are adjacent in sort order, and begin at "folder/".
+        let first = dir.join("");
+        let files = self.files.range(&first..).map(|(path, _)| path);
+        let files = direct_children(dir, files).map(|name| DirEntry {
+            name,
+            is_dir: false,
+        });
+        let dirs = direct_children(dir, self.dirs.range(&first..))
+            .map(|name| DirEntry { name, is_dir: true });
+        let mut entries: Vec<DirEntry> = files.chain(dirs).collect();
         entries.sort();
         Some(entries)
     }
@@ -403,29 +390,28 @@ impl Store {
                 ..self.clone()
             };
         }
-        let mut store = Store::new(dir.name());
-        store.disk = self.disk;
-        store.accesses = self.accesses.rooted_at(dir);
-        store.failed_reads = self.failed_reads.clone();
+        let relative = |path: &StorePath| path.below(dir).map(StorePath::new);
+        let mut subtree = Store {
+            disk: self.disk,
+            accesses: self.accesses.rooted_at(dir),
+            failed_reads: self.failed_reads.clone(),
+            link_targets: self.link_targets.iter().filter_map(relative).collect(),
+            ..Store::new(dir.name())
+        };
         let files = self.files();
-        store.extend(
-            files.filter_map(|(path, file)| Some((StorePath::new(path.below(dir)?), file.clone()))),
-        );
-        for path in &self.dirs {
-            if let Some(rest) = path.below(dir) {
-                store.insert_dir(StorePath::new(rest));
-            }
+        subtree.extend(files.filter_map(|(path, file)| Some((relative(path)?, file.clone()))));
+        for path in self.dirs().filter_map(relative) {
+            subtree.insert_dir(path);
         }
-        let targets = self.link_targets.iter().filter_map(|path| path.below(dir));
-        store.link_targets = targets.map(StorePath::new).collect();
-        for (path, why) in &self.unlisted {
-            if let Some(rest) = path.below(dir) {
-                store.note_unlisted(StorePath::new(rest), why.clone());
+        for (path, error) in &self.unlisted {
+            if let Some(path) = relative(path) {
+                subtree.note_unlisted(path, error.clone());
             } else if path == dir || dir.below(path).is_some() {
-                store.note_unlisted(StorePath::new(""), why.clone());
+                // A listing error at or above `dir` affects the entire subtree.
+                subtree.note_unlisted(StorePath::new(""), error.clone());
             }
         }
-        store
+        subtree
     }
 }
 

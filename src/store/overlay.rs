@@ -123,29 +123,24 @@ impl OverlayFile {
 
     /// Returns a page for writing. It is copied from the base on first use, and from a snapshot
     /// that shares it.
-    fn page_mut(&mut self, no: usize) -> Result<&mut Vec<u8>, ReadError> {
-        if self.pages.len() <= no {
-            self.pages.resize(no.saturating_add(1), None);
+    fn page_mut(&mut self, index: usize) -> Result<&mut Vec<u8>, ReadError> {
+        if self.pages.len() <= index {
+            self.pages.resize(index.saturating_add(1), None);
         }
-        if !matches!(self.pages.get(no), Some(Some(_))) {
-            let start = u64_of(no).saturating_mul(PAGE_U64);
+        let start = u64_of(index).saturating_mul(PAGE_U64);
+        if matches!(self.pages.get(index), Some(None)) {
             let mut bytes = vec![0; usize_of(self.size.saturating_sub(start)).min(PAGE)];
             self.read_base(start, &mut bytes)?;
-            if let Some(slot) = self.pages.get_mut(no) {
+            if let Some(slot) = self.pages.get_mut(index) {
                 *slot = Some(Rc::new(Page {
                     bytes,
                     packed: None,
                 }));
             }
         }
-        match self.pages.get_mut(no) {
+        match self.pages.get_mut(index) {
             Some(Some(page)) => Ok(Rc::make_mut(page).bytes_mut()),
-            _ => Err(past_end_error(
-                &self.path,
-                self.size,
-                u64_of(no).saturating_mul(PAGE_U64),
-                1,
-            )),
+            _ => Err(past_end_error(&self.path, self.size, start, 1)),
         }
     }
 
@@ -256,33 +251,31 @@ impl ReadAt for OverlayFile {
         [written, base].into_iter().flatten().min()
     }
 
+    /// Reads from the written pages where there are any, and from the underlying file elsewhere.
     fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {
-        if offset.saturating_add(u64_of(buf.len())) > self.size {
-            return Err(past_end_error(
-                &self.path,
-                self.size,
-                offset,
-                u64_of(buf.len()),
-            ));
+        let past_end = |offset, len| past_end_error(&self.path, self.size, offset, u64_of(len));
+        let end = offset.saturating_add(u64_of(buf.len()));
+        if end > self.size {
+            return Err(past_end(offset, buf.len()));
         }
-        if !self.is_written_in(offset..offset.saturating_add(u64_of(buf.len()))) {
+        if !self.is_written_in(offset..end) {
             return self.read_base(offset, buf);
         }
-        let mut at = offset;
-        let mut rest = buf;
-        while !rest.is_empty() {
-            let skip = usize_of(at % PAGE_U64);
-            let len = rest.len().min(PAGE.saturating_sub(skip));
-            let (now, later) = rest.split_at_mut(len);
-            match self.pages.get(usize_of(at / PAGE_U64)) {
-                Some(Some(page)) => {
-                    let copied = self.decompressed.copy_from(page, skip, now);
-                    copied.ok_or_else(|| past_end_error(&self.path, self.size, at, u64_of(len)))?;
-                }
-                _ => self.read_base(at, now)?,
+        let mut position = offset;
+        let mut unfilled = buf;
+        while !unfilled.is_empty() {
+            let offset_in_page = usize_of(position % PAGE_U64);
+            let len = unfilled.len().min(PAGE.saturating_sub(offset_in_page));
+            let (chunk, rest) = unfilled.split_at_mut(len);
+            match self.pages.get(usize_of(position / PAGE_U64)) {
+                Some(Some(page)) => self
+                    .decompressed
+                    .copy_from(page, offset_in_page, chunk)
+                    .ok_or_else(|| past_end(position, len))?,
+                _ => self.read_base(position, chunk)?,
             }
-            at = at.saturating_add(u64_of(len));
-            rest = later;
+            position = position.saturating_add(u64_of(len));
+            unfilled = rest;
         }
         Ok(())
     }
@@ -394,35 +387,36 @@ impl Overlay {
         }
     }
 
-    /// Writes a few bytes, and returns the bytes that they replace.
+    /// Writes a few bytes, and returns the bytes that they replace. For an unknown handle it writes
+    /// nothing and returns zeros.
     pub fn exchange<const N: usize>(
         &mut self,
         file: FileNo,
         offset: u64,
         bytes: [u8; N],
     ) -> Result<[u8; N], ReadError> {
-        let mut before = [0; N];
+        let mut previous = [0; N];
         let Some(file) = self.files.get_mut(file.0) else {
-            return Ok(before);
+            return Ok(previous);
         };
         // A write that starts at `written_to` counts as sequential and may compress the previous
         // page. Move `written_to` first, because compressing would slow down scattered writes such
         // as index updates.
         file.written_to = offset.saturating_add(u64_of(N));
-        let skip = usize_of(offset % PAGE_U64);
+        let offset_in_page = usize_of(offset % PAGE_U64);
         let page = file.page_mut(usize_of(offset / PAGE_U64))?;
-        match page.get_mut(skip..skip.saturating_add(N)) {
+        match page.get_mut(offset_in_page..offset_in_page.saturating_add(N)) {
             Some(current) => {
-                before.copy_from_slice(current);
+                previous.copy_from_slice(current);
                 current.copy_from_slice(&bytes);
             }
             // The bytes cross a page boundary.
             None => {
-                file.read_exact_at(offset, &mut before)?;
+                file.read_exact_at(offset, &mut previous)?;
                 file.write(offset, &bytes)?;
             }
         }
-        Ok(before)
+        Ok(previous)
     }
 
     /// Creates a file filled with zeros. It gets a new handle even if a deleted file had the same

@@ -27,30 +27,30 @@ fn origin_of<'f>(mut file: &'f Rc<dyn ReadAt>, range: &Range<u64>) -> &'f Rc<dyn
 
 /// Returns true if both files have at least `len` bytes, and those are the same.
 pub(crate) fn have_same_prefix(
-    one: &Rc<dyn ReadAt>,
-    other: &Rc<dyn ReadAt>,
+    left: &Rc<dyn ReadAt>,
+    right: &Rc<dyn ReadAt>,
     len: u64,
 ) -> Result<bool, ReadError> {
-    if one.size().min(other.size()) < len {
+    if left.size().min(right.size()) < len {
         return Ok(false);
     }
-    let mut at = 0;
-    while !share_bytes(one, other, &(at..len)) {
-        let next_data = [one, other].map(|file| file.data_from(at));
-        let Some(from) = next_data
+    let mut compared_to = 0;
+    while !share_bytes(left, right, &(compared_to..len)) {
+        // A range that is a hole in both files is equal, so continue at the next data in either.
+        let next_data = [left, right]
             .into_iter()
-            .flatten()
-            .min()
-            .filter(|from| *from < len)
-        else {
+            .filter_map(|file| file.data_from(compared_to))
+            .min();
+        let Some(start) = next_data.filter(|start| *start < len) else {
             break;
         };
-        at = from.saturating_add(BLOCK_BYTES).min(len);
-        let is_same = share_bytes(one, other, &(from..at))
-            || read_range(one, from..at)? == read_range(other, from..at)?;
+        let end = start.saturating_add(BLOCK_BYTES).min(len);
+        let is_same = share_bytes(left, right, &(start..end))
+            || read_range(left, start..end)? == read_range(right, start..end)?;
         if !is_same {
             return Ok(false);
         }
+        compared_to = end;
     }
     Ok(true)
 }

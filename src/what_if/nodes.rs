@@ -32,7 +32,8 @@ pub fn read_node_offsets(
         .open(input, options, progress)
         .map_err(|error| unreadable(error.to_string()))?;
     let options = options.with_config(opened.conf.as_ref());
-    let recovery = brokers::recover(&opened.store, &options, false, progress)
+    let with_state = false;
+    let recovery = brokers::recover(&opened.store, &options, with_state, progress)
         .map_err(|error| unreadable(error.to_string()))?;
     let offsets = if recovery.outcome.end.kind == EndKind::Unreadable {
         Err(Explanation::new("no-store", facts! { path = input_name }))

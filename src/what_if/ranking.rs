@@ -8,6 +8,9 @@ use crate::recovery::result::plan::{ExpectedPlanResult, Plan};
 ///
 /// Redelivery is not ranked. Both brokers deliver at least once, and a plan that saves more
 /// messages also redelivers more.
+///
+/// `view_model::summary::drawback` explains a rank with the harms in this order, so keep the two
+/// lists consistent.
 fn ranking_key(plan: &Plan) -> [u64; 13] {
     let expect = &plan.expect;
     let effects = expect.effects.unwrap_or_default();

@@ -92,12 +92,14 @@ fn simulate_rebuild(
     // leave their messages out of the queues.
     let deletions = [layout::consume_queue_dir(), layout::abort_file()].map(Edit::delete);
     let without_queues = edit::apply(store, &[log_edits, &deletions].concat())?;
+    let with_state = false;
+    let without_rule = None;
     let recovery = analysis::simulate_startup(
         &without_queues,
         &options,
         release.clone(),
-        false,
-        None,
+        with_state,
+        without_rule,
         &mut |_| {},
     );
     match recovery.as_ref().map(|recovery| recovery.stages.last()) {

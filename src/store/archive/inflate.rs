@@ -148,6 +148,13 @@ struct DecodedSpan {
     damage: Option<ArchiveDamage>,
 }
 
+impl DecodedSpan {
+    /// Returns true if the data ends or is damaged in this span.
+    fn is_last(&self) -> bool {
+        self.len < SPAN_BYTES || self.damage.is_some()
+    }
+}
+
 const ZEROS: DecodedSpan = DecodedSpan {
     bytes: None,
     len: SPAN_BYTES,
@@ -212,102 +219,109 @@ impl DeflatedFile {
                 self.seek_index.compressed.buffer_offset(),
                 self.compressed.end,
             );
-            if span.len < SPAN_BYTES || span.damage.is_some() {
+            if span.is_last() {
                 return Ok((size, span.damage));
             }
         }
         Ok((size, None))
     }
 
-    /// Returns the decompressed 2 MiB chunk with index `number`, from the cache if possible. The
-    /// chunk is empty past the end of the data.
-    fn get_or_decode_span(&self, number: usize) -> Result<DecodedSpan, ReadError> {
-        if self.zeros.borrow().get(number) == Some(&true) {
+    /// Returns the decompressed 2 MiB span with index `target`, from the cache if possible. The
+    /// span is empty past the end of the data.
+    fn get_or_decode_span(&self, target: usize) -> Result<DecodedSpan, ReadError> {
+        if self.zeros.borrow().get(target) == Some(&true) {
             return Ok(ZEROS);
         }
-        let key = |number: usize| (self.number, number);
-        if let Some(span) = self.seek_index.cached_span(key(number)) {
+        let key = self.span_key(target);
+        if let Some(span) = self.seek_index.cached_span(key) {
             return Ok(span);
         }
-        let nearest = self.seek_index.nearest_decoder(key(number));
-        let (mut at, mut decoder) = nearest.unwrap_or_else(|| {
-            (
-                0,
-                ResumableInflater::starting_at(self.compressed.start, self.container),
-            )
+
+        // Deflate decodes only forwards, so first decode the spans that precede `target`.
+        let (first, mut decoder) = self.seek_index.nearest_decoder(key).unwrap_or_else(|| {
+            let decoder = ResumableInflater::starting_at(self.compressed.start, self.container);
+            (0, decoder)
         });
-        loop {
-            self.seek_index.save_decoder(key(at), &decoder);
-            let span = self.decode_span(at, &mut decoder)?;
-            let is_zeros = span.bytes.is_none() && span.len == SPAN_BYTES;
-            if !is_zeros {
-                self.seek_index.cache_span(key(at), span.clone());
-            }
-            let mut zeros = self.zeros.borrow_mut();
-            if at == zeros.len() {
-                zeros.push(is_zeros);
-            }
-            let is_last = span.len < SPAN_BYTES || span.damage.is_some();
-            if is_last && at < number {
-                let span = DecodedSpan {
+        for index in first..target {
+            let span = self.decode_and_cache_span(index, &mut decoder)?;
+            if span.is_last() {
+                let empty = DecodedSpan {
                     bytes: None,
                     len: 0,
                     damage: span.damage,
                 };
-                self.seek_index.cache_span(key(number), span.clone());
-                return Ok(span);
-            }
-            at = at.saturating_add(1);
-            if at > number {
-                if !is_last {
-                    self.seek_index.keep_decoder_for_next_read(key(at), decoder);
-                }
-                return Ok(span);
+                self.seek_index.cache_span(key, empty.clone());
+                return Ok(empty);
             }
         }
+        let span = self.decode_and_cache_span(target, &mut decoder)?;
+        if !span.is_last() {
+            let next = self.span_key(target.saturating_add(1));
+            self.seek_index.keep_decoder_for_next_read(next, decoder);
+        }
+        Ok(span)
     }
 
-    /// Decompresses the 2 MiB chunk with index `number`. `decoder` must be positioned at the start
-    /// of that chunk.
-    fn decode_span(
+    fn span_key(&self, index: usize) -> SpanKey {
+        (self.number, index)
+    }
+
+    /// Like [`Self::decode_span`], and keeps the decoder state and the result for later reads.
+    fn decode_and_cache_span(
         &self,
-        number: usize,
+        index: usize,
         decoder: &mut ResumableInflater,
     ) -> Result<DecodedSpan, ReadError> {
-        let start = u64_of(number).saturating_mul(u64_of(SPAN_BYTES));
-        let left = usize_of(self.size.saturating_sub(start));
+        let key = self.span_key(index);
+        self.seek_index.save_decoder(key, decoder);
+        let span = self.decode_span(index, decoder)?;
+        let is_zeros = span.bytes.is_none() && span.len == SPAN_BYTES;
+        if !is_zeros {
+            self.seek_index.cache_span(key, span.clone());
+        }
+        let mut zeros = self.zeros.borrow_mut();
+        if index == zeros.len() {
+            zeros.push(is_zeros);
+        }
+        Ok(span)
+    }
+
+    /// Decompresses the 2 MiB span at `index`. `decoder` must be positioned at its start. Damage
+    /// ends the span early and is recorded in it. Only a failed read of the archive is an error.
+    fn decode_span(
+        &self,
+        index: usize,
+        decoder: &mut ResumableInflater,
+    ) -> Result<DecodedSpan, ReadError> {
+        let source = &self.seek_index.compressed;
+        let span_start = u64_of(index).saturating_mul(u64_of(SPAN_BYTES));
+        let declared_remaining = usize_of(self.size.saturating_sub(span_start));
         // The buffer has one spare byte, which makes the decoder continue to the end of the data
         // and verify the checksum there.
-        let mut bytes = vec![0; SPAN_BYTES.min(left.saturating_add(1))];
+        let mut bytes = vec![0; SPAN_BYTES.min(declared_remaining.saturating_add(1))];
         let mut filled = 0usize;
         let mut damage = None;
-        while let Some(into) = bytes.get_mut(filled..).filter(|into| !into.is_empty()) {
-            match decoder.read(
-                &self.seek_index.compressed,
-                self.compressed.end,
-                self.container,
-                into,
-            ) {
+        while let Some(output) = unfilled_part(&mut bytes, filled) {
+            match decoder.read(source, self.compressed.end, self.container, output) {
                 Ok(0) => break,
-                Ok(read) => filled = filled.saturating_add(read),
+                Ok(len) => filled = filled.saturating_add(len),
                 Err(DecodeFailure::Unreadable(error)) => return Err(error),
-                Err(DecodeFailure::Damaged(found)) => {
-                    damage = Some(found);
+                Err(DecodeFailure::Damaged(error)) => {
+                    damage = Some(error);
                     break;
                 }
             }
         }
-        if filled > left && damage.is_none() {
+        if filled > declared_remaining && damage.is_none() {
             damage = Some(ArchiveDamage {
                 offset: decoder.at,
                 why: "the data is longer than its declared size".to_owned(),
             });
         }
         bytes.truncate(filled);
-        let is_zeros = is_zeros(&bytes);
         Ok(DecodedSpan {
             len: filled,
-            bytes: (!is_zeros).then(|| Rc::new(bytes)),
+            bytes: (!is_zeros(&bytes)).then(|| Rc::new(bytes)),
             damage,
         })
     }
@@ -327,30 +341,33 @@ impl ReadAt for DeflatedFile {
         if offset.saturating_add(u64_of(len)) > self.size {
             return Err(past_end_error(offset, len, self.size));
         }
-        read_by_blocks(offset, buf, u64_of(SPAN_BYTES), |number, skip, into| {
-            let span = self.get_or_decode_span(number)?;
-            let end = skip.saturating_add(into.len());
-            // Damage in a .gz file was reported when it was opened, so the bytes before the damage
-            // can be read.
-            let is_reported = matches!(self.container, DeflateContainer::Gzip);
-            match (&span.damage, &span.bytes) {
-                (Some(damage), _) if !is_reported || end > span.len => {
-                    Err(damage.to_read_error(offset, len))
-                }
-                _ if end > span.len => Err(past_end_error(offset, len, self.size)),
-                (_, None) => {
-                    into.fill(0);
-                    Ok(())
-                }
-                (_, Some(bytes)) => {
-                    if let Some(found) = bytes.get(skip..end) {
-                        into.copy_from_slice(found);
-                    }
-                    Ok(())
-                }
+        // Damage in a .gz file was reported when it was opened, so the bytes before the damage can
+        // be read.
+        let is_damage_reported = matches!(self.container, DeflateContainer::Gzip);
+        read_by_blocks(offset, buf, u64_of(SPAN_BYTES), |index, start, output| {
+            let span = self.get_or_decode_span(index)?;
+            let end = start.saturating_add(output.len());
+            if let Some(damage) = &span.damage
+                && (!is_damage_reported || end > span.len)
+            {
+                return Err(damage.to_read_error(offset, len));
             }
+            if end > span.len {
+                return Err(past_end_error(offset, len, self.size));
+            }
+            // A span without bytes consists of zeros.
+            match span.bytes.as_ref().and_then(|bytes| bytes.get(start..end)) {
+                Some(bytes) => output.copy_from_slice(bytes),
+                None => output.fill(0),
+            }
+            Ok(())
         })
     }
+}
+
+/// Returns the rest of `buffer` after `filled` bytes, or `None` if it is full.
+fn unfilled_part(buffer: &mut [u8], filled: usize) -> Option<&mut [u8]> {
+    buffer.get_mut(filled..).filter(|rest| !rest.is_empty())
 }
 
 enum DecodeFailure {
@@ -378,6 +395,38 @@ enum DecoderStage {
     Data,
     Trailer,
     End,
+}
+
+const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
+const GZIP_TRAILER_BYTES: usize = 8;
+
+/// Returns the length of the gzip header (RFC 1952) that `bytes` begin with: ten bytes, then the
+/// optional fields that its flags announce. Returns `None` if it is invalid or incomplete.
+fn gzip_header_len(bytes: &[u8]) -> Option<usize> {
+    const METHOD_DEFLATE: u8 = 8;
+    const FHCRC: u8 = 1 << 1;
+    const FEXTRA: u8 = 1 << 2;
+    const FNAME: u8 = 1 << 3;
+    const FCOMMENT: u8 = 1 << 4;
+
+    let (fixed_fields, mut rest) = bytes.split_first_chunk::<10>()?;
+    let [METHOD_DEFLATE, flags, ..] = *fixed_fields.strip_prefix(&GZIP_MAGIC)? else {
+        return None;
+    };
+    if flags & FEXTRA != 0 {
+        let (extra_len, after_len) = rest.split_first_chunk()?;
+        rest = after_len.get(usize::from(u16::from_le_bytes(*extra_len))..)?;
+    }
+    for string_flag in [FNAME, FCOMMENT] {
+        if flags & string_flag != 0 {
+            let terminator = rest.iter().position(|byte| *byte == 0)?;
+            rest = rest.get(terminator.saturating_add(1)..)?;
+        }
+    }
+    if flags & FHCRC != 0 {
+        rest = rest.get(size_of::<u16>()..)?;
+    }
+    bytes.len().checked_sub(rest.len())
 }
 
 impl ResumableInflater {
@@ -440,47 +489,47 @@ impl ResumableInflater {
         Ok(Ref::map(bytes, |bytes| bytes.get(..left).unwrap_or(bytes)))
     }
 
-    /// Inflates the buffered input into `into`, and returns the number of bytes written. `end` is
+    /// Inflates the buffered input into `output`, and returns the number of bytes written. `end` is
     /// the end of the compressed data.
     fn decode_data(
         &mut self,
         source: &BufferedReader,
         end: u64,
-        into: &mut [u8],
+        output: &mut [u8],
     ) -> Result<usize, DecodeFailure> {
         let input = self.peek_compressed_bytes(source, end, 1)?;
-        let mut used = 0usize;
+        let mut unread = &*input;
         let mut filled = 0usize;
-        while self.stage == DecoderStage::Data {
-            let Some(output) = into.get_mut(filled..).filter(|output| !output.is_empty()) else {
-                break;
-            };
-            let left = input.get(used..).unwrap_or(&[]);
-            let done = inflate(&mut self.inflate, left, output, MZFlush::None);
-            used = used.saturating_add(done.bytes_consumed);
-            filled = filled.saturating_add(done.bytes_written);
-            match done.status {
+        while self.stage == DecoderStage::Data
+            && let Some(unfilled) = unfilled_part(output, filled)
+        {
+            let result = inflate(&mut self.inflate, unread, unfilled, MZFlush::None);
+            self.at = self.at.saturating_add(u64_of(result.bytes_consumed));
+            filled = filled.saturating_add(result.bytes_written);
+            match result.status {
                 Ok(MZStatus::StreamEnd) => self.stage = DecoderStage::Trailer,
-                Ok(_) if done.bytes_consumed > 0 || done.bytes_written > 0 => {}
+                Ok(_) if result.bytes_consumed > 0 || result.bytes_written > 0 => {}
                 // The decoder has used up the buffered input. The next call reads more, unless the
                 // file has ended.
-                _ if left.is_empty() => break,
-                _ => {
-                    self.at = self.at.saturating_add(u64_of(used));
-                    return Err(self.damage_at_current_offset("the compressed data is corrupt"));
-                }
+                _ if unread.is_empty() => break,
+                _ => return Err(self.damage_at_current_offset("the compressed data is corrupt")),
             }
+            unread = unread.get(result.bytes_consumed..).unwrap_or(&[]);
         }
-        let unpacked = into.get(..filled).unwrap_or(&[]);
-        self.crc.update(unpacked);
-        self.out = self.out.saturating_add(u64_of(filled));
-        let low = u32::try_from(filled).unwrap_or(u32::MAX);
-        self.member_bytes = self.member_bytes.wrapping_add(low);
-        self.at = self.at.saturating_add(u64_of(used));
+        self.count_output(output.get(..filled).unwrap_or(&[]));
         if filled == 0 && self.stage == DecoderStage::Data && self.at >= end {
             return Err(self.damage_at_current_offset("the compressed data ends too soon"));
         }
         Ok(filled)
+    }
+
+    /// Adds decoded bytes to the checksum and the lengths.
+    fn count_output(&mut self, bytes: &[u8]) {
+        self.crc.update(bytes);
+        self.out = self.out.saturating_add(u64_of(bytes.len()));
+        // A gzip trailer stores the length modulo 2^32.
+        let len = u32::try_from(bytes.len()).unwrap_or(u32::MAX);
+        self.member_bytes = self.member_bytes.wrapping_add(len);
     }
 
     /// Verifies the checksum and length of the member that has ended, and prepares for the next
@@ -491,76 +540,46 @@ impl ResumableInflater {
         end: u64,
         container: DeflateContainer,
     ) -> Result<(), DecodeFailure> {
-        let computed = self.crc.clone().finalize();
-        let (stored, len) = match container {
-            DeflateContainer::Raw { crc } => (crc, self.member_bytes),
+        let computed_crc = self.crc.clone().finalize();
+        let is_intact = match container {
+            DeflateContainer::Raw { crc } => crc == computed_crc,
             DeflateContainer::Gzip => {
-                let bytes = self.peek_compressed_bytes(source, end, 8)?;
-                let Some([a, b, c, d, len @ ..]) = bytes.first_chunk::<8>() else {
+                let bytes = self.peek_compressed_bytes(source, end, GZIP_TRAILER_BYTES)?;
+                // The trailer has two 32-bit fields.
+                let ([stored_crc, stored_len, ..], _) = bytes.as_chunks() else {
                     return Err(self.damage_at_current_offset("the checksum is missing"));
                 };
-                self.at = self.at.saturating_add(8);
-                (
-                    u32::from_le_bytes([*a, *b, *c, *d]),
-                    u32::from_le_bytes(*len),
-                )
+                self.at = self.at.saturating_add(u64_of(GZIP_TRAILER_BYTES));
+                u32::from_le_bytes(*stored_crc) == computed_crc
+                    && u32::from_le_bytes(*stored_len) == self.member_bytes
             }
         };
         self.stage = DecoderStage::End;
-        if stored != computed || len != self.member_bytes {
+        if !is_intact {
             return Err(
                 self.damage_at_current_offset("the unpacked data does not match its checksum")
             );
         }
-        if matches!(container, DeflateContainer::Gzip)
-            && self
-                .peek_compressed_bytes(source, end, 2)?
-                .starts_with(&[0x1f, 0x8b])
-        {
-            self.crc = crc32fast::Hasher::new();
-            self.member_bytes = 0;
-            self.inflate.reset_as(MinReset);
-            self.stage = DecoderStage::Header;
+        if matches!(container, DeflateContainer::Gzip) {
+            let following = self.peek_compressed_bytes(source, end, GZIP_MAGIC.len())?;
+            if following.starts_with(&GZIP_MAGIC) {
+                self.crc = crc32fast::Hasher::new();
+                self.member_bytes = 0;
+                self.inflate.reset_as(MinReset);
+                self.stage = DecoderStage::Header;
+            }
         }
         Ok(())
     }
 
-    /// Skips a gzip header (RFC 1952): ten bytes, then the optional fields that its flags announce.
+    /// Skips the header of a gzip member.
     fn skip_header(&mut self, source: &BufferedReader, end: u64) -> Result<(), DecodeFailure> {
         const MAX_HEADER_BYTES: usize = 128 << 10;
         let bytes = self.peek_compressed_bytes(source, end, MAX_HEADER_BYTES)?;
-        let invalid_header = || self.damage_at_current_offset("the gzip header is invalid");
-        let flags = match bytes.get(..10) {
-            Some([0x1f, 0x8b, 8, flags, ..]) => *flags,
-            _ => return Err(invalid_header()),
+        let Some(len) = gzip_header_len(&bytes) else {
+            return Err(self.damage_at_current_offset("the gzip header is invalid"));
         };
-        let mut at = 10usize;
-        if flags & 4 != 0 {
-            let len = bytes
-                .get(at..at.saturating_add(2))
-                .ok_or_else(invalid_header)?;
-            let len = len.iter().rev().fold(0usize, |len, byte| {
-                len.saturating_mul(256).saturating_add(usize::from(*byte))
-            });
-            at = at.saturating_add(2).saturating_add(len);
-        }
-        for named in [8, 16] {
-            if flags & named != 0 {
-                let rest = bytes.get(at..).ok_or_else(invalid_header)?;
-                let len = rest
-                    .iter()
-                    .position(|byte| *byte == 0)
-                    .ok_or_else(invalid_header)?;
-                at = at.saturating_add(len).saturating_add(1);
-            }
-        }
-        if flags & 2 != 0 {
-            at = at.saturating_add(2);
-        }
-        if at > bytes.len() {
-            return Err(invalid_header());
-        }
-        self.at = self.at.saturating_add(u64_of(at));
+        self.at = self.at.saturating_add(u64_of(len));
         self.stage = DecoderStage::Data;
         Ok(())
     }

@@ -3,6 +3,7 @@
 
 use super::{ArchiveError, ArchiveListing};
 use crate::store::StorePath;
+use std::collections::BTreeSet;
 
 /// The maximum length of a chain of symbolic links. Linux allows 40, but real stores need far
 /// fewer.
@@ -32,6 +33,16 @@ impl Symlink {
         });
         Self { path, target }
     }
+
+    /// Returns the target, unless other `unresolved` links are inside it. A link to a folder is
+    /// resolved by copying the folder, so the links inside that folder must be resolved first.
+    fn target_if_ready(&self, unresolved: &BTreeSet<StorePath>) -> Option<&StorePath> {
+        let target = self.target.as_ref()?;
+        let is_own_ancestor = self.path.below(target).is_some();
+        let next_unresolved = unresolved.range(target.join("")..).next();
+        let contains_unresolved = next_unresolved.is_some_and(|path| path.below(target).is_some());
+        (is_own_ancestor || !contains_unresolved).then_some(target)
+    }
 }
 
 impl ArchiveListing {
@@ -40,23 +51,16 @@ impl ArchiveListing {
     pub(super) fn resolve_links(&mut self) -> Result<(), ArchiveError> {
         let mut pending = std::mem::take(&mut self.links);
         for _ in 0..MAX_ROUNDS {
-            let unresolved: std::collections::BTreeSet<StorePath> =
-                pending.iter().map(|link| link.path.clone()).collect();
-            let mut later = Vec::new();
-            for link in pending {
-                // A link to a folder is resolved by copying the folder, so the links inside that
-                // folder must be resolved first.
-                let is_ready = |target: &&StorePath| {
-                    let first = unresolved.range(target.join("")..).next();
-                    link.path.below(target).is_some()
-                        || first.is_none_or(|path| path.below(target).is_none())
+            let unresolved = pending.iter().map(|link| link.path.clone()).collect();
+            for link in std::mem::take(&mut pending) {
+                let is_resolved = match link.target_if_ready(&unresolved) {
+                    Some(target) => self.copy_link_target(target, &link.path)?,
+                    None => false,
                 };
-                match link.target.as_ref().filter(is_ready) {
-                    Some(target) if self.copy_link_target(target, &link.path)? => {}
-                    _ => later.push(link),
+                if !is_resolved {
+                    pending.push(link);
                 }
             }
-            pending = later;
         }
         for link in pending {
             self.record_dangling_link(link.path);
@@ -64,30 +68,34 @@ impl ArchiveListing {
         Ok(())
     }
 
-    /// Makes the file or folder `from` also available under the path `to`. Returns false if `from`
-    /// is not in the archive.
-    fn copy_link_target(&mut self, from: &StorePath, to: &StorePath) -> Result<bool, ArchiveError> {
-        if let Some(file) = self.store.get(from).cloned() {
-            self.insert(to.clone(), file);
+    /// Makes the file or folder `target` also available under the path `link`. Returns false if
+    /// `target` is not in the archive.
+    fn copy_link_target(
+        &mut self,
+        target: &StorePath,
+        link: &StorePath,
+    ) -> Result<bool, ArchiveError> {
+        if let Some(file) = self.store.get(target).cloned() {
+            self.insert(link.clone(), file);
             return Ok(true);
         }
         // A link to `/` meant the root of the original host, not the root of the archive.
-        if from.as_str().is_empty() || !self.store.is_dir(from) {
+        if target.as_str().is_empty() || !self.store.is_dir(target) {
             return Ok(false);
         }
-        self.insert_dir(to.clone());
+        self.insert_dir(link.clone());
         // A link to one of its own ancestors is not expanded, because the ancestor's contents are
         // already listed.
-        if to.below(from).is_none() {
-            self.store.link_targets.insert(from.clone());
-            let inside = self.store.rooted_at(from);
-            for dir in inside.dirs() {
-                let dir = to.join(dir.as_str());
+        if link.below(target).is_none() {
+            self.store.link_targets.insert(target.clone());
+            let contents = self.store.rooted_at(target);
+            for dir in contents.dirs() {
+                let dir = link.join(dir.as_str());
                 self.charge_memory(dir.as_str().len())?;
                 self.insert_dir(dir);
             }
-            for (path, file) in inside.files() {
-                let path = to.join(path.as_str());
+            for (path, file) in contents.files() {
+                let path = link.join(path.as_str());
                 self.charge_memory(path.as_str().len())?;
                 self.insert(path, file.clone());
             }

@@ -58,6 +58,9 @@ impl Default for Limits {
 /// The maximum length of an entry's name. No host allows a longer path.
 const MAX_NAME_BYTES: usize = 4096;
 
+/// The number of decompressed bytes that each byte of an archive adds to [`Limits::unpacked`].
+const MAX_EXPANSION_RATIO: u64 = 200;
+
 /// The format of an archive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ArchiveFormat {
@@ -283,30 +286,29 @@ fn detect_format_and_open(
     temp_file: Option<TempFileFactory>,
     progress: &mut dyn FnMut(u64, u64),
 ) -> Result<OpenedArchive, ArchiveError> {
-    let Some(kind) = ArchiveFormat::by_content(&*file)? else {
-        return Err(zip::detect_split_volume(&*file)?
-            .map_or(ArchiveError::NoArchive, ArchiveError::Damaged));
+    let Some(format) = ArchiveFormat::by_content(&*file)? else {
+        let split_volume = zip::detect_split_volume(&*file)?;
+        return Err(split_volume.map_or(ArchiveError::NoArchive, ArchiveError::Damaged));
     };
     let stem = ArchiveFormat::by_name(name).map_or(name, |(_, stem)| stem);
     let mut listing = ArchiveListing::new(stem, limits);
-    let unpacked = limits
-        .unpacked
-        .saturating_add(file.size().saturating_mul(200));
+    let expansion_allowance = file.size().saturating_mul(MAX_EXPANSION_RATIO);
+    let unpacked = limits.unpacked.saturating_add(expansion_allowance);
     let storage = PageStorage::new(Limits { unpacked, ..limits }, temp_file);
-    let damage = match kind {
+    let damage = match format {
         ArchiveFormat::Zip => zip::list_entries(file, &storage, &mut listing)?,
         ArchiveFormat::Tar => tar::list_entries(file, &mut listing)?,
         ArchiveFormat::TarGz => {
-            let (plain, damage) = inflate::gunzip(file, progress)?;
-            list_decompressed(name, Rc::new(plain), damage, &mut listing)?
+            let (decompressed, damage) = inflate::gunzip(file, progress)?;
+            list_decompressed(name, Rc::new(decompressed), damage, &mut listing)?
         }
         ArchiveFormat::TarZst => {
-            let (plain, damage) = streams::decompress_zstd(file, storage, progress)?;
-            list_decompressed(name, Rc::new(plain), damage, &mut listing)?
+            let (decompressed, damage) = streams::decompress_zstd(file, storage, progress)?;
+            list_decompressed(name, Rc::new(decompressed), damage, &mut listing)?
         }
         ArchiveFormat::TarXz => {
-            let (plain, damage) = streams::decompress_xz(file, storage, progress)?;
-            list_decompressed(name, Rc::new(plain), damage, &mut listing)?
+            let (decompressed, damage) = streams::decompress_xz(file, storage, progress)?;
+            list_decompressed(name, Rc::new(decompressed), damage, &mut listing)?
         }
         ArchiveFormat::Foreign(packer) => return Err(ArchiveError::Foreign { packer }),
     };

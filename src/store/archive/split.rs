@@ -13,60 +13,85 @@ const FIRST_SUFFIXES: [&str; 7] = ["aaa", "aa", "0000", "000", "001", "00", "01"
 /// when the archive is read. Parts whose names do not show an archive, such as `xaa`, are
 /// recognised by their content, but only if the input `lacks_store`.
 pub(crate) fn join_split_archives(store: &mut Store, lacks_store: &dyn Fn(&Store) -> bool) {
-    let mut firsts: Vec<_> = store
+    let mut archives: Vec<_> = store
         .files()
-        .filter_map(|(path, _)| parse_first_part_name(path))
+        .filter_map(|(path, _)| SplitArchive::by_name(path))
         .collect();
-    if firsts.is_empty()
-        && store
+    let has_unnamed_part = || {
+        store
             .files()
             .any(|(path, _)| unnamed_part_prefix(path).is_some())
-        && lacks_store(store)
-    {
-        firsts.extend(store.files().filter_map(|(path, file)| {
-            let (prefix, suffix_len) = unnamed_part_prefix(path)?;
-            let is_archive = matches!(ArchiveFormat::by_content(&**file), Ok(Some(_)));
-            // The extension only marks the file as an archive. Its format is detected from the
-            // content.
-            is_archive.then(|| {
-                (
-                    StorePath::new(&format!("{path}.tar")),
-                    prefix.to_owned(),
-                    suffix_len,
-                )
-            })
-        }));
+    };
+    if archives.is_empty() && has_unnamed_part() && lacks_store(store) {
+        archives = store
+            .files()
+            .filter_map(|(path, file)| SplitArchive::by_first_bytes(path, file.as_ref()))
+            .collect();
     }
-    for (archive, prefix, suffix_len) in firsts {
-        let is_part = |path: &StorePath| {
-            let suffix = path.as_str().strip_prefix(&prefix);
-            suffix.is_some_and(|suffix| {
-                suffix.len() == suffix_len
-                    && suffix.bytes().all(|byte| byte.is_ascii_alphanumeric())
-            })
-        };
-        let parts = store.files().filter(|(path, _)| is_part(path));
-        let (paths, parts): (Vec<_>, Vec<_>) = parts
-            .map(|(path, file)| (path.clone(), file.clone()))
-            .unzip();
-        if parts.len() > 1 && store.get(&archive).is_none() {
-            paths.iter().for_each(|path| store.remove(path));
-            store.insert(archive, Rc::new(JoinedFile(parts)));
-        }
+    for archive in archives {
+        archive.join_parts(store);
     }
 }
 
-/// If `path` is the first part of a split archive, returns the archive's path, the common prefix of
-/// its parts and their suffix length.
-fn parse_first_part_name(path: &StorePath) -> Option<(StorePath, String, usize)> {
-    FIRST_SUFFIXES.iter().find_map(|suffix| {
-        let prefix = path.as_str().strip_suffix(suffix)?;
-        let separators = ['.', '-', '_'];
-        let archive = prefix.trim_end_matches(separators).trim_end_matches("part");
-        let archive = StorePath::new(archive.trim_end_matches(separators));
-        ArchiveFormat::by_name(archive.name())?;
-        Some((archive, prefix.to_owned(), suffix.len()))
-    })
+/// An archive whose parts are named with a common prefix and a suffix of a fixed length.
+struct SplitArchive {
+    /// The path of the joined file.
+    path: StorePath,
+    prefix: String,
+    suffix_len: usize,
+}
+
+impl SplitArchive {
+    /// Returns the archive whose first part is `first_part`, if the name shows that it is one.
+    fn by_name(first_part: &StorePath) -> Option<Self> {
+        FIRST_SUFFIXES.iter().find_map(|suffix| {
+            let prefix = first_part.as_str().strip_suffix(suffix)?;
+            let separators = ['.', '-', '_'];
+            let stem = prefix.trim_end_matches(separators).trim_end_matches("part");
+            let path = StorePath::new(stem.trim_end_matches(separators));
+            ArchiveFormat::by_name(path.name())?;
+            Some(Self {
+                path,
+                prefix: prefix.to_owned(),
+                suffix_len: suffix.len(),
+            })
+        })
+    }
+
+    /// Like [`Self::by_name`], for a first part whose content shows that it is an archive.
+    fn by_first_bytes(first_part: &StorePath, file: &dyn ReadAt) -> Option<Self> {
+        let (prefix, suffix_len) = unnamed_part_prefix(first_part)?;
+        let is_archive = matches!(ArchiveFormat::by_content(file), Ok(Some(_)));
+        is_archive.then(|| Self {
+            // The extension only marks the file as an archive. Its format is detected from the
+            // content.
+            path: StorePath::new(&format!("{first_part}.tar")),
+            prefix: prefix.to_owned(),
+            suffix_len,
+        })
+    }
+
+    fn has_part(&self, path: &StorePath) -> bool {
+        path.as_str()
+            .strip_prefix(&self.prefix)
+            .is_some_and(|suffix| {
+                suffix.len() == self.suffix_len
+                    && suffix.bytes().all(|byte| byte.is_ascii_alphanumeric())
+            })
+    }
+
+    /// Replaces the parts with one file, unless there is only one part or the path is taken.
+    fn join_parts(self, store: &mut Store) {
+        let (paths, parts): (Vec<_>, Vec<_>) = store
+            .files()
+            .filter(|(path, _)| self.has_part(path))
+            .map(|(path, file)| (path.clone(), file.clone()))
+            .unzip();
+        if parts.len() > 1 && store.get(&self.path).is_none() {
+            paths.iter().for_each(|path| store.remove(path));
+            store.insert(self.path, Rc::new(JoinedFile(parts)));
+        }
+    }
 }
 
 /// If `path` could be the first part of any split file, returns the common prefix of the parts and

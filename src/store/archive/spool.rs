@@ -9,7 +9,7 @@ use crate::decode::num::{u64_of, usize_of};
 use crate::store::find::is_zeros;
 use crate::store::{ReadAt, ReadError, ScratchFile, TempFileFactory};
 use std::borrow::Cow;
-use std::cell::{Cell, RefCell};
+use std::cell::{Cell, RefCell, RefMut};
 use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::rc::Rc;
 
@@ -169,6 +169,22 @@ impl RandomAccessStreamBuffer {
             }
         }
     }
+
+    /// Returns the bytes of `page`, which is at `index`. They are kept for the next read.
+    fn decompressed_page(&self, index: usize, page: &Page) -> Result<RefMut<'_, [u8]>, ReadError> {
+        let mut last_page = self.last_page.borrow_mut();
+        if last_page.as_ref().is_none_or(|(last, _)| *last != index) {
+            let bytes = self
+                .storage
+                .load_page(page)
+                .map_err(|error| temp_file_error(&error))?;
+            *last_page = Some((index, bytes));
+        }
+        Ok(RefMut::map(last_page, |last_page| {
+            let (_, bytes) = last_page.get_or_insert_default();
+            bytes.as_mut_slice()
+        }))
+    }
 }
 
 impl ReadAt for RandomAccessStreamBuffer {
@@ -188,28 +204,20 @@ impl ReadAt for RandomAccessStreamBuffer {
 
     fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {
         let len = buf.len();
-        let short = || past_end_error(offset, len, self.size());
+        let past_end = || past_end_error(offset, len, self.size());
         if offset.saturating_add(u64_of(len)) > self.size() {
-            return Err(short());
+            return Err(past_end());
         }
-        read_by_blocks(offset, buf, u64_of(PAGE), |number, skip, into| {
-            let mut last_page = self.last_page.borrow_mut();
-            let bytes = match (self.pages.get(number), &mut *last_page) {
-                (Some(Page::Zeros), _) => {
-                    into.fill(0);
-                    return Ok(());
+        read_by_blocks(offset, buf, u64_of(PAGE), |index, start, output| {
+            let range = start..start.saturating_add(output.len());
+            match self.pages.get(index) {
+                Some(Page::Zeros) => output.fill(0),
+                Some(page) => {
+                    let bytes = self.decompressed_page(index, page)?;
+                    output.copy_from_slice(bytes.get(range).ok_or_else(past_end)?);
                 }
-                (None, _) => &self.rest,
-                (Some(_), Some((last_page, bytes))) if *last_page == number => &*bytes,
-                (Some(page), last_page) => {
-                    let bytes = self.storage.load_page(page);
-                    &last_page
-                        .insert((number, bytes.map_err(|error| temp_file_error(&error))?))
-                        .1
-                }
-            };
-            let found = bytes.get(skip..skip.saturating_add(into.len()));
-            into.copy_from_slice(found.ok_or_else(short)?);
+                None => output.copy_from_slice(self.rest.get(range).ok_or_else(past_end)?),
+            }
             Ok(())
         })
     }

@@ -7,8 +7,8 @@ use super::stored::FileSlice;
 use super::{ArchiveDamage, ArchiveError};
 use crate::decode::num::usize_of;
 use crate::store::{ReadAt, ReadError};
-use ruzstd::decoding::StreamingDecoder;
 use ruzstd::decoding::errors::{FrameDecoderError, ReadFrameHeaderError};
+use ruzstd::decoding::{FrameDecoder, StreamingDecoder};
 use std::cell::OnceCell;
 use std::io::{self, BufReader, Read, Seek, SeekFrom};
 use std::rc::Rc;
@@ -37,8 +37,8 @@ fn max_window_bytes(storage: &PageStorage) -> u64 {
     large.find(is_available).unwrap_or(SMALL_WINDOW_BYTES)
 }
 
-/// Decompresses all frames of a Zstandard file. `progress` receives the compressed bytes read and
-/// their total.
+/// Decompresses all frames of a Zstandard file, and returns the data up to any damage. `progress`
+/// receives the compressed bytes read and their total.
 pub(super) fn decompress_zstd(
     source: Rc<dyn ReadAt>,
     storage: Rc<PageStorage>,
@@ -46,75 +46,92 @@ pub(super) fn decompress_zstd(
 ) -> Result<(RandomAccessStreamBuffer, Option<ArchiveDamage>), ArchiveError> {
     let size = source.size();
     let mut input = BufferedReader::new(source);
-    let mut spool = RandomAccessStreamBuffer::new(storage.clone());
+    let mut output = RandomAccessStreamBuffer::new(storage.clone());
     let mut max_window = SMALL_WINDOW_BYTES;
     let mut frame_start = 0;
     let fault = loop {
-        match StreamingDecoder::new_with_max_window_size(&mut input, max_window) {
-            Ok(mut frame) => {
+        let frame_fault = match StreamingDecoder::new_with_max_window_size(&mut input, max_window) {
+            Ok(frame) => {
                 storage.check_decompressed_size_limit(frame.decoder.content_size())?;
-                let read = spool.append(&mut frame, &mut |frame, _| {
-                    progress(frame.get_ref().buffer_offset(), size);
-                })?;
-                let stored = frame.decoder.get_checksum_from_data();
-                if read.is_err() {
-                    break Some(CORRUPT);
-                } else if stored.is_some() && stored != frame.decoder.get_calculated_checksum() {
-                    break Some(BAD_CHECKSUM);
-                }
+                append_zstd_frame(frame, &mut output, &mut |offset| progress(offset, size))?
             }
             // pzstd writes a skippable frame before each data frame.
             Err(FrameDecoderError::ReadFrameHeaderError(ReadFrameHeaderError::SkipFrame {
                 length,
                 ..
             })) => {
-                if input.seek(SeekFrom::Current(i64::from(length))).is_err() {
-                    break Some(CORRUPT);
-                }
+                let seek_result = input.seek(SeekFrom::Current(i64::from(length)));
+                seek_result.is_err().then_some(CORRUPT)
             }
+            // Retry the frame with the largest window that this host can afford.
             Err(FrameDecoderError::WindowSizeTooBig { requested, .. }) => {
                 max_window = max_window_bytes(&storage);
                 if requested > max_window || input.seek(SeekFrom::Start(frame_start)).is_err() {
-                    let packer = "zstd --long";
-                    return Err(ArchiveError::Foreign { packer });
+                    return Err(ArchiveError::Foreign {
+                        packer: "zstd --long",
+                    });
                 }
+                None
             }
-            Err(_) => break Some(CORRUPT),
+            Err(_) => Some(CORRUPT),
+        };
+        if frame_fault.is_some() {
+            break frame_fault;
         }
         frame_start = input.stream_position().unwrap_or(size);
         if frame_start >= size {
             break None;
         }
     };
-    Ok((spool, damage_from_decoder_error(&mut input, size, fault)?))
+    Ok((output, damage_from_decoder_error(&mut input, size, fault)?))
 }
 
-/// Decompresses an xz file. `progress` receives the compressed bytes read and their total.
+/// Decompresses one frame into `output`, and returns what is wrong with it, if anything. `progress`
+/// receives the offset in the compressed file.
+fn append_zstd_frame(
+    mut frame: StreamingDecoder<&mut BufferedReader, FrameDecoder>,
+    output: &mut RandomAccessStreamBuffer,
+    progress: &mut dyn FnMut(u64),
+) -> Result<Option<&'static str>, ArchiveError> {
+    let decode_result = output.append(&mut frame, &mut |frame, _| {
+        progress(frame.get_ref().buffer_offset());
+    })?;
+    if decode_result.is_err() {
+        return Ok(Some(CORRUPT));
+    }
+    let stored = frame.decoder.get_checksum_from_data();
+    let is_mismatch = stored.is_some() && stored != frame.decoder.get_calculated_checksum();
+    Ok(is_mismatch.then_some(BAD_CHECKSUM))
+}
+
+/// Decompresses an xz file, and returns the data up to any damage. `progress` receives the
+/// compressed bytes read and their total.
 pub(super) fn decompress_xz(
     source: Rc<dyn ReadAt>,
     storage: Rc<PageStorage>,
     progress: &mut dyn FnMut(u64, u64),
 ) -> Result<(RandomAccessStreamBuffer, Option<ArchiveDamage>), ArchiveError> {
     let size = source.size();
-    let window_kib = u32::try_from(max_window_bytes(&storage) >> 10).unwrap_or(u32::MAX);
+    let window_kib = u32::try_from(max_window_bytes(&storage) / 1024).unwrap_or(u32::MAX);
     let mut input = BufferedReader::new(source);
-    let mut spool = RandomAccessStreamBuffer::new(storage);
-    let mut stream = lzma_rust2::XzReader::new_mem_limit(&mut input, true, window_kib);
-    let read = spool.append(&mut stream, &mut |stream, _| {
-        progress(stream.inner().buffer_offset(), size);
+    let mut output = RandomAccessStreamBuffer::new(storage);
+    let allow_multiple_streams = true;
+    let mut decoder =
+        lzma_rust2::XzReader::new_mem_limit(&mut input, allow_multiple_streams, window_kib);
+    let decode_result = output.append(&mut decoder, &mut |decoder, _| {
+        progress(decoder.inner().buffer_offset(), size);
     })?;
-    drop(stream);
-    if read
-        .as_ref()
-        .is_err_and(|error| error.kind() == io::ErrorKind::OutOfMemory)
-    {
-        let packer = "xz with a large dictionary";
-        return Err(ArchiveError::Foreign { packer });
-    }
-    Ok((
-        spool,
-        damage_from_decoder_error(&mut input, size, read.err().map(|_| CORRUPT))?,
-    ))
+    drop(decoder);
+    let fault = match decode_result {
+        Ok(()) => None,
+        Err(error) if error.kind() == io::ErrorKind::OutOfMemory => {
+            return Err(ArchiveError::Foreign {
+                packer: "xz with a large dictionary",
+            });
+        }
+        Err(_) => Some(CORRUPT),
+    };
+    Ok((output, damage_from_decoder_error(&mut input, size, fault)?))
 }
 
 /// Converts a decoder error into archive damage at the current input offset. If the cause was a

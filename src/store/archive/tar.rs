@@ -13,7 +13,7 @@ use crate::store::find::is_zeros;
 use crate::store::{ReadAt, ReadError, StorePath};
 use std::ops::Range;
 use std::rc::Rc;
-use tar::{EntryType, GnuExtSparseHeader, GnuSparseHeader, Header, PaxExtensions};
+use tar::{EntryType, GnuExtSparseHeader, GnuSparseHeader, Header, PaxExtension, PaxExtensions};
 
 const BLOCK: u64 = 512;
 
@@ -41,62 +41,71 @@ pub(super) fn list_entries(
     file: Rc<dyn ReadAt>,
     listing: &mut ArchiveListing,
 ) -> Result<Option<ArchiveDamage>, ArchiveError> {
+    let damage_at = |offset: u64, reason: &str| {
+        Some(ArchiveDamage {
+            offset,
+            why: reason.to_owned(),
+        })
+    };
     let headers = BufferedReader::new(file.clone());
     let mut extended = ExtendedHeader::default();
-    let mut at = 0u64;
+    let mut offset = 0u64;
     loop {
-        let damage = |offset: u64, why: &str| {
-            Ok(Some(ArchiveDamage {
-                offset,
-                why: why.to_owned(),
-            }))
-        };
-        let buffered = headers.bytes_from(at, usize_of(BLOCK))?;
+        let buffered = headers.bytes_from(offset, usize_of(BLOCK))?;
         let Some(block) = buffered.get(..usize_of(BLOCK)) else {
             // The closing zero blocks are missing. That is the only sign of a copy that was
             // interrupted exactly between two entries.
-            return damage(file.size(), "the archive's end is missing");
+            return Ok(damage_at(file.size(), "the archive's end is missing"));
         };
         if is_zeros(block) {
             // The search may refill the buffer, which must not be borrowed then.
             drop(buffered);
-            match next_concatenated_archive(&headers, at)? {
-                Some(next) => at = next,
+            match next_concatenated_archive(&headers, offset)? {
+                Some(next) => offset = next,
                 None => return Ok(None),
             }
             continue;
         }
         if !is_header(block) {
-            return damage(at, "a header does not match its checksum");
+            return Ok(damage_at(offset, "a header does not match its checksum"));
         }
-        let entry = match TarEntry::parse(at, Header::from_byte_slice(block), &extended) {
+        let entry = match TarEntry::parse(offset, Header::from_byte_slice(block), &extended) {
             Ok(entry) => entry,
-            Err(why) => return damage(at, &why),
+            Err(reason) => return Ok(damage_at(offset, &reason)),
         };
-        listing.charge_memory(0)?;
-        match entry.kind {
-            EntryType::XHeader | EntryType::GNULongName | EntryType::GNULongLink => {
-                extended.read(&file, &entry)?;
-                let map = extended
-                    .sparse
-                    .as_ref()
-                    .map_or(0, |sparse| sparse.map.len());
-                listing.charge_memory(map.saturating_mul(size_of::<SparseExtent>()))?;
-                at = entry.next_header_offset();
-            }
-            kind if kind == EntryType::XGlobalHeader || is_volume_label(kind) => {
-                at = entry.next_header_offset()
-            }
-            _ => match add_entry(&file, entry, std::mem::take(&mut extended), listing) {
-                Ok(end) => at = end,
-                Err(EntryError::Refused(refused)) => return Err(refused),
-                Err(EntryError::Damaged(why)) => return damage(at, why),
-            },
-        }
-        if at > file.size() {
-            return damage(file.size(), "the archive ends inside this file");
+        offset = match process_entry(&file, &entry, &mut extended, listing) {
+            Ok(next_header) => next_header,
+            Err(EntryError::Damaged(reason)) => return Ok(damage_at(offset, reason)),
+            Err(EntryError::Refused(error)) => return Err(error),
+        };
+        if offset > file.size() {
+            return Ok(damage_at(file.size(), "the archive ends inside this file"));
         }
     }
+}
+
+/// Handles an entry of any type, and returns the offset of the next header. An extension header is
+/// collected in `extended`, which the next real entry uses up.
+fn process_entry(
+    file: &Rc<dyn ReadAt>,
+    entry: &TarEntry,
+    extended: &mut ExtendedHeader,
+    listing: &mut ArchiveListing,
+) -> Result<u64, EntryError> {
+    listing.charge_memory(0)?;
+    match entry.kind {
+        EntryType::XHeader | EntryType::GNULongName | EntryType::GNULongLink => {
+            extended.read_extension(file, entry)?;
+            let map_len = extended
+                .sparse
+                .as_ref()
+                .map_or(0, |sparse| sparse.map.len());
+            listing.charge_memory(map_len.saturating_mul(size_of::<SparseExtent>()))?;
+        }
+        kind if kind == EntryType::XGlobalHeader || is_volume_label(kind) => {}
+        _ => return add_entry(file, entry, std::mem::take(extended), listing),
+    }
+    Ok(entry.next_header_offset())
 }
 
 /// Returns true for the volume label that `tar -V` writes. The size field of such a header is
@@ -158,6 +167,15 @@ impl TarEntry {
         let blocks = self.len.div_ceil(BLOCK);
         self.start.saturating_add(blocks.saturating_mul(BLOCK))
     }
+
+    fn is_file(&self) -> bool {
+        matches!(self.kind, EntryType::Regular | EntryType::Continuous)
+    }
+
+    /// Returns the modification time in the header, in Unix seconds.
+    fn modified_s(&self) -> Option<i64> {
+        self.header.mtime().ok()?.try_into().ok()
+    }
 }
 
 /// The values from the extension headers that precede an entry: GNU long names and PAX records.
@@ -181,7 +199,8 @@ struct PaxSparse {
 }
 
 impl ExtendedHeader {
-    fn read(&mut self, file: &Rc<dyn ReadAt>, entry: &TarEntry) -> Result<(), ReadError> {
+    /// Reads the values of an extension header: a GNU long name or link, or PAX records.
+    fn read_extension(&mut self, file: &Rc<dyn ReadAt>, entry: &TarEntry) -> Result<(), ReadError> {
         // Extended attributes can make a PAX header long. A GNU long name is read only up to one
         // byte past the limit, enough to reject it.
         const MAX_PAX_BYTES: usize = 1 << 20;
@@ -190,53 +209,57 @@ impl ExtendedHeader {
             _ => MAX_NAME_BYTES.saturating_add(1),
         };
         let bytes = read_up_to(&**file, entry.start, usize_of(entry.len).min(limit))?;
-        let text = |bytes: &[u8]| {
-            let bytes = bytes.split(|byte| *byte == 0).next().unwrap_or(&[]);
-            Some(text::decode_path(bytes))
-        };
         match entry.kind {
-            EntryType::GNULongName => self.name = text(&bytes),
-            EntryType::GNULongLink => self.link = text(&bytes),
+            EntryType::GNULongName => self.name = Some(decode_name(&bytes)),
+            EntryType::GNULongLink => self.link = Some(decode_name(&bytes)),
             _ => {
-                for extension in PaxExtensions::new(&bytes).flatten() {
-                    let value = extension.value_bytes();
-                    let number = || extension.value().ok()?.parse::<u64>().ok();
-                    match extension.key().unwrap_or("") {
-                        "path" if self.sparse.is_none() => self.name = text(value),
-                        "linkpath" => self.link = text(value),
-                        "size" => self.len = number(),
-                        "mtime" => {
-                            let seconds = extension
-                                .value()
-                                .ok()
-                                .and_then(|time| time.split('.').next());
-                            self.modified_s = seconds.and_then(|seconds| seconds.parse().ok());
-                        }
-                        "GNU.sparse.map" | "GNU.sparse.offset" | "GNU.sparse.numbytes" => {
-                            let numbers = extension.value().unwrap_or_default().split(',');
-                            // An unparsable number becomes `u64::MAX`, so that the sparse file's
-                            // list of extents is rejected later.
-                            let numbers = numbers.map(|number| number.parse().unwrap_or(u64::MAX));
-                            self.sparse_mut().map.extend(numbers);
-                        }
-                        "GNU.sparse.name" => self.name = text(value),
-                        "GNU.sparse.major" => {
-                            self.sparse_mut().has_map_before_data = number() == Some(1);
-                        }
-                        "GNU.sparse.realsize" | "GNU.sparse.size" => {
-                            self.sparse_mut().real_size = number().unwrap_or(0);
-                        }
-                        _ => {}
-                    }
+                for record in PaxExtensions::new(&bytes).flatten() {
+                    self.apply_pax_record(&record);
                 }
             }
         }
         Ok(())
     }
 
+    /// Stores the value of one PAX record. Unknown keys are ignored.
+    fn apply_pax_record(&mut self, record: &PaxExtension<'_>) {
+        let name = || Some(decode_name(record.value_bytes()));
+        let value = record.value().unwrap_or_default();
+        let number = || value.parse::<u64>().ok();
+        match record.key().unwrap_or_default() {
+            // For a sparse file, `path` is a placeholder and `GNU.sparse.name` has the real name.
+            "path" if self.sparse.is_none() => self.name = name(),
+            "GNU.sparse.name" => self.name = name(),
+            "linkpath" => self.link = name(),
+            "size" => self.len = number(),
+            "mtime" => {
+                let (seconds, _fraction) = value.split_once('.').unwrap_or((value, ""));
+                self.modified_s = seconds.parse().ok();
+            }
+            "GNU.sparse.map" | "GNU.sparse.offset" | "GNU.sparse.numbytes" => {
+                // An unparsable number becomes `u64::MAX`, so that the sparse file's list of
+                // extents is rejected later.
+                let numbers = value
+                    .split(',')
+                    .map(|digits| digits.parse().unwrap_or(u64::MAX));
+                self.sparse_mut().map.extend(numbers);
+            }
+            "GNU.sparse.major" => self.sparse_mut().has_map_before_data = number() == Some(1),
+            "GNU.sparse.realsize" | "GNU.sparse.size" => {
+                self.sparse_mut().real_size = number().unwrap_or(0)
+            }
+            _ => {}
+        }
+    }
+
     fn sparse_mut(&mut self) -> &mut PaxSparse {
         self.sparse.get_or_insert_default()
     }
+}
+
+/// Decodes a name that may end in a NUL byte.
+fn decode_name(bytes: &[u8]) -> String {
+    text::decode_path(bytes.split(|byte| *byte == 0).next().unwrap_or(&[]))
 }
 
 enum EntryError {
@@ -259,79 +282,37 @@ impl From<ReadError> for EntryError {
 /// Adds an entry to the listing, and returns the offset of the next header.
 fn add_entry(
     file: &Rc<dyn ReadAt>,
-    entry: TarEntry,
+    entry: &TarEntry,
     extended: ExtendedHeader,
     listing: &mut ArchiveListing,
 ) -> Result<u64, EntryError> {
     let mut end = entry.next_header_offset();
-    let mut body: Option<Rc<dyn ReadAt>> = None;
-    let is_file = matches!(entry.kind, EntryType::Regular | EntryType::Continuous);
-    if entry.kind == EntryType::GNUSparse {
-        let (sparse, map_bytes) = read_gnu_sparse(file, &entry, listing)?;
+    let content: Option<Rc<dyn ReadAt>> = if entry.kind == EntryType::GNUSparse {
+        let (sparse, map_bytes) = read_gnu_sparse(file, entry, listing)?;
         end = end.saturating_add(map_bytes);
-        body = Some(Rc::new(sparse));
-    } else if let (true, Some(sparse)) = (is_file, &extended.sparse) {
-        if sparse.has_map_before_data {
-            body = Some(Rc::new(read_pax_sparse(
-                file,
-                &entry,
-                sparse.real_size,
-                listing,
-            )?));
-        } else if !sparse.map.is_empty() {
-            let pairs = sparse.map.as_chunks().0.iter();
-            let map: Vec<(u64, u64)> = pairs.map(|[at, len]| (*at, *len)).collect();
-            let data = entry.start..entry.start.saturating_add(entry.len);
-            body = Some(Rc::new(self::build_sparse_file(
-                file,
-                data,
-                &map,
-                sparse.real_size,
-            )?));
-        }
-    } else if is_file {
-        body = Some(Rc::new(FileSlice {
-            source: file.clone(),
-            start: entry.start,
-            size: entry.len,
-        }));
-    }
+        Some(Rc::new(sparse))
+    } else if entry.is_file() {
+        open_regular_file(file, entry, extended.sparse.as_ref(), listing)?
+    } else {
+        None
+    };
+
     let Some(path) = listing.validate_and_charge_entry_path(&entry.name)? else {
         return Ok(end);
     };
-    let id = |id: std::io::Result<u64>| u32::try_from(id.ok()?).ok();
-    let header = &entry.header;
-    if let (Some(uid), Some(gid), Ok(mode), false) = (
-        id(header.uid()),
-        id(header.gid()),
-        header.mode(),
-        entry.kind.is_symlink(),
-    ) {
-        let accesses = &mut listing.store.accesses;
-        // An archive often has no entry for its top folder, so the top folder takes the ownership
-        // of the first entry.
-        if accesses.get(&path).is_none() {
-            accesses.insert(&StorePath::new(""), (uid, gid), mode, entry.kind.is_dir());
-        }
-        accesses.insert(&path, (uid, gid), mode, entry.kind.is_dir());
+    if !entry.kind.is_symlink() {
+        record_ownership(entry, &path, listing);
     }
-    match (entry.kind, body) {
+    match (entry.kind, content) {
         (EntryType::Directory, _) => listing.insert_dir(path),
         (EntryType::Link, _) => listing.insert_link(path, &entry.link),
         (EntryType::Symlink, _) => listing.insert_symlink(path, &entry.link)?,
         (_, Some(_)) if end > file.size() => listing.record_skipped(SkipReason::Cut, path.as_str()),
-        (_, Some(body)) => {
-            let in_header = entry
-                .header
-                .mtime()
-                .ok()
-                .and_then(|time| time.try_into().ok());
-            listing.insert(
-                path,
-                with_modified_time(body, extended.modified_s.or(in_header)),
-            );
+        (_, Some(content)) => {
+            let modified_s = extended.modified_s.or(entry.modified_s());
+            listing.insert(path, with_modified_time(content, modified_s));
         }
-        (_, None) if is_file => {
+        (_, None) if entry.is_file() => {
             let size = extended.sparse.map_or(0, |sparse| sparse.real_size);
             listing.insert_unreadable(path, size, SkipReason::Method);
         }
@@ -339,6 +320,54 @@ fn add_entry(
     }
     Ok(end)
 }
+
+/// Returns the content of a regular entry, which PAX records may describe as `sparse`. Returns
+/// `None` for a sparse file in an unknown format.
+fn open_regular_file(
+    file: &Rc<dyn ReadAt>,
+    entry: &TarEntry,
+    sparse: Option<&PaxSparse>,
+    listing: &mut ArchiveListing,
+) -> Result<Option<Rc<dyn ReadAt>>, EntryError> {
+    let Some(sparse) = sparse else {
+        return Ok(Some(Rc::new(FileSlice {
+            source: file.clone(),
+            start: entry.start,
+            size: entry.len,
+        })));
+    };
+    let content = if sparse.has_map_before_data {
+        read_pax_sparse(file, entry, sparse.real_size, listing)?
+    } else if sparse.map.is_empty() {
+        return Ok(None);
+    } else {
+        let (pairs, _) = sparse.map.as_chunks();
+        let map: Vec<_> = pairs.iter().map(|&[offset, len]| (offset, len)).collect();
+        let data = entry.start..entry.start.saturating_add(entry.len);
+        build_sparse_file(file, data, &map, sparse.real_size)?
+    };
+    Ok(Some(Rc::new(content)))
+}
+
+/// Records the owner and mode of an entry, if its header has valid ones.
+fn record_ownership(entry: &TarEntry, path: &StorePath, listing: &mut ArchiveListing) {
+    let header = &entry.header;
+    let to_id = |field: std::io::Result<u64>| u32::try_from(field.ok()?).ok();
+    let (Some(uid), Some(gid), Ok(mode)) =
+        (to_id(header.uid()), to_id(header.gid()), header.mode())
+    else {
+        return;
+    };
+    let accesses = &mut listing.store.accesses;
+    // An archive often has no entry for its top folder, so the top folder takes the ownership of
+    // the first entry.
+    if accesses.get(path).is_none() {
+        accesses.insert(&StorePath::new(""), (uid, gid), mode, entry.kind.is_dir());
+    }
+    accesses.insert(path, (uid, gid), mode, entry.kind.is_dir());
+}
+
+const INVALID_GNU_MAP: EntryError = EntryError::Damaged("a sparse file has no valid map");
 
 /// Reads a sparse file in the old GNU format. The header lists four extents, and any others are in
 /// extra blocks after the header. Also returns the size of those blocks, because the entry's size
@@ -348,36 +377,40 @@ fn read_gnu_sparse(
     entry: &TarEntry,
     listing: &mut ArchiveListing,
 ) -> Result<(SparseFile, u64), EntryError> {
-    const NO_MAP: EntryError = EntryError::Damaged("a sparse file has no valid map");
-    let gnu = entry.header.as_gnu().ok_or(NO_MAP)?;
-    let mut map: Vec<(u64, u64)> = Vec::new();
+    let header = entry.header.as_gnu().ok_or(INVALID_GNU_MAP)?;
+    let mut map = Vec::new();
+    append_gnu_extents(&mut map, &header.sparse, listing)?;
+
     let mut map_bytes = 0u64;
-    let mut add = |pieces: &[GnuSparseHeader]| -> Result<(), EntryError> {
-        for piece in pieces.iter().filter(|piece| !piece.is_empty()) {
-            let read = piece.offset().and_then(|at| Ok((at, piece.length()?)));
-            map.push(read.map_err(|_| NO_MAP)?);
-        }
-        Ok(listing.charge_memory(size_of_val(pieces))?)
-    };
-    add(&gnu.sparse)?;
-    let mut more = gnu.is_extended();
-    while more {
-        let at = entry.start.saturating_add(map_bytes);
-        let bytes = read_up_to(&**file, at, usize_of(BLOCK))?;
+    let mut has_more_blocks = header.is_extended();
+    while has_more_blocks {
+        let block_offset = entry.start.saturating_add(map_bytes);
+        let bytes = read_up_to(&**file, block_offset, usize_of(BLOCK))?;
         let mut block = GnuExtSparseHeader::new();
-        let into = block.as_mut_bytes();
-        if bytes.len() != into.len() {
-            return Err(NO_MAP);
-        }
-        into.copy_from_slice(&bytes);
-        add(block.sparse())?;
-        more = block.is_extended();
+        *block.as_mut_bytes() = bytes.try_into().map_err(|_| INVALID_GNU_MAP)?;
+        append_gnu_extents(&mut map, block.sparse(), listing)?;
+        has_more_blocks = block.is_extended();
         map_bytes = map_bytes.saturating_add(BLOCK);
     }
-    let size = gnu.real_size().map_err(|_| NO_MAP)?;
-    let data = entry.start.saturating_add(map_bytes);
-    let sparse = build_sparse_file(file, data..data.saturating_add(entry.len), &map, size)?;
-    Ok((sparse, map_bytes))
+
+    let real_size = header.real_size().map_err(|_| INVALID_GNU_MAP)?;
+    let data_start = entry.start.saturating_add(map_bytes);
+    let data = data_start..data_start.saturating_add(entry.len);
+    Ok((build_sparse_file(file, data, &map, real_size)?, map_bytes))
+}
+
+/// Appends the offset and length of each used slot to `map`.
+fn append_gnu_extents(
+    map: &mut Vec<(u64, u64)>,
+    slots: &[GnuSparseHeader],
+    listing: &mut ArchiveListing,
+) -> Result<(), EntryError> {
+    for slot in slots.iter().filter(|slot| !slot.is_empty()) {
+        let offset = slot.offset().map_err(|_| INVALID_GNU_MAP)?;
+        let len = slot.length().map_err(|_| INVALID_GNU_MAP)?;
+        map.push((offset, len));
+    }
+    Ok(listing.charge_memory(size_of_val(slots))?)
 }
 
 /// Reads a PAX 1.0 sparse file. Its data starts with a list of decimal numbers, one per line and
@@ -389,26 +422,28 @@ fn read_pax_sparse(
     listing: &mut ArchiveListing,
 ) -> Result<SparseFile, EntryError> {
     const MAX_MAP_BYTES: usize = 4 << 20;
-    const BROKEN: EntryError = EntryError::Damaged("the map of a sparse file is invalid");
+    const INVALID_MAP: EntryError = EntryError::Damaged("the map of a sparse file is invalid");
     let bytes = read_up_to(&**file, entry.start, MAX_MAP_BYTES.min(usize_of(entry.len)))?;
     let mut rest = bytes.as_slice();
-    let mut number = || -> Option<u64> {
-        let end = rest.iter().position(|byte| *byte == b'\n')?;
-        let (line, after) = rest.split_at_checked(end)?;
-        rest = after.get(1..)?;
-        std::str::from_utf8(line).ok()?.parse().ok()
-    };
-    let count = number().ok_or(BROKEN)?;
+    let extent_count = take_decimal_line(&mut rest).ok_or(INVALID_MAP)?;
     let mut map = Vec::new();
-    for _ in 0..count {
-        let piece = number().and_then(|at| Some((at, number()?)));
-        map.push(piece.ok_or(BROKEN)?);
+    for _ in 0..extent_count {
+        let offset = take_decimal_line(&mut rest).ok_or(INVALID_MAP)?;
+        let len = take_decimal_line(&mut rest).ok_or(INVALID_MAP)?;
+        map.push((offset, len));
     }
     listing.charge_memory(map.len().saturating_mul(size_of::<SparseExtent>()))?;
-    let read = u64_of(bytes.len().saturating_sub(rest.len()));
-    let data = entry.start.saturating_add(read.next_multiple_of(BLOCK));
-    let end = entry.start.saturating_add(entry.len);
-    build_sparse_file(file, data..end, &map, real_size)
+    let map_bytes = u64_of(bytes.len().saturating_sub(rest.len())).next_multiple_of(BLOCK);
+    let data = entry.start.saturating_add(map_bytes)..entry.start.saturating_add(entry.len);
+    build_sparse_file(file, data, &map, real_size)
+}
+
+/// Removes the first line from `bytes`, and parses it as a decimal number.
+fn take_decimal_line(bytes: &mut &[u8]) -> Option<u64> {
+    let newline = bytes.iter().position(|byte| *byte == b'\n')?;
+    let (line, rest) = bytes.split_at_checked(newline)?;
+    *bytes = rest.get(1..)?;
+    std::str::from_utf8(line).ok()?.parse().ok()
 }
 
 /// Builds a sparse file from the offset and length of each extent. The extents are stored
@@ -420,17 +455,23 @@ fn build_sparse_file(
     size: u64,
 ) -> Result<SparseFile, EntryError> {
     let mut extents = Vec::new();
-    let mut from = data.start;
-    let mut end = 0u64;
-    for &(at, len) in map {
-        let stop = at.checked_add(len).filter(|_| at >= end);
-        end = stop.ok_or(EntryError::Damaged("the extents of a sparse file overlap"))?;
+    let mut archive_offset = data.start;
+    let mut last_end = 0u64;
+    for &(offset, len) in map {
+        last_end = match offset.checked_add(len) {
+            Some(end) if offset >= last_end => end,
+            _ => return Err(EntryError::Damaged("the extents of a sparse file overlap")),
+        };
         if len > 0 {
-            extents.push(SparseExtent { at, from, len });
+            extents.push(SparseExtent {
+                at: offset,
+                from: archive_offset,
+                len,
+            });
         }
-        from = from.saturating_add(len);
+        archive_offset = archive_offset.saturating_add(len);
     }
-    if from > data.end {
+    if archive_offset > data.end {
         return Err(EntryError::Damaged(
             "the map of a sparse file exceeds its data",
         ));
@@ -438,6 +479,6 @@ fn build_sparse_file(
     Ok(SparseFile {
         source: file.clone(),
         extents,
-        size: size.max(end),
+        size: size.max(last_end),
     })
 }

@@ -10,9 +10,10 @@ use super::{
     read_up_to,
 };
 use crate::decode::text;
-use crate::store::{ReadAt, ReadError};
+use crate::store::{ReadAt, ReadError, StorePath};
 use rawzip::time::{UtcDateTime, ZipDateTimeKind};
-use rawzip::{CompressionMethod, ZipArchive, ZipLocator};
+use rawzip::{CompressionMethod, ZipArchive, ZipFileHeaderRecord, ZipLocator};
+use std::cell::RefCell;
 use std::rc::Rc;
 
 /// The maximum total size of the entries whose checksums are verified on opening. Verifying keeps a
@@ -37,6 +38,19 @@ struct DirectoryEntry {
 }
 
 impl DirectoryEntry {
+    fn new(header: &ZipFileHeaderRecord<'_>) -> Self {
+        Self {
+            name: text::decode_path(header.file_path().as_bytes()).replace('\\', "/"),
+            is_dir: header.is_dir(),
+            is_link: header.mode().is_symlink(),
+            encrypted: header.flags().is_encrypted(),
+            method: header.compression_method(),
+            crc: header.crc32(),
+            modified_s: unix_seconds(&header.last_modified()),
+            header_at: header.local_header_offset(),
+            wayfinder: header.wayfinder(),
+        }
+    }
     fn size(&self) -> u64 {
         self.wayfinder.uncompressed_size_hint()
     }
@@ -81,154 +95,189 @@ pub(super) fn list_entries(
     listing: &mut ArchiveListing,
 ) -> Result<Option<ArchiveDamage>, ArchiveError> {
     let reader = BufferedReader::new(file.clone());
-    let failed = reader.failed.clone();
-    let damaged = |offset: u64, why: String| match failed.borrow_mut().take() {
+    let failed_read = reader.failed.clone();
+    let damage_at = |offset, why| match failed_read.take() {
+        // The zip library reports a failed read like damage, but the cause is the read.
         Some(error) => ArchiveError::Unreadable(error),
         None => ArchiveError::Damaged(ArchiveDamage { offset, why }),
     };
     let mut buffer = vec![0; rawzip::RECOMMENDED_BUFFER_SIZE];
     let archive = ZipLocator::new()
         .locate_in_reader(reader, &mut buffer, file.size())
-        .map_err(|(_, error)| damaged(file.size(), error.to_string()))?;
-    let seek_index = SeekIndex::new(file.clone());
-    let mut packed = 0u64;
-    let mut unchecked = MAX_VERIFIED_BYTES;
+        .map_err(|(_, error)| damage_at(file.size(), error.to_string()))?;
+    let mut opener = EntryOpener {
+        archive: &archive,
+        file: &file,
+        failed_read: &failed_read,
+        seek_index: SeekIndex::new(file.clone()),
+        storage,
+        verification_budget: MAX_VERIFIED_BYTES,
+    };
+
+    let mut compressed_total = 0u64;
     let mut entries = archive.entries(&mut buffer);
     loop {
-        let record = match entries.next_entry() {
-            Ok(Some(entry)) => DirectoryEntry {
-                name: text::decode_path(entry.file_path().as_bytes()).replace('\\', "/"),
-                is_dir: entry.is_dir(),
-                is_link: entry.mode().is_symlink(),
-                encrypted: entry.flags().is_encrypted(),
-                method: entry.compression_method(),
-                crc: entry.crc32(),
-                modified_s: unix_seconds(&entry.last_modified()),
-                header_at: entry.local_header_offset(),
-                wayfinder: entry.wayfinder(),
-            },
+        let entry = match entries.next_entry() {
+            Ok(Some(header)) => DirectoryEntry::new(&header),
             Ok(None) => return Ok(None),
             // The central directory is corrupt, so only the entries before this one are listed.
-            Err(error) => {
-                return match damaged(archive.directory_offset(), error.to_string()) {
-                    ArchiveError::Damaged(here) => Ok(Some(here)),
-                    refused => Err(refused),
-                };
-            }
+            Err(error) => match damage_at(archive.directory_offset(), error.to_string()) {
+                ArchiveError::Damaged(damage) => return Ok(Some(damage)),
+                read_error => return Err(read_error),
+            },
         };
         // Overlapping entries would let a small archive expand without limit.
-        packed = packed.saturating_add(record.wayfinder.compressed_size_hint());
-        if packed > file.size() {
-            let why = "its entries claim more bytes than the archive has".to_owned();
-            return Err(damaged(record.header_at, why));
+        compressed_total = compressed_total.saturating_add(entry.wayfinder.compressed_size_hint());
+        if compressed_total > file.size() {
+            let reason = "its entries claim more bytes than the archive has".to_owned();
+            return Err(damage_at(entry.header_at, reason));
         }
-        let Some(path) = listing.validate_and_charge_entry_path(&record.name)? else {
-            continue;
-        };
-        if record.is_dir || path.as_str().is_empty() {
-            listing.insert_dir(path);
-        } else if record.is_link {
-            let target = open_entry(&archive, &file, &record, &seek_index, storage, false).ok();
-            match target.and_then(|target| read_up_to(&*target, 0, MAX_NAME_BYTES).ok()) {
-                Some(target) => listing.insert_symlink(path, &text::decode_path(&target))?,
-                None => listing.record_dangling_link(path),
-            }
-        } else if record.encrypted {
-            listing.insert_unreadable(path, record.size(), SkipReason::Encrypted);
-        } else {
-            let left = unchecked.checked_sub(record.size());
-            unchecked = left.unwrap_or(unchecked);
-            match open_entry(
-                &archive,
-                &file,
-                &record,
-                &seek_index,
-                storage,
-                left.is_some(),
-            ) {
-                Ok(body) => listing.insert(path, with_modified_time(body, record.modified_s)),
-                Err(EntryError::CorruptData(damage)) => {
-                    listing.insert_damaged(path, record.size(), &damage)
-                }
-                Err(EntryError::LeftOut(why)) => {
-                    listing.insert_unreadable(path, record.size(), why)
-                }
-                Err(EntryError::CorruptHeader(why)) => match damaged(record.header_at, why) {
-                    ArchiveError::Damaged(_) => {
-                        listing.insert_unreadable(path, record.size(), SkipReason::Cut);
-                    }
-                    refused => return Err(refused),
-                },
-            }
-        }
+        opener.add_to_listing(&entry, listing)?;
     }
 }
 
 enum EntryError {
     LeftOut(SkipReason),
     /// The entry's headers are corrupt.
-    CorruptHeader(String),
+    CorruptHeader,
     /// The entry's data is corrupt.
     CorruptData(ArchiveDamage),
 }
 
-fn open_entry(
-    archive: &ZipArchive<BufferedReader>,
-    file: &Rc<dyn ReadAt>,
-    record: &DirectoryEntry,
-    seek_index: &Rc<SeekIndex>,
-    storage: &Rc<PageStorage>,
-    is_checked: bool,
-) -> Result<Rc<dyn ReadAt>, EntryError> {
-    let entry = archive
-        .get_entry(record.wayfinder)
-        .map_err(|error| EntryError::CorruptHeader(error.to_string()))?;
-    let (start, end) = entry.compressed_data_range();
-    let size = record.size();
-    if !is_range_within_file(&**file, start, end.saturating_sub(start)) {
-        return Err(EntryError::LeftOut(SkipReason::Cut));
+/// Whether an entry's checksum is verified when the entry is opened.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Checksum {
+    Verify,
+    Skip,
+}
+
+/// Opens the entries of one zip file.
+struct EntryOpener<'z> {
+    archive: &'z ZipArchive<BufferedReader>,
+    file: &'z Rc<dyn ReadAt>,
+    /// The error of the zip library's last failed read of `file`.
+    failed_read: &'z RefCell<Option<ReadError>>,
+    seek_index: Rc<SeekIndex>,
+    storage: &'z Rc<PageStorage>,
+    /// What is left of [`MAX_VERIFIED_BYTES`].
+    verification_budget: u64,
+}
+
+impl EntryOpener<'_> {
+    fn add_to_listing(
+        &mut self,
+        entry: &DirectoryEntry,
+        listing: &mut ArchiveListing,
+    ) -> Result<(), ArchiveError> {
+        let Some(path) = listing.validate_and_charge_entry_path(&entry.name)? else {
+            return Ok(());
+        };
+        if entry.is_dir || path.as_str().is_empty() {
+            listing.insert_dir(path);
+        } else if entry.is_link {
+            match self.link_target(entry) {
+                Some(target) => listing.insert_symlink(path, &target)?,
+                None => listing.record_dangling_link(path),
+            }
+        } else if entry.encrypted {
+            listing.insert_unreadable(path, entry.size(), SkipReason::Encrypted);
+        } else {
+            self.add_regular_file(entry, path, listing)?;
+        }
+        Ok(())
     }
-    match record.method {
-        CompressionMethod::STORE if end.saturating_sub(start) == size => {
-            let source = file.clone();
-            let part = FileSlice {
-                source,
-                start,
-                size,
-            };
-            // Only a checksum mismatch fails here. A read error is ignored for now, and is reported
-            // when the entry is read.
-            if is_checked && part.crc().is_ok_and(|crc| crc != record.crc) {
-                return Err(EntryError::CorruptData(ArchiveDamage {
-                    offset: start,
-                    why: "the data does not match its checksum".to_owned(),
-                }));
+
+    fn link_target(&self, entry: &DirectoryEntry) -> Option<String> {
+        let content = self.open_entry(entry, Checksum::Skip).ok()?;
+        let target = read_up_to(&*content, 0, MAX_NAME_BYTES).ok()?;
+        Some(text::decode_path(&target))
+    }
+
+    /// Adds a file to `listing`. An entry that cannot be opened is listed as unreadable, unless the
+    /// cause is a failed read of the archive.
+    fn add_regular_file(
+        &mut self,
+        entry: &DirectoryEntry,
+        path: StorePath,
+        listing: &mut ArchiveListing,
+    ) -> Result<(), ArchiveError> {
+        let size = entry.size();
+        let checksum = match self.verification_budget.checked_sub(size) {
+            Some(remaining) => {
+                self.verification_budget = remaining;
+                Checksum::Verify
             }
-            Ok(Rc::new(part))
+            None => Checksum::Skip,
+        };
+        match self.open_entry(entry, checksum) {
+            Ok(content) => listing.insert(path, with_modified_time(content, entry.modified_s)),
+            Err(EntryError::CorruptData(damage)) => listing.insert_damaged(path, size, &damage),
+            Err(EntryError::LeftOut(reason)) => listing.insert_unreadable(path, size, reason),
+            Err(EntryError::CorruptHeader) => match self.failed_read.take() {
+                Some(error) => return Err(ArchiveError::Unreadable(error)),
+                None => listing.insert_unreadable(path, size, SkipReason::Cut),
+            },
         }
-        CompressionMethod::DEFLATE if size / MAX_DEFLATE_RATIO <= end.saturating_sub(start) => {
-            let container = DeflateContainer::Raw { crc: record.crc };
-            let inflated = DeflatedFile::new(start..end, container, size, seek_index.clone());
-            if is_checked && let Ok((_, Some(damage))) = inflated.decode_to_end(&mut |_, _| {}) {
-                return Err(EntryError::CorruptData(damage));
+        Ok(())
+    }
+
+    /// Returns the decompressed content of an entry. Verification fails only on damage: a read
+    /// error is ignored for now, and is reported when the entry is read.
+    fn open_entry(
+        &self,
+        entry: &DirectoryEntry,
+        checksum: Checksum,
+    ) -> Result<Rc<dyn ReadAt>, EntryError> {
+        let data = self.compressed_data(entry)?;
+        let size = entry.size();
+        let verify = checksum == Checksum::Verify;
+        match entry.method {
+            CompressionMethod::STORE if data.size == size => {
+                if verify && data.crc().is_ok_and(|crc| crc != entry.crc) {
+                    return Err(EntryError::CorruptData(ArchiveDamage {
+                        offset: data.start,
+                        why: "the data does not match its checksum".to_owned(),
+                    }));
+                }
+                Ok(Rc::new(data))
             }
-            Ok(Rc::new(inflated))
-        }
-        CompressionMethod::DEFLATE64 => {
-            let packed = FileSlice {
-                source: file.clone(),
-                start,
-                size: end.saturating_sub(start),
-            };
-            let entry = Deflate64File::new(packed, size, record.crc, storage.clone());
-            if is_checked && let Err(ArchiveError::Damaged(damage)) = entry.content() {
-                return Err(EntryError::CorruptData(damage.clone()));
+            CompressionMethod::DEFLATE if size / MAX_DEFLATE_RATIO <= data.size => {
+                let range = data.start..data.start.saturating_add(data.size);
+                let container = DeflateContainer::Raw { crc: entry.crc };
+                let file = DeflatedFile::new(range, container, size, self.seek_index.clone());
+                if verify && let Ok((_, Some(damage))) = file.decode_to_end(&mut |_, _| {}) {
+                    return Err(EntryError::CorruptData(damage));
+                }
+                Ok(Rc::new(file))
             }
-            Ok(Rc::new(entry))
+            CompressionMethod::DEFLATE64 => {
+                let file = Deflate64File::new(data, size, entry.crc, self.storage.clone());
+                if verify && let Err(ArchiveError::Damaged(damage)) = file.content() {
+                    return Err(EntryError::CorruptData(damage.clone()));
+                }
+                Ok(Rc::new(file))
+            }
+            // The declared size is impossible for this much compressed data.
+            CompressionMethod::STORE | CompressionMethod::DEFLATE => Err(EntryError::CorruptHeader),
+            _ => Err(EntryError::LeftOut(SkipReason::Method)),
         }
-        CompressionMethod::STORE | CompressionMethod::DEFLATE => Err(EntryError::CorruptHeader(
-            "its declared length is impossible".to_owned(),
-        )),
-        _ => Err(EntryError::LeftOut(SkipReason::Method)),
+    }
+
+    /// Locates an entry's compressed bytes through its local header.
+    fn compressed_data(&self, entry: &DirectoryEntry) -> Result<FileSlice, EntryError> {
+        let local = self
+            .archive
+            .get_entry(entry.wayfinder)
+            .map_err(|_| EntryError::CorruptHeader)?;
+        let (start, end) = local.compressed_data_range();
+        let size = end.saturating_sub(start);
+        if !is_range_within_file(self.file.as_ref(), start, size) {
+            return Err(EntryError::LeftOut(SkipReason::Cut));
+        }
+        Ok(FileSlice {
+            source: self.file.clone(),
+            start,
+            size,
+        })
     }
 }

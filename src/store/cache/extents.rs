@@ -23,6 +23,18 @@ impl Extent {
             Self::Data(bytes) => u64_of(bytes.len()),
         }
     }
+
+    /// Fills `output` with this extent's bytes from `start` on.
+    fn copy_to(&self, start: usize, output: &mut [u8]) {
+        match self {
+            Self::Zeros(_) => output.fill(0),
+            Self::Data(bytes) => {
+                if let Some(bytes) = bytes.get(start..start.saturating_add(output.len())) {
+                    output.copy_from_slice(bytes);
+                }
+            }
+        }
+    }
 }
 
 /// The cached byte ranges of one file, keyed by start offset. They never overlap.
@@ -44,32 +56,26 @@ impl CachedExtents {
     /// Copies the cached bytes at file offset `offset` into `buf`, and returns the file ranges that
     /// are not cached.
     pub fn fill(&self, offset: u64, buf: &mut [u8]) -> Vec<Range<u64>> {
+        let Self(extents) = self;
         let end = offset.saturating_add(u64_of(buf.len()));
-        let before = self.0.range(..offset).next_back();
-        let mut at = offset;
+        // The last extent that starts before `offset` may reach into the range.
+        let preceding = extents.range(..offset).next_back();
         let mut gaps = Vec::new();
-        for (&start, extent) in before.into_iter().chain(self.0.range(offset..end)) {
-            let known = start.max(at)..start.saturating_add(extent.len()).min(end);
-            if known.is_empty() {
+        let mut covered_to = offset;
+        for (&start, extent) in preceding.into_iter().chain(extents.range(offset..end)) {
+            let overlap = start.max(covered_to)..start.saturating_add(extent.len()).min(end);
+            if overlap.is_empty() {
                 continue;
             }
-            if at < known.start {
-                gaps.push(at..known.start);
+            if covered_to < overlap.start {
+                gaps.push(covered_to..overlap.start);
             }
-            let into = slice_for_range(buf, offset, &known);
-            match extent {
-                Extent::Zeros(_) => into.fill(0),
-                Extent::Data(bytes) => {
-                    let skip = usize_of(known.start.saturating_sub(start));
-                    if let Some(bytes) = bytes.get(skip..skip.saturating_add(into.len())) {
-                        into.copy_from_slice(bytes);
-                    }
-                }
-            }
-            at = known.end;
+            let start_in_extent = usize_of(overlap.start.saturating_sub(start));
+            extent.copy_to(start_in_extent, slice_for_range(buf, offset, &overlap));
+            covered_to = overlap.end;
         }
-        if at < end {
-            gaps.push(at..end);
+        if covered_to < end {
+            gaps.push(covered_to..end);
         }
         gaps
     }

@@ -144,22 +144,26 @@ impl ReadAt for CachedFile {
         self.inner.host_path()
     }
 
+    /// Serves the verified trailing zeros and the cached ranges from memory. The rest is read from
+    /// the underlying file, and cached as far as the budget allows.
     fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {
         let end = offset.saturating_add(u64_of(buf.len()));
         if end > self.size() {
+            // The underlying file reports the error.
             return self.inner.read_exact_at(offset, buf);
         }
-        let zeros = self.tail.verified_start().unwrap_or(end).clamp(offset, end);
-        slice_for_range(buf, offset, &(zeros..end)).fill(0);
+        let zeros_start = self.tail.verified_start().unwrap_or(end).clamp(offset, end);
+        slice_for_range(buf, offset, &(zeros_start..end)).fill(0);
         let mut extents = self.extents.borrow_mut();
-        let gaps = extents.fill(offset, slice_for_range(buf, offset, &(offset..zeros)));
-        let (Some(first), Some(last)) = (gaps.first(), gaps.last()) else {
+        let gaps = extents.fill(offset, slice_for_range(buf, offset, &(offset..zeros_start)));
+        let (Some(first_gap), Some(last_gap)) = (gaps.first(), gaps.last()) else {
             return Ok(());
         };
         // Read all uncached ranges in one call, because in a browser each call has a high fixed
         // cost.
-        let missing = slice_for_range(buf, offset, &(first.start..last.end));
-        self.inner.read_exact_at(first.start, missing)?;
+        let uncached = slice_for_range(buf, offset, &(first_gap.start..last_gap.end));
+        self.inner.read_exact_at(first_gap.start, uncached)?;
+        // A file that is too large to cache entirely has a separate budget.
         let budget = match self.fits.get() {
             Some(false) => &self.shared.excerpts,
             _ => &self.shared.data,

@@ -162,37 +162,41 @@ impl ScanReplay {
 /// Scans the task's range sequentially. Reads start small, because most queue files hold little
 /// data.
 fn scan_on_this_thread(file: Rc<dyn ReadAt>, task: ScanTask) -> StripeResults {
+    const FIRST_READ_BYTES: usize = 64 << 10;
     /// How far the scan jumps after it has lost track of the records.
     const RESUME_DISTANCE_BYTES: u64 = 4 << 20;
+
     let size = task.size();
-    let mut walk = StripeScanState::new(task.clone());
-    walk.begin(0..size);
-    let mut block: usize = 64 << 10;
-    let mut reached = 0;
+    let mut scan = StripeScanState::new(task.clone());
+    scan.begin(0..size);
+    let mut read_size = FIRST_READ_BYTES;
+    let mut scanned_to = 0;
     Box::new(std::iter::from_fn(move || {
-        if reached >= size {
+        if scanned_to >= size {
             return None;
         }
-        while let Some(from) = walk.wants() {
-            let len = block.min(usize_of(size.saturating_sub(from)));
-            block = block.saturating_mul(2).min(file.block().max(block));
+        while let Some(read_start) = scan.wants() {
+            let len = read_size.min(usize_of(size.saturating_sub(read_start)));
+            // Reads double in size until they reach the file's block size.
+            read_size = read_size.saturating_mul(2).min(file.block()).max(read_size);
             // A read error only interrupts this scan. The caller's own sequential scan then reads
             // the same range, and reports the error.
-            let offset = task.part.start.saturating_add(from);
-            if file.read_exact_at(offset, walk.input_buffer(len)).is_err() {
+            let offset = task.part.start.saturating_add(read_start);
+            if file.read_exact_at(offset, scan.input_buffer(len)).is_err() {
                 break;
             }
-            if let Some(result) = walk.scan_buffered_bytes() {
-                reached = result.stop;
-                return Some(result.clone());
+            if let Some(records) = scan.scan_buffered_bytes() {
+                scanned_to = records.stop;
+                return Some(records.clone());
             }
         }
-        reached = if task.look.has_independent_records() {
-            reached.saturating_add(RESUME_DISTANCE_BYTES).min(size)
+        // The scan has stopped. It can resume further on only if records are independent.
+        scanned_to = if task.look.has_independent_records() {
+            scanned_to.saturating_add(RESUME_DISTANCE_BYTES).min(size)
         } else {
             size
         };
-        walk.begin(reached..size);
-        Some(VerifiedRecordRange::empty_at(reached))
+        scan.begin(scanned_to..size);
+        Some(VerifiedRecordRange::empty_at(scanned_to))
     }))
 }

@@ -102,28 +102,39 @@ pub(super) fn has_data_at(file: &dyn ReadAt, offset: u64) -> bool {
 /// The probes (sample reads) continue to the end of the file at growing distances, so a zeroed
 /// range inside the data is rarely mistaken for the end.
 pub(super) fn estimate_data_end(file: &dyn ReadAt, known_end: u64) -> u64 {
-    let last = file.size().saturating_sub(PROBE_BYTES);
-    if has_data_at(file, last) {
+    const DISTANCE_GROWTH: u64 = 16;
+    let last_probe = file.size().saturating_sub(PROBE_BYTES);
+    if has_data_at(file, last_probe) {
         return file.size();
     }
-    let distances = std::iter::successors(Some(PROBE_BYTES), |step| step.checked_mul(16));
-    let probes = std::iter::once(0).chain(distances);
-    let probes = probes.map(|distance| known_end.saturating_add(distance));
-    let (mut low, mut high) = (known_end, last);
-    for at in probes.take_while(|at| *at < last) {
-        (low, high) = if has_data_at(file, at) {
-            (at.saturating_add(PROBE_BYTES), last)
+
+    // The end is between the last probe with data and the first probe of zeros after that one.
+    let mut data_end = known_end;
+    let mut zeros_start = last_probe;
+    let distances = std::iter::successors(Some(PROBE_BYTES), |distance| {
+        distance.checked_mul(DISTANCE_GROWTH)
+    });
+    for distance in std::iter::once(0).chain(distances) {
+        let probe = known_end.saturating_add(distance);
+        if probe >= last_probe {
+            break;
+        }
+        if has_data_at(file, probe) {
+            data_end = probe.saturating_add(PROBE_BYTES);
+            zeros_start = last_probe;
         } else {
-            (low, high.min(at))
-        };
-    }
-    while high.saturating_sub(low) > PROBE_BYTES {
-        let middle = low.midpoint(high);
-        if has_data_at(file, middle) {
-            low = middle.saturating_add(PROBE_BYTES)
-        } else {
-            high = middle
+            zeros_start = zeros_start.min(probe);
         }
     }
-    low.max(high)
+
+    // A binary search narrows that range to the size of one probe.
+    while zeros_start.saturating_sub(data_end) > PROBE_BYTES {
+        let probe = data_end.midpoint(zeros_start);
+        if has_data_at(file, probe) {
+            data_end = probe.saturating_add(PROBE_BYTES);
+        } else {
+            zeros_start = probe;
+        }
+    }
+    data_end.max(zeros_start)
 }

@@ -107,29 +107,36 @@ fn list_folders_above(directories: &[PathBuf], nearby: NearbyFiles) -> Vec<Folde
 fn list_folder_above(folder: &Path, is_parent: bool, nearby: NearbyFiles) -> FolderAbove {
     let mut entries = Store::new("");
     let handles = Arc::<FileHandleCache>::default();
-    let mut count = 0usize;
-    for inner in [""].iter().chain(nearby.subfolders) {
+    let mut top_level_entries = 0usize;
+    // The empty name is `folder` itself.
+    for subfolder in [""].iter().chain(nearby.subfolders) {
+        let is_top_level = subfolder.is_empty();
         // These folders are not part of the input. Most do not exist, and the user need not be
         // allowed to list the others.
-        let listing = fs::read_dir(folder.join(inner)).into_iter().flatten();
+        let Ok(listing) = fs::read_dir(folder.join(subfolder)) else {
+            continue;
+        };
         for entry in listing.flatten().take(MAX_LISTED_ENTRIES) {
+            if is_top_level {
+                top_level_entries = top_level_entries.saturating_add(1);
+            }
             let name = escape_name(&entry.file_name());
-            let path = StorePath::new(inner).join(&name);
+            let path = StorePath::new(subfolder).join(&name);
             let host_path = entry.path();
-            count = count.saturating_add(usize::from(inner.is_empty()));
             if (nearby.is_wanted)(&name) && host_path.is_file() {
                 add_file(&mut entries, path, &host_path, &handles);
-            } else if inner.is_empty() && entry.file_type().is_ok_and(|kind| !kind.is_file()) {
+            } else if is_top_level && entry.file_type().is_ok_and(|kind| !kind.is_file()) {
                 entries.insert_dir(path);
             }
         }
     }
     let is_public = is_writable_by_all(folder);
     let is_home = std::env::home_dir().is_some_and(|home| home == folder);
+    let is_root = folder.parent().is_none();
     FolderAbove {
         path: folder.to_string_lossy().into_owned(),
         is_parent,
-        is_shared: is_public || is_home || folder.parent().is_none() || count > MAX_OWN_ENTRIES,
+        is_shared: is_public || is_home || is_root || top_level_entries > MAX_OWN_ENTRIES,
         is_public,
         entries,
     }

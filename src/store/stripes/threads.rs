@@ -45,22 +45,25 @@ impl ScanThreadPool {
         if threads == 0 {
             return None;
         }
-        let worker = || ScanWorker {
+        let new_worker = || ScanWorker {
             file: Box::new(file.clone()),
             task: task.clone(),
             walk: StripeScanState::new(task.clone()),
         };
         let (job_sender, jobs) = channel();
         let mut pool = Self {
-            own_worker: worker(),
+            own_worker: new_worker(),
             jobs: Arc::new(Mutex::new(jobs)),
             job_sender,
             pending_results: VecDeque::new(),
             queued_to: 0,
         };
         for _ in 0..threads {
-            (0..STRIPES_PER_THREAD).for_each(|_| pool.queue_stripe());
-            let worker = worker();
+            for _ in 0..STRIPES_PER_THREAD {
+                pool.queue_stripe();
+            }
+            let worker = new_worker();
+            // The reference is weak, so that dropping the pool ends the thread.
             let jobs = Arc::downgrade(&pool.jobs);
             // If a thread cannot be spawned, the others do its work.
             let _ = std::thread::Builder::new().spawn(move || worker.run_jobs(&jobs));

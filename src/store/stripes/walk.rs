@@ -105,27 +105,31 @@ impl StripeScanState {
         if let NextAction::Guess { .. } = self.next {
             self.guess_first_record();
         }
-        if !matches!(self.next, NextAction::Record { needs } if needs <= self.pending.len()) {
+        let NextAction::Record { needs } = self.next else {
+            return None;
+        };
+        let buffered_len = self.pending.len();
+        if buffered_len < needs {
             return None;
         }
+
         let buffer = ScanBuffer {
             bytes: self.buffer.get(self.pending.clone())?,
             left: self.task.size().saturating_sub(self.at),
             until: usize_of(self.stripe.end.saturating_sub(self.at)),
         };
         self.output.notes.clear();
-        let noted = self.task.look.note(buffer, &mut self.output.notes);
-        let needs = noted
-            .needs
-            .filter(|needs| *needs <= MAX_RECORD_BYTES && noted.good <= self.pending.len());
+        let progress = self.task.look.note(buffer, &mut self.output.notes);
         self.output.start = self.at;
-        self.consume(noted.good);
+        self.consume(progress.good);
         self.output.stop = self.at;
-        self.next = match needs {
-            Some(needs) => NextAction::Record { needs },
-            None => self.skip_invalid_record(),
+        self.next = match progress.needs {
+            Some(needs) if needs <= MAX_RECORD_BYTES && progress.good <= buffered_len => {
+                NextAction::Record { needs }
+            }
+            _ => self.skip_invalid_record(),
         };
-        Some(&self.output).filter(|noted| !noted.is_empty())
+        (!self.output.is_empty()).then_some(&self.output)
     }
 
     /// Returns a result without records, which marks the end of this part of the file.
