@@ -17,6 +17,19 @@ pub struct InputPaths {
     pub dirs: Vec<String>,
 }
 
+impl InputPaths {
+    /// Returns the name of the folder that contains every path, if there is one.
+    fn root_folder(&self) -> Option<String> {
+        let paths = || self.files.iter().chain(&self.dirs);
+        let root = paths().next()?.split('/').next()?.to_owned();
+        let prefix = format!("{root}/");
+        let is_folder =
+            self.dirs.contains(&root) || self.files.iter().all(|path| path.starts_with(&prefix));
+        let contains_all = paths().all(|path| *path == root || path.starts_with(&prefix));
+        (is_folder && contains_all).then_some(root)
+    }
+}
+
 /// The input paths, with their handles and sizes in the same order. A handle is a `Blob`, or a
 /// small file that `static/folder.js` has read.
 #[derive(Clone, Default)]
@@ -55,27 +68,39 @@ impl InputFiles {
     /// store within this input.
     pub fn combined_with(&self, store: &str, dropped: &Self) -> Self {
         let paths = drops::combine(self.listing(), store, dropped.listing());
-        let mut both = Self::default();
+        let mut combined = Self::default();
         if paths.keeps_folder {
-            (both.names.name, both.names.is_folder) = (self.names.name.clone(), true);
+            combined.names.name = self.names.name.clone();
+            combined.names.is_folder = true;
         }
-        let added = paths.dropped.into_iter().map(Some).collect();
-        for (input, prefix, files) in [
-            (self, paths.prefixes.0, paths.open),
-            (dropped, paths.prefixes.1, added),
-        ] {
-            let dirs = input.names.dirs.iter().map(|dir| format!("{prefix}{dir}"));
-            let folder = prefix.strip_suffix('/').map(str::to_owned);
-            both.names.dirs.extend(folder.into_iter().chain(dirs));
-            for ((path, handle), size) in files.into_iter().zip(&input.handles).zip(&input.sizes) {
-                if let Some(path) = path {
-                    both.names.files.push(path);
-                    both.handles.push(handle.clone());
-                    both.sizes.push(*size);
-                }
+        let (open_prefix, dropped_prefix) = paths.prefixes;
+        combined.append(self, &open_prefix, paths.open);
+        combined.append(
+            dropped,
+            &dropped_prefix,
+            paths.dropped.into_iter().map(Some),
+        );
+        combined
+    }
+
+    /// Adds the folders of `input` under `prefix`, and its files under their `new_paths`. A file
+    /// without a new path is left out.
+    fn append(
+        &mut self,
+        input: &Self,
+        prefix: &str,
+        new_paths: impl IntoIterator<Item = Option<String>>,
+    ) {
+        let dirs = input.names.dirs.iter().map(|dir| format!("{prefix}{dir}"));
+        let folder = prefix.strip_suffix('/').map(str::to_owned);
+        self.names.dirs.extend(folder.into_iter().chain(dirs));
+        for ((path, handle), size) in new_paths.into_iter().zip(&input.handles).zip(&input.sizes) {
+            if let Some(path) = path {
+                self.names.files.push(path);
+                self.handles.push(handle.clone());
+                self.sizes.push(*size);
             }
         }
-        both
     }
 
     /// If everything is inside one folder, names the input after that folder and makes the paths
@@ -90,29 +115,15 @@ impl InputFiles {
             self.names.name.clone_from(only);
             return self;
         }
-        let all = || self.names.files.iter().chain(&self.names.dirs);
-        let Some(top) = all()
-            .next()
-            .and_then(|path| path.split('/').next())
-            .map(str::to_owned)
-        else {
+        let Some(root) = self.names.root_folder() else {
             return self;
         };
-        let inside = format!("{top}/");
-        let is_folder = self.names.dirs.contains(&top)
-            || self
-                .names
-                .files
-                .iter()
-                .all(|path| path.starts_with(&inside));
-        if !is_folder || !all().all(|path| *path == top || path.starts_with(&inside)) {
-            return self;
-        }
-        self.names.dirs.retain(|dir| *dir != top);
+        self.names.dirs.retain(|dir| *dir != root);
         for path in self.names.files.iter_mut().chain(&mut self.names.dirs) {
-            path.drain(..inside.len());
+            path.drain(..root.len() + "/".len());
         }
-        (self.names.name, self.names.is_folder) = (top, true);
+        self.names.name = root;
+        self.names.is_folder = true;
         self
     }
 }
