@@ -101,7 +101,7 @@ pub use crate::recovery::versions::release::ReleaseGroups;
 pub use crate::store::overlay::Overlay;
 #[doc(inline)]
 pub use crate::store::stripes::{
-    ScanBuffer, ScanProgress, ScanTask, StripeResults, StripeScanner, VerifiedRecordRange,
+    RecordScanner, ScanBuffer, ScanProgress, ScanTask, StripeResults, VerifiedRecordRange,
 };
 #[doc(inline)]
 pub use crate::store::{ReadAt, ReadError, Store, StorePath};

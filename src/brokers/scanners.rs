@@ -4,11 +4,11 @@ use crate::kafka::startup::parallel_crc::BatchScanner;
 use crate::rocketmq::startup::queues::unit_summary::QueueFileScanner;
 use crate::rocketmq::startup::record::summary::IntactRecordScanner;
 use crate::store::find::DataEndScanner;
-use crate::store::stripes::StripeScanner;
+use crate::store::stripes::{RecordScanner, StripeScanner};
 use std::sync::Arc;
 
 /// Rebuilds the scanner with which a worker validates its part of a file, from the text that
-/// [`StripeScanner::in_words`] produced.
+/// [`RecordScanner::serialize_for_worker`] produced.
 pub fn deserialize_scanner(serialized: &str) -> Option<Arc<dyn StripeScanner>> {
     let plain: [Arc<dyn StripeScanner>; 4] = [
         Arc::new(IntactRecordScanner),
@@ -20,7 +20,7 @@ pub fn deserialize_scanner(serialized: &str) -> Option<Arc<dyn StripeScanner>> {
     ];
     let plain = plain
         .into_iter()
-        .find(|scanner| scanner.in_words() == serialized);
+        .find(|scanner| scanner.serialize_for_worker() == serialized);
     plain.or_else(|| {
         let scanner: QueueFileScanner = serde_json::from_str(serialized).ok()?;
         Some(Arc::new(scanner))

@@ -43,7 +43,7 @@ pub fn checksum_files(
         let mut hasher = Sha256::new();
         let mut offset = 0;
         while offset < size {
-            let len = u64_of(file.block()).min(size.saturating_sub(offset));
+            let len = u64_of(file.preferred_read_size()).min(size.saturating_sub(offset));
             buffer.resize(usize_of(len), 0);
             file.read_exact_at(offset, &mut buffer)
                 .map_err(|error| error.in_file(path.as_str()))?;

@@ -82,10 +82,52 @@ pub(super) mod stripes {
         HEADER_BYTES as HEAD, MAX_RECORD_BYTES as LONGEST, ParallelScan as Stripes,
         ParallelScanLookup as Offer, ScanBuffer as Sight, ScanProgress as Noted, ScanTask as Task,
         ScanThreadPool as Threads, StripeResults as Crew, StripeScanState as Walk,
-        StripeScanner as Look, VerifiedRecordRange as Stretch,
+        VerifiedRecordRange as Stretch,
     };
-    use crate::store::stripes::{ParallelScan, StripeScanner};
+    use crate::store::stripes::{ParallelScan, RecordScanner, ScanBuffer, ScanProgress};
+    pub use StripeScanner as Look;
     use std::ops::Range;
+
+    /// The released form of [`RecordScanner`]. Every record scanner implements it.
+    #[doc(hidden)]
+    pub trait StripeScanner: Send + Sync {
+        fn first_in(&self, bytes: &[u8], offset: u64) -> Option<usize>;
+        fn note(&self, buffer: ScanBuffer<'_>, output: &mut Vec<u8>) -> ScanProgress;
+        fn in_words(&self) -> String;
+        fn has_independent_records(&self) -> bool {
+            false
+        }
+    }
+
+    impl<S: RecordScanner> StripeScanner for S {
+        fn first_in(&self, bytes: &[u8], offset: u64) -> Option<usize> {
+            self.find_first_record(bytes, offset)
+        }
+        fn note(&self, buffer: ScanBuffer<'_>, output: &mut Vec<u8>) -> ScanProgress {
+            self.scan_records(buffer, output)
+        }
+        fn in_words(&self) -> String {
+            self.serialize_for_worker()
+        }
+        fn has_independent_records(&self) -> bool {
+            RecordScanner::has_independent_records(self)
+        }
+    }
+
+    impl RecordScanner for dyn StripeScanner {
+        fn find_first_record(&self, bytes: &[u8], offset: u64) -> Option<usize> {
+            self.first_in(bytes, offset)
+        }
+        fn scan_records(&self, buffer: ScanBuffer<'_>, output: &mut Vec<u8>) -> ScanProgress {
+            self.note(buffer, output)
+        }
+        fn serialize_for_worker(&self) -> String {
+            self.in_words()
+        }
+        fn has_independent_records(&self) -> bool {
+            StripeScanner::has_independent_records(self)
+        }
+    }
 
     #[doc(hidden)]
     impl ParallelScan {

@@ -461,7 +461,7 @@ impl ReadAt for DiskFile {
         self.size
     }
 
-    fn crew(&self, task: ScanTask) -> Option<StripeResults> {
+    fn start_parallel_scan(&self, task: ScanTask) -> Option<StripeResults> {
         let threads = scan_threads_for(task.size());
         ScanThreadPool::start_scan(self, task, threads)
     }

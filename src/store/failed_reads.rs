@@ -83,12 +83,12 @@ impl ReadAt for MonitoredFile {
         self.inner.size()
     }
 
-    fn block(&self) -> usize {
-        self.inner.block()
+    fn preferred_read_size(&self) -> usize {
+        self.inner.preferred_read_size()
     }
 
-    fn crew(&self, task: ScanTask) -> Option<StripeResults> {
-        self.inner.crew(task)
+    fn start_parallel_scan(&self, task: ScanTask) -> Option<StripeResults> {
+        self.inner.start_parallel_scan(task)
     }
 
     fn data_from(&self, offset: u64) -> Option<u64> {

@@ -1,6 +1,6 @@
 //! Searches a file for a byte sequence, or for the end of its data.
 
-use super::stripes::{ParallelScan, ParallelScanLookup, ScanBuffer, ScanProgress, StripeScanner};
+use super::stripes::{ParallelScan, ParallelScanLookup, RecordScanner, ScanBuffer, ScanProgress};
 use super::{PAGE, ReadAt, ReadError, ReadWindow};
 use crate::decode::num::{u64_of, usize_of};
 use std::ops::Range;
@@ -32,7 +32,7 @@ pub fn find(
         if offset >= budget_end {
             return Ok(SearchResult::NotYet(offset));
         }
-        let block = window.bytes_at(offset, file.block().max(needle.len()))?;
+        let block = window.bytes_at(offset, file.preferred_read_size().max(needle.len()))?;
         if let Some(index) = finder.find(block) {
             return Ok(SearchResult::Found(offset.saturating_add(u64_of(index))));
         }
@@ -156,12 +156,12 @@ fn find_end_in_parallel(file: &dyn ReadAt, part: Range<u64>) -> Option<u64> {
 /// length without the trailing zeros.
 pub(crate) struct DataEndScanner;
 
-impl StripeScanner for DataEndScanner {
-    fn first_in(&self, _: &[u8], _: u64) -> Option<usize> {
+impl RecordScanner for DataEndScanner {
+    fn find_first_record(&self, _: &[u8], _: u64) -> Option<usize> {
         Some(0)
     }
 
-    fn note(&self, buffer: ScanBuffer<'_>, notes: &mut Vec<u8>) -> ScanProgress {
+    fn scan_records(&self, buffer: ScanBuffer<'_>, notes: &mut Vec<u8>) -> ScanProgress {
         let bytes = buffer.bytes.get(..buffer.until).unwrap_or(buffer.bytes);
         notes.extend(u64_of(len_without_trailing_zeros(bytes)).to_le_bytes());
         let good = bytes.len();
@@ -169,7 +169,7 @@ impl StripeScanner for DataEndScanner {
         ScanProgress { good, needs }
     }
 
-    fn in_words(&self) -> String {
+    fn serialize_for_worker(&self) -> String {
         "zeros".to_owned()
     }
 }
@@ -272,7 +272,7 @@ mod tests {
             fn size(&self) -> u64 {
                 40 << 20
             }
-            fn crew(&self, _: ScanTask) -> Option<StripeResults> {
+            fn start_parallel_scan(&self, _: ScanTask) -> Option<StripeResults> {
                 self.0.update(|asked| asked + 1);
                 Some(Box::new(std::iter::empty()))
             }
@@ -287,7 +287,7 @@ mod tests {
     #[test]
     fn bytes_are_found_across_blocks_and_after_a_pause() {
         let mut file = vec![0u8; 300 << 10];
-        let at = file.block() - 2;
+        let at = file.preferred_read_size() - 2;
         file[at..at + 4].copy_from_slice(b"stop");
         assert_eq!(
             find(&file, b"stop", 0, u64::MAX).unwrap(),

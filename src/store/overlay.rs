@@ -213,13 +213,15 @@ impl ReadAt for OverlayFile {
         self.size
     }
 
-    fn block(&self) -> usize {
-        self.base.as_ref().map_or(PAGE, |base| base.block())
+    fn preferred_read_size(&self) -> usize {
+        self.base
+            .as_ref()
+            .map_or(PAGE, |base| base.preferred_read_size())
     }
 
     /// Starts a parallel scan of the underlying file, and discards the results for ranges that the
     /// simulation has overwritten.
-    fn crew(&self, mut task: ScanTask) -> Option<StripeResults> {
+    fn start_parallel_scan(&self, mut task: ScanTask) -> Option<StripeResults> {
         if task.look.has_independent_records() {
             task.part.end = task.part.end.min(self.base_end);
         }
@@ -231,7 +233,7 @@ impl ReadAt for OverlayFile {
             let [start, stop] = [run.start, run.stop].map(|at| at.saturating_add(from));
             run.is_empty() || !file.is_written_in(start..stop)
         };
-        Some(Box::new(base.crew(task)?.filter(counts)))
+        Some(Box::new(base.start_parallel_scan(task)?.filter(counts)))
     }
 
     fn unchanged_base(&self, range: &Range<u64>) -> Option<&Rc<dyn ReadAt>> {

@@ -17,14 +17,14 @@ pub trait ReadAt {
 
     /// Returns the preferred size of a sequential read. The default fits the CPU cache, and hosts
     /// with expensive calls return more.
-    fn block(&self) -> usize {
-        256 << 10
+    fn preferred_read_size(&self) -> usize {
+        self.block()
     }
 
     /// Starts a parallel scan of a range, and returns its results. Returns `None` if the host has
     /// no workers that are worth starting.
-    fn crew(&self, _task: ScanTask) -> Option<StripeResults> {
-        None
+    fn start_parallel_scan(&self, task: ScanTask) -> Option<StripeResults> {
+        self.crew(task)
     }
 
     /// Returns the first offset at or after `offset` that may contain data, so that holes need not
@@ -57,6 +57,18 @@ pub trait ReadAt {
 
     /// For an edited copy of a file, returns the file below it if no edit touches `range`.
     fn unchanged_base(&self, _range: &Range<u64>) -> Option<&Rc<dyn ReadAt>> {
+        None
+    }
+
+    /// The released name of [`Self::preferred_read_size`], which uses it by default.
+    #[doc(hidden)]
+    fn block(&self) -> usize {
+        256 << 10
+    }
+
+    /// The released name of [`Self::start_parallel_scan`], which uses it by default.
+    #[doc(hidden)]
+    fn crew(&self, _task: ScanTask) -> Option<StripeResults> {
         None
     }
 
@@ -159,12 +171,12 @@ impl ReadAt for Rc<dyn ReadAt> {
         (**self).size()
     }
 
-    fn block(&self) -> usize {
-        (**self).block()
+    fn preferred_read_size(&self) -> usize {
+        (**self).preferred_read_size()
     }
 
-    fn crew(&self, task: ScanTask) -> Option<StripeResults> {
-        (**self).crew(task)
+    fn start_parallel_scan(&self, task: ScanTask) -> Option<StripeResults> {
+        (**self).start_parallel_scan(task)
     }
 
     fn data_from(&self, offset: u64) -> Option<u64> {

@@ -24,13 +24,13 @@ pub const PAGE: usize = 4 << 10;
 impl<'f> ReadWindow<'f> {
     /// Creates a read buffer for a sequential scan. The read size grows as the scan continues.
     pub fn scan(file: &'f dyn ReadAt) -> Self {
-        Self::with_growing_read_size(file, FIRST_SCAN_BYTES, file.block())
+        Self::with_growing_read_size(file, FIRST_SCAN_BYTES, file.preferred_read_size())
     }
 
     /// Like [`Self::scan`], but starts with one page. It is for scanning thousands of files that
     /// may each hold only a few records.
     pub fn growing(file: &'f dyn ReadAt) -> Self {
-        Self::with_growing_read_size(file, PAGE, file.block())
+        Self::with_growing_read_size(file, PAGE, file.preferred_read_size())
     }
 
     fn with_growing_read_size(file: &'f dyn ReadAt, first: usize, largest: usize) -> Self {

@@ -37,7 +37,7 @@ impl ReadAt for FailingFile {
         self.file.metadata().unwrap().len()
     }
 
-    fn crew(&self, task: ScanTask) -> Option<StripeResults> {
+    fn start_parallel_scan(&self, task: ScanTask) -> Option<StripeResults> {
         ScanThreadPool::start_scan(self, task, 1)
     }
 

@@ -33,11 +33,11 @@ impl ReadAt for BrowserFile {
         self.size
     }
 
-    fn block(&self) -> usize {
+    fn preferred_read_size(&self) -> usize {
         1 << 20
     }
 
-    fn crew(&self, task: ScanTask) -> Option<StripeResults> {
+    fn start_parallel_scan(&self, task: ScanTask) -> Option<StripeResults> {
         let threads = usize::from(task.size() >= 4 * MIB);
         ScanThreadPool::start_scan(self, task, threads)
     }

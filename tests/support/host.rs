@@ -32,11 +32,11 @@ impl ReadAt for VariedBlockFile {
         self.bytes.size()
     }
 
-    fn block(&self) -> usize {
+    fn preferred_read_size(&self) -> usize {
         self.block
     }
 
-    fn crew(&self, task: ScanTask) -> Option<StripeResults> {
+    fn start_parallel_scan(&self, task: ScanTask) -> Option<StripeResults> {
         ScanThreadPool::start_scan(self, task, self.threads)
     }
 

@@ -100,7 +100,7 @@ impl ReadAt for BlobFile {
 
     /// Returns the preferred read size. Each browser read costs about a millisecond, so the size is
     /// large unless read-ahead hides that cost.
-    fn block(&self) -> usize {
+    fn preferred_read_size(&self) -> usize {
         match &self.ahead {
             Some(ahead)
                 if ahead.workers.is_healthy() && self.size() > ahead.workers.config.least =>
@@ -111,7 +111,7 @@ impl ReadAt for BlobFile {
         }
     }
 
-    fn crew(&self, task: ScanTask) -> Option<StripeResults> {
+    fn start_parallel_scan(&self, task: ScanTask) -> Option<StripeResults> {
         let workers = &self.ahead.as_ref()?.workers;
         workers.start_scan(&self.blob, &task, workers.config.stripe)
     }

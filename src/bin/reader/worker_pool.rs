@@ -15,7 +15,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 use storescope::brokers;
 use storescope::store::stripes::{
-    ScanTask, StripeResults, StripeScanState, StripeScanner, VerifiedRecordRange,
+    RecordScanner, ScanTask, StripeResults, StripeScanState, StripeScanner, VerifiedRecordRange,
 };
 use wasm_bindgen::prelude::*;
 use web_sys::{Blob, Worker};
@@ -105,7 +105,7 @@ impl WorkerPool {
             // `static/ahead.js` reads these properties.
             let job = js_object([
                 ("module", wasm_bindgen::module()),
-                ("look", task.look.in_words().into()),
+                ("look", task.look.serialize_for_worker().into()),
                 ("blob", blob.clone().into()),
                 ("stripe", (stripe_bytes as f64).into()),
                 ("first", lane.into()),
@@ -197,7 +197,7 @@ impl Lane {
     /// Creates a stream that uses the scanner whose serialized form is `look`. Returns `None` if
     /// that scanner is unknown.
     pub fn open(look: &str, size: f64, ring: Uint8Array, filled: Int32Array) -> Option<Self> {
-        let look = if look == PassThroughScanner.in_words() {
+        let look = if look == PassThroughScanner.serialize_for_worker() {
             Arc::new(PassThroughScanner)
         } else {
             brokers::deserialize_scanner(look)?

@@ -147,7 +147,7 @@ pub(super) fn repair_for_failed_startup(
             let siblings =
                 index_files(store).filter(|index| segment_stem(index) == segment_stem(&path));
             let edits = siblings.cloned().map(Edit::delete);
-            (ids::REPAIR_INDEX_ANEW, edits.collect())
+            (ids::REPAIR_REBUILD_INDEX, edits.collect())
         }
         "partitionMetadata" => match partition_metadata(store, &topic_ids(store)?, &path)? {
             Some(bytes) => (
@@ -170,12 +170,12 @@ pub(super) fn repair_for_failed_startup(
 fn delete_metadata_log_for_refetch(options: &RecoveryOptions) -> Option<Repair> {
     let is_broker = options.settings.get("process.roles")?.trim() == "broker";
     let edits = vec![Edit::delete(StorePath::new(layout::METADATA_DIR))];
-    is_broker.then(|| Repair::new(ids::REPAIR_METADATA_ANEW, edits))
+    is_broker.then(|| Repair::new(ids::REPAIR_REBUILD_METADATA, edits))
 }
 
 /// The ids of the repairs that overwrite lost records with filler batches. The repaired log then
 /// differs from its other replicas.
-pub(super) const FILLER_REPAIR_IDS: [&str; 2] = [ids::REPAIR_LOG_MENDED, ids::REPAIR_BATCH_EMPTIED];
+pub(super) const FILLER_REPAIR_IDS: [&str; 2] = [ids::REPAIR_FILL_LOG, ids::REPAIR_BATCH_EMPTIED];
 
 /// Returns the repairs that may save records, the least invasive first.
 ///
@@ -250,7 +250,7 @@ pub(super) fn available_repairs(
     let indexes = index_files(store).filter(|path| is_read(path));
     let indexes: Vec<Edit> = indexes.cloned().map(Edit::delete).collect();
     if !indexes.is_empty() {
-        remedies.push(Repair::new(ids::REPAIR_INDEXES_ANEW, indexes));
+        remedies.push(Repair::new(ids::REPAIR_REBUILD_INDEXES, indexes));
     }
     Ok(remedies)
 }
@@ -355,7 +355,7 @@ fn repair_partitions(
         offsets.is_some_and(|offsets| offsets.contains(loss.slot.offset()))
     };
     let id = if has_lost {
-        ids::REPAIR_LOG_MENDED
+        ids::REPAIR_FILL_LOG
     } else {
         ids::REPAIR_LOG_RESTORED
     };

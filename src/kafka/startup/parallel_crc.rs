@@ -11,7 +11,7 @@ use crate::kafka::format::batch::{self, BatchHeader};
 use crate::kafka::format::record;
 use crate::store::ReadAt;
 use crate::store::stripes::{
-    MAX_RECORD_BYTES, ParallelScan, ScanBuffer, ScanProgress, StripeScanner, VerifiedRecordRange,
+    MAX_RECORD_BYTES, ParallelScan, RecordScanner, ScanBuffer, ScanProgress, VerifiedRecordRange,
 };
 use std::ops::Range;
 
@@ -105,14 +105,14 @@ pub(crate) struct BatchScanner {
     pub decompresses: bool,
 }
 
-impl StripeScanner for BatchScanner {
-    fn first_in(&self, bytes: &[u8], _: u64) -> Option<usize> {
+impl RecordScanner for BatchScanner {
+    fn find_first_record(&self, bytes: &[u8], _: u64) -> Option<usize> {
         const MAGIC_AT: usize = 16;
         let size_at = |at: usize| plausible_batch_size(&BatchHeader::new(bytes.get(at..)?));
         memchr::memchr_iter(2, bytes.get(MAGIC_AT..)?).find(|at| size_at(*at).is_some())
     }
 
-    fn note(&self, buffer: ScanBuffer<'_>, notes: &mut Vec<u8>) -> ScanProgress {
+    fn scan_records(&self, buffer: ScanBuffer<'_>, notes: &mut Vec<u8>) -> ScanProgress {
         for_each_valid_batch(buffer, |header, bytes| {
             let is_decoded = self.decompresses || !is_compressed(header);
             notes.push(u8::from(
@@ -123,7 +123,7 @@ impl StripeScanner for BatchScanner {
         })
     }
 
-    fn in_words(&self) -> String {
+    fn serialize_for_worker(&self) -> String {
         if self.decompresses {
             "decompressed batches".to_owned()
         } else {

@@ -194,13 +194,19 @@ pub fn dump(
     let v6_hosts = supports_ipv6_hosts(options);
     for (path, file) in log_files(store) {
         let name = path.name();
-        scan_file(&*file, 0, file.block(), v6_hosts, |at, item| {
-            line(match item {
-                DumpItem::Message(decoded) => message_json(&decoded, name, at),
-                DumpItem::End(why, more) => end_of_file_json(why, &more, name, at),
-            });
-            ControlFlow::Continue(())
-        })
+        scan_file(
+            &*file,
+            0,
+            file.preferred_read_size(),
+            v6_hosts,
+            |at, item| {
+                line(match item {
+                    DumpItem::Message(decoded) => message_json(&decoded, name, at),
+                    DumpItem::End(why, more) => end_of_file_json(why, &more, name, at),
+                });
+                ControlFlow::Continue(())
+            },
+        )
         .map_err(|error| error.in_file(path.as_str()))?;
     }
     Ok(())
@@ -218,12 +224,18 @@ pub fn for_each_message(
         let Some(start) = java::parse_long(path.name()) else {
             continue;
         };
-        scan_file(&*file, 0, file.block(), v6_hosts, |at, item| {
-            if let DumpItem::Message(decoded) = item {
-                visit(start.saturating_add(long_of(at)), decoded.bytes);
-            }
-            ControlFlow::Continue(())
-        })
+        scan_file(
+            &*file,
+            0,
+            file.preferred_read_size(),
+            v6_hosts,
+            |at, item| {
+                if let DumpItem::Message(decoded) = item {
+                    visit(start.saturating_add(long_of(at)), decoded.bytes);
+                }
+                ControlFlow::Continue(())
+            },
+        )
         .map_err(|error| error.in_file(path.as_str()))?;
     }
     Ok(())
@@ -308,7 +320,7 @@ pub fn search(
             path,
             file: &**file,
             base: java::parse_long(path.name()),
-            block: search_block.unwrap_or_else(|| file.block()),
+            block: search_block.unwrap_or_else(|| file.preferred_read_size()),
             v6_hosts,
         };
         let Some(wanted) = filter.positions_in_file(log_file.base, file.size()) else {

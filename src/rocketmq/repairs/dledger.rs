@@ -25,7 +25,7 @@ pub fn required_repair(store: &Store, folder: &StorePath, end: &StartupEnd) -> O
         return may_delete.then(|| Repair::new(ids::REPAIR_FILE_AWAY, vec![Edit::delete(path)]));
     }
     let is_of_index = path == index || path.parent() == index;
-    is_of_index.then(|| Repair::new(ids::REPAIR_DLEDGER_INDEX_ANEW, vec![Edit::delete(index)]))
+    is_of_index.then(|| Repair::new(ids::REPAIR_REBUILD_DLEDGER_INDEX, vec![Edit::delete(index)]))
 }
 
 /// Returns the optional repairs: deleting the DLedger checkpoint, the `abort` file or the consume
@@ -38,7 +38,7 @@ pub fn optional_repairs(store: &Store, folder: &StorePath) -> Vec<Repair> {
             folder.join(dledger::CHECKPOINT),
         ),
         (ids::REPAIR_ABORT_AWAY, layout::abort_file()),
-        (ids::REPAIR_QUEUES_ANEW, layout::consume_queue_dir()),
+        (ids::REPAIR_REBUILD_QUEUES, layout::consume_queue_dir()),
     ];
     all.into_iter()
         .filter(|(_, path)| store.get(path).is_some() || store.is_dir(path))

@@ -98,7 +98,7 @@ pub(crate) fn keep_idle_queues(
     to_delete.retain(|path| !idle_folders.contains(path));
     let deletions = to_delete.into_iter().map(Edit::delete);
     repair.edits.splice(index..=index, deletions);
-    if repair.id == ids::REPAIR_QUEUES_ANEW {
+    if repair.id == ids::REPAIR_REBUILD_QUEUES {
         ids::REPAIR_QUEUES_EXCEPT_IDLE.clone_into(&mut repair.id);
     }
     Ok(())

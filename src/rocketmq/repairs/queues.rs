@@ -56,7 +56,7 @@ pub(super) fn queue_rebuild_repair(
         |loss: &Loss| loss.evidence == LossEvidence::Unit && loss.slot.offset() == 0;
     let lacks_first_message = has_first_log_file && lost.iter().any(is_first_in_queue);
     if !skips_old_files && !lacks_first_message {
-        return Ok(Repair::new(ids::REPAIR_QUEUES_ANEW, edits));
+        return Ok(Repair::new(ids::REPAIR_REBUILD_QUEUES, edits));
     }
 
     let mut options = options.clone();
@@ -72,7 +72,7 @@ pub(super) fn queue_rebuild_repair(
     if skips_old_files {
         edits.push(setting_edit(SCAN_LIMIT_SETTING, file_count));
     }
-    Ok(Repair::new(ids::REPAIR_QUEUES_ANEW, edits))
+    Ok(Repair::new(ids::REPAIR_REBUILD_QUEUES, edits))
 }
 
 /// Simulates a startup after `log_edits` and without queues, and returns the edits that create the

@@ -109,7 +109,7 @@ fn repair_for_failed_rule(
 fn fixed_repair_for_rule(rule: &str) -> Option<Repair> {
     let (id, edit) = if rule == rules::ROCKSDB_CUT_FAILS.id {
         (
-            ids::REPAIR_QUEUES_ANEW,
+            ids::REPAIR_REBUILD_QUEUES,
             Edit::delete(layout::consume_queue_dir()),
         )
     } else if rule == rules::COPY_DAMAGED.id {
@@ -204,7 +204,7 @@ fn repair_for_existing_file(
             (ids::REPAIR_FILE_LENGTH, Edit::Truncate { path, length })
         }
         FileRole::Queue { start: Some(_), .. } if size > 0 => (
-            ids::REPAIR_QUEUES_ANEW,
+            ids::REPAIR_REBUILD_QUEUES,
             Edit::delete(layout::consume_queue_dir()),
         ),
         // An empty or misnamed file is deleted alone. The queues are then rebuilt only if messages
@@ -237,7 +237,7 @@ fn extension_file_repair(store: &Store, layout: &Layout, settings: &Settings) ->
         ),
         _ => {
             let both = [layout::consume_queue_dir(), layout::extension_dir()];
-            Repair::new(ids::REPAIR_EXTENSION_ANEW, both.map(Edit::delete).into())
+            Repair::new(ids::REPAIR_REBUILD_EXTENSION, both.map(Edit::delete).into())
         }
     }
 }

@@ -332,7 +332,7 @@ impl ReadAt for DeflatedFile {
         self.size
     }
 
-    fn block(&self) -> usize {
+    fn preferred_read_size(&self) -> usize {
         SPAN_BYTES
     }
 

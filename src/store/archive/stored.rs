@@ -34,14 +34,14 @@ impl ReadAt for FileSlice {
         self.size
     }
 
-    fn block(&self) -> usize {
-        self.source.block()
+    fn preferred_read_size(&self) -> usize {
+        self.source.preferred_read_size()
     }
 
-    fn crew(&self, task: ScanTask) -> Option<StripeResults> {
+    fn start_parallel_scan(&self, task: ScanTask) -> Option<StripeResults> {
         let in_whole = |at| self.start.saturating_add(at);
         let part = in_whole(task.part.start)..in_whole(task.part.end);
-        self.source.crew(ScanTask { part, ..task })
+        self.source.start_parallel_scan(ScanTask { part, ..task })
     }
 
     fn data_from(&self, offset: u64) -> Option<u64> {
@@ -85,12 +85,12 @@ impl ReadAt for TimestampedFile {
         self.body.size()
     }
 
-    fn block(&self) -> usize {
-        self.body.block()
+    fn preferred_read_size(&self) -> usize {
+        self.body.preferred_read_size()
     }
 
-    fn crew(&self, task: ScanTask) -> Option<StripeResults> {
-        self.body.crew(task)
+    fn start_parallel_scan(&self, task: ScanTask) -> Option<StripeResults> {
+        self.body.start_parallel_scan(task)
     }
 
     fn data_from(&self, offset: u64) -> Option<u64> {
@@ -160,8 +160,8 @@ impl ReadAt for SparseFile {
         self.size
     }
 
-    fn block(&self) -> usize {
-        self.source.block()
+    fn preferred_read_size(&self) -> usize {
+        self.source.preferred_read_size()
     }
 
     fn data_from(&self, offset: u64) -> Option<u64> {

@@ -91,19 +91,19 @@ impl ReadAt for CachedFile {
         self.inner.size()
     }
 
-    fn block(&self) -> usize {
+    fn preferred_read_size(&self) -> usize {
         /// The maximum read size for a file that is cached in memory. Larger reads would make a
         /// browser read far ahead, into the preallocated zeros.
         const IN_MEMORY: usize = 256 << 10;
         match self.fits.get() {
-            Some(true) => self.inner.block().min(IN_MEMORY),
-            _ => self.inner.block(),
+            Some(true) => self.inner.preferred_read_size().min(IN_MEMORY),
+            _ => self.inner.preferred_read_size(),
         }
     }
 
     /// Starts or replays a scan. In a file that fits in memory, only a scan of records is worth
     /// recording.
-    fn crew(&self, task: ScanTask) -> Option<StripeResults> {
+    fn start_parallel_scan(&self, task: ScanTask) -> Option<StripeResults> {
         let source = if !self.fits_in_memory() {
             ScanSource::Host(self.inner.clone())
         } else if task.look.has_independent_records() {

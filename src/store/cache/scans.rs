@@ -7,7 +7,9 @@
 use super::scan_memory::{RecordedNotes, ScanMemory};
 use crate::decode::num::usize_of;
 use crate::store::ReadAt;
-use crate::store::stripes::{ScanTask, StripeResults, StripeScanState, VerifiedRecordRange};
+use crate::store::stripes::{
+    RecordScanner, ScanTask, StripeResults, StripeScanState, VerifiedRecordRange,
+};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, HashMap};
 use std::ops::{Bound, Range};
@@ -51,7 +53,7 @@ impl ScanRecordings {
         memory: &Rc<ScanMemory>,
     ) -> StripeResults {
         let range = (!task.look.has_independent_records()).then(|| task.part.clone());
-        let key = (task.look.in_words(), range);
+        let key = (task.look.serialize_for_worker(), range);
         let mut replay = ScanReplay {
             source,
             at: task.part.start,
@@ -147,7 +149,7 @@ impl ScanReplay {
         };
         let results = match &self.source {
             ScanSource::Host(file) => file
-                .crew(rest.clone())
+                .start_parallel_scan(rest.clone())
                 .unwrap_or_else(|| scan_on_this_thread(file.clone(), rest)),
             ScanSource::Memory(file) => scan_on_this_thread(file.clone(), rest),
         };
@@ -178,7 +180,10 @@ fn scan_on_this_thread(file: Rc<dyn ReadAt>, task: ScanTask) -> StripeResults {
         while let Some(read_start) = scan.wants() {
             let len = read_size.min(usize_of(size.saturating_sub(read_start)));
             // Reads double in size until they reach the file's block size.
-            read_size = read_size.saturating_mul(2).min(file.block()).max(read_size);
+            read_size = read_size
+                .saturating_mul(2)
+                .min(file.preferred_read_size())
+                .max(read_size);
             // A read error only interrupts this scan. The caller's own sequential scan then reads
             // the same range, and reports the error.
             let offset = task.part.start.saturating_add(read_start);

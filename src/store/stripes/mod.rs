@@ -12,7 +12,7 @@
 //! | `walk` | Scans one stripe, from bytes that arrive in chunks of any size. |
 //! | `threads` | Distributes stripes to native threads. |
 //!
-//! Each broker implements [`StripeScanner`] for its record format. The browser's workers are in
+//! Each broker implements [`RecordScanner`] for its record format. The browser's workers are in
 //! `src/bin/reader`.
 
 mod threads;
@@ -28,18 +28,17 @@ use std::sync::Arc;
 
 /// Validates the records in one stripe (a range of a file) on a worker. Its output is plain bytes,
 /// so that it can be passed between web workers unchanged.
-pub trait StripeScanner: Send + Sync {
-    /// Guesses where the first record starts in `bytes`, which are at file offset `at`. It may
+pub trait RecordScanner: Send + Sync {
+    /// Guesses where the first record starts in `bytes`, which are at file offset `offset`. It may
     /// examine up to [`HEADER_BYTES`] bytes of a record.
-    fn first_in(&self, bytes: &[u8], at: u64) -> Option<usize>;
+    fn find_first_record(&self, bytes: &[u8], offset: u64) -> Option<usize>;
 
-    /// Scans the valid records at the start of the buffer `sight`, and appends a summary of them to
-    /// the output `notes`.
-    fn note(&self, sight: ScanBuffer<'_>, notes: &mut Vec<u8>) -> ScanProgress;
+    /// Scans the valid records at the start of `buffer`, and appends a summary of them to `output`.
+    fn scan_records(&self, buffer: ScanBuffer<'_>, output: &mut Vec<u8>) -> ScanProgress;
 
     /// Serializes the scanner, so that a web worker can rebuild it with
     /// [`crate::brokers::deserialize_scanner`].
-    fn in_words(&self) -> String;
+    fn serialize_for_worker(&self) -> String;
 
     /// Returns true if the output for a record depends only on that record's bytes. The scan then
     /// continues after damage, and its results also serve scans of other ranges of the file.
@@ -48,7 +47,7 @@ pub trait StripeScanner: Send + Sync {
     }
 }
 
-/// The number of bytes of a record that [`StripeScanner::first_in`] may examine.
+/// The number of bytes of a record that [`RecordScanner::find_first_record`] may examine.
 pub const HEADER_BYTES: usize = 64;
 /// The longest record that a worker scans. A worker guesses where records start, so a larger length
 /// may be garbage. The caller's sequential scan handles longer records.
@@ -153,7 +152,7 @@ impl ParallelScan {
             ..stretch
         };
         let results: StripeResults = Box::new(
-            file.crew(ScanTask {
+            file.start_parallel_scan(ScanTask {
                 part,
                 look: scanner,
             })?
@@ -203,11 +202,11 @@ pub(crate) mod tests {
             self.bytes.size()
         }
 
-        fn block(&self) -> usize {
+        fn preferred_read_size(&self) -> usize {
             self.block
         }
 
-        fn crew(&self, task: ScanTask) -> Option<StripeResults> {
+        fn start_parallel_scan(&self, task: ScanTask) -> Option<StripeResults> {
             ScanThreadPool::start_scan(self, task, 3)
         }
 

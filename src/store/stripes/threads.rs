@@ -73,7 +73,8 @@ impl ScanThreadPool {
     }
 
     fn queue_stripe(&mut self) {
-        let len = u64_of(self.own_worker.file.block()).saturating_mul(READS_PER_STRIPE);
+        let len =
+            u64_of(self.own_worker.file.preferred_read_size()).saturating_mul(READS_PER_STRIPE);
         let start = self.queued_to;
         self.queued_to = start.saturating_add(len).min(self.own_worker.task.size());
         let (sender, receiver) = sync_channel(1);
@@ -126,7 +127,7 @@ impl ScanWorker {
         self.walk.begin(stripe.clone());
         while let Some(from) = self.walk.wants() {
             let len = match from.checked_sub(stripe.end) {
-                None => u64_of(self.file.block()),
+                None => u64_of(self.file.preferred_read_size()),
                 Some(beyond) => beyond.max(OVERRUN_BYTES),
             };
             let left = self.task.size().saturating_sub(from);

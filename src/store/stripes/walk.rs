@@ -1,7 +1,9 @@
 //! Scans one stripe without doing any I/O. The caller supplies the bytes: fixed-size blocks on a
 //! thread, or stream chunks of any size in a web worker.
 
-use super::{HEADER_BYTES, MAX_RECORD_BYTES, ScanBuffer, ScanTask, VerifiedRecordRange};
+use super::{
+    HEADER_BYTES, MAX_RECORD_BYTES, RecordScanner, ScanBuffer, ScanTask, VerifiedRecordRange,
+};
 use crate::decode::num::{u64_of, usize_of};
 use crate::store::PAGE;
 use std::ops::Range;
@@ -119,7 +121,7 @@ impl StripeScanState {
             until: usize_of(self.stripe.end.saturating_sub(self.at)),
         };
         self.output.notes.clear();
-        let progress = self.task.look.note(buffer, &mut self.output.notes);
+        let progress = self.task.look.scan_records(buffer, &mut self.output.notes);
         self.output.start = self.at;
         self.consume(progress.good);
         self.output.stop = self.at;
@@ -150,7 +152,7 @@ impl StripeScanState {
 
     fn guess_first_record(&mut self) {
         let bytes = self.buffer.get(self.pending.clone()).unwrap_or_default();
-        let first = self.task.look.first_in(bytes, self.at);
+        let first = self.task.look.find_first_record(bytes, self.at);
         self.consume(first.unwrap_or(bytes.len().saturating_sub(HEADER_BYTES)));
         if first.is_some() {
             self.next = NextAction::Record { needs: 1 };

@@ -400,8 +400,8 @@ impl ReadAt for RebuiltIndexFile {
         self.opened.size()
     }
 
-    fn block(&self) -> usize {
-        self.opened.block()
+    fn preferred_read_size(&self) -> usize {
+        self.opened.preferred_read_size()
     }
 
     fn data_from(&self, offset: u64) -> Option<u64> {

@@ -12,7 +12,7 @@ use crate::rocketmq::format::queue_ext;
 use crate::rocketmq::startup::common::observations::QueueEntryDigest;
 use crate::store::overlay::{FileNo, Overlay};
 use crate::store::stripes::{
-    ParallelScan, ParallelScanLookup, ScanBuffer, ScanProgress, StripeScanner,
+    ParallelScan, ParallelScanLookup, RecordScanner, ScanBuffer, ScanProgress,
 };
 use crate::store::{PAGE, ReadAt};
 use serde::{Deserialize, Serialize};
@@ -88,13 +88,13 @@ pub(crate) struct QueueFileScanner {
     pub size: u64,
 }
 
-impl StripeScanner for QueueFileScanner {
-    fn first_in(&self, bytes: &[u8], at: u64) -> Option<usize> {
+impl RecordScanner for QueueFileScanner {
+    fn find_first_record(&self, bytes: &[u8], at: u64) -> Option<usize> {
         let first = usize_of(at.next_multiple_of(UNIT_U64).wrapping_sub(at));
         (first <= bytes.len()).then_some(first)
     }
 
-    fn note(&self, buffer: ScanBuffer<'_>, output: &mut Vec<u8>) -> ScanProgress {
+    fn scan_records(&self, buffer: ScanBuffer<'_>, output: &mut Vec<u8>) -> ScanProgress {
         let before = self.size.saturating_sub(buffer.left) / UNIT_U64;
         let first = self.first.wrapping_add(long_of(before));
         let units = buffer.bytes.as_chunks().0;
@@ -112,7 +112,7 @@ impl StripeScanner for QueueFileScanner {
         ScanProgress { good, needs }
     }
 
-    fn in_words(&self) -> String {
+    fn serialize_for_worker(&self) -> String {
         serde_json::to_string(self).unwrap_or_default()
     }
 }

@@ -18,7 +18,7 @@ use crate::rocketmq::release::SupportedRelease;
 use crate::rocketmq::rules;
 use crate::store::ReadAt;
 use crate::store::stripes::{
-    ParallelScan, ScanBuffer, ScanProgress, StripeScanner, VerifiedRecordRange,
+    ParallelScan, RecordScanner, ScanBuffer, ScanProgress, VerifiedRecordRange,
 };
 use bytemuck::{Pod, Zeroable};
 use std::ops::Range;
@@ -134,12 +134,12 @@ impl<'s> RecordSummary<'s> {
 /// Writes a summary of each consecutive intact record in one part of a file.
 pub(crate) struct IntactRecordScanner;
 
-impl StripeScanner for IntactRecordScanner {
-    fn first_in(&self, bytes: &[u8], _: u64) -> Option<usize> {
+impl RecordScanner for IntactRecordScanner {
+    fn find_first_record(&self, bytes: &[u8], _: u64) -> Option<usize> {
         message::find_magic(bytes.get(usize_of(message::MAGIC_AT)..)?)
     }
 
-    fn note(&self, buffer: ScanBuffer<'_>, notes: &mut Vec<u8>) -> ScanProgress {
+    fn scan_records(&self, buffer: ScanBuffer<'_>, notes: &mut Vec<u8>) -> ScanProgress {
         let mut good = 0;
         let needs = loop {
             let rest = buffer.bytes.get(good..).unwrap_or_default();
@@ -162,7 +162,7 @@ impl StripeScanner for IntactRecordScanner {
         ScanProgress { good, needs }
     }
 
-    fn in_words(&self) -> String {
+    fn serialize_for_worker(&self) -> String {
         "records".to_owned()
     }
 
@@ -321,7 +321,7 @@ mod tests {
                     left: 1000,
                     until: 1,
                 };
-                IntactRecordScanner.note(buffer, &mut notes);
+                IntactRecordScanner.scan_records(buffer, &mut notes);
                 let Some(summary) = RecordSummary::parse(&notes) else {
                     continue;
                 };
