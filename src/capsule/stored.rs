@@ -8,6 +8,7 @@
 
 use crate::evidence::Evidence;
 use rmpv::Value;
+use serde_transcode::Transcoder;
 
 /// The migration at index `n` turns version `n + 1` into version `n + 2`.
 const MIGRATIONS: [fn(&mut Value); 1] = [drop_fake_clean_shutdown_plans];
@@ -32,14 +33,23 @@ pub(super) fn decode(mut bytes: &[u8], version: usize) -> Result<Evidence, Strin
         ));
     };
     if migrations.is_empty() {
-        return rmp_serde::from_slice(bytes).map_err(|error| damaged(&error));
+        return deserialize(bytes).map_err(|error| damaged(&error));
     }
     let mut value = rmpv::decode::read_value_with_max_depth(&mut bytes, MAX_DEPTH)
         .map_err(|error| damaged(&error))?;
     migrations.iter().for_each(|migrate| migrate(&mut value));
     let mut migrated = Vec::new();
     rmpv::encode::write_value(&mut migrated, &value).map_err(|error| damaged(&error))?;
-    rmp_serde::from_slice(&migrated).map_err(|error| damaged(&error))
+    deserialize(&migrated).map_err(|error| damaged(&error))
+}
+
+/// Decodes MessagePack by way of JSON. The program has a JSON decoder for these types anyway, and a
+/// second decoder would make the page's worker a sixth larger.
+fn deserialize(bytes: &[u8]) -> serde_json::Result<Evidence> {
+    let mut decoder = rmp_serde::Deserializer::from_read_ref(bytes);
+    decoder.set_max_depth(MAX_DEPTH);
+    let json = serde_json::to_string(&Transcoder::new(&mut decoder))?;
+    serde_json::from_str(&json)
 }
 
 /// The nesting limit for decoding MessagePack, so that a hostile file cannot exhaust the stack.

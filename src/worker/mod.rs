@@ -63,6 +63,13 @@ pub trait Host: 'static {
     }
 }
 
+/// The only [`Response`] that the page forwards from one worker to another. Decoding it on its own
+/// keeps the decoders of all other responses out of the worker.
+#[derive(serde::Deserialize)]
+enum ForwardedResponse {
+    Part(crate::protocol::OutcomeChunk),
+}
+
 /// Handles the page's requests for one store.
 pub struct RequestHandler<H: Host> {
     host: Rc<H>,
@@ -128,10 +135,9 @@ impl<H: Host> RequestHandler<H> {
                 }
             }
             Request::Hear => {
-                let response = serde_json::from_str(text).map_err(|error| error.to_string())?;
-                if let Response::Part(chunk) = response {
-                    chunk.merge_into(&mut self.received_outcome);
-                }
+                let ForwardedResponse::Part(chunk) =
+                    serde_json::from_str(text).map_err(|error| error.to_string())?;
+                chunk.merge_into(&mut self.received_outcome);
             }
             Request::Learn {
                 asked: options,

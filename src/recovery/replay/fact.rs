@@ -179,8 +179,7 @@ impl Serialize for Fact {
     }
 }
 
-/// JSON does not record which values are user data, so every value that is read from JSON is
-/// treated as user data.
+/// A plain number or string does not show whether it is user data, so it is treated as such.
 impl<'de> Deserialize<'de> for Fact {
     fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
         if !from.is_human_readable() {
@@ -194,7 +193,7 @@ impl<'de> Deserialize<'de> for Fact {
 /// because it formats an error for every string.
 struct UntaggedVisitor;
 
-impl de::Visitor<'_> for UntaggedVisitor {
+impl<'de> de::Visitor<'de> for UntaggedVisitor {
     type Value = Fact;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -211,6 +210,12 @@ impl de::Visitor<'_> for UntaggedVisitor {
 
     fn visit_str<E>(self, text: &str) -> Result<Fact, E> {
         Ok(Fact::text(text))
+    }
+
+    /// A capsule's evidence keeps its tags when it is converted to JSON.
+    fn visit_map<M: de::MapAccess<'de>>(self, map: M) -> Result<Fact, M::Error> {
+        TaggedFact::deserialize(de::value::MapAccessDeserializer::new(map))
+            .map(TaggedFact::into_fact)
     }
 }
 

@@ -8,7 +8,8 @@ use super::outcome::{Amount, EntryCounts, FileFate, Ledger, Outcome};
 use crate::recovery::replay::trace::{Change, Mark, Step};
 use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
-use similar::{Algorithm, DiffOp};
+use similar::DiffOp;
+use similar::algorithms::{Capture, Compact, Replace, patience};
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter::zip;
 
@@ -251,13 +252,18 @@ fn step_keys(outcome: &Outcome) -> Vec<StepKey<'_>> {
     outcome.trace.steps.iter().map(step_key).collect()
 }
 
+/// Calls the algorithm directly, because `similar::capture_diff` would compile all the others too.
+fn patience_diff(left: &[StepKey<'_>], right: &[StepKey<'_>]) -> Vec<DiffOp> {
+    let mut capture = Compact::new(Replace::new(Capture::new()), left, right);
+    let Ok(()) = patience::diff(&mut capture, left, 0..left.len(), right, 0..right.len());
+    capture.into_inner().into_inner().into_ops()
+}
+
 /// Aligns the steps of two recoveries with a diff, so that corresponding steps can be shown
 /// side by side.
 fn align_steps(left: &Outcome, right: &Outcome) -> Vec<StepAlignment> {
-    let diff =
-        similar::capture_diff_slices(Algorithm::Patience, &step_keys(left), &step_keys(right));
     let mut alignment = Vec::new();
-    for op in diff {
+    for op in patience_diff(&step_keys(left), &step_keys(right)) {
         let left_steps = left.trace.steps.get(op.old_range()).unwrap_or(&[]);
         let right_steps = right.trace.steps.get(op.new_range()).unwrap_or(&[]);
         if matches!(op, DiffOp::Equal { .. }) {
