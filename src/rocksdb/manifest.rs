@@ -210,8 +210,14 @@ impl VersionEdit {
         while !fields.is_empty() {
             match fields.varint()? {
                 tag::LOG_NUMBER => edit.log_number = Some(fields.varint()?),
-                tag::NEXT_FILE_NUMBER => edit.has_next_file = fields.varint().is_some(),
-                tag::LAST_SEQUENCE => edit.has_last_sequence = fields.varint().is_some(),
+                tag::NEXT_FILE_NUMBER => {
+                    let _number = fields.varint()?;
+                    edit.has_next_file = true;
+                }
+                tag::LAST_SEQUENCE => {
+                    let _sequence = fields.varint()?;
+                    edit.has_last_sequence = true;
+                }
                 tag::DELETED_FILE => {
                     let _level = fields.varint()?;
                     edit.deleted_tables.push(fields.varint()?);
