@@ -327,3 +327,23 @@ fn a_given_settings_file_replaces_the_one_that_was_found() {
     assert_eq!(result["options"]["settings"]["checkCRCOnRecover"], "true");
     assert!(finding(&result, "conf-replaced").is_some());
 }
+
+#[test]
+fn each_side_of_a_comparison_gets_the_settings_file_of_its_own_store() {
+    let store = rocketmq("4.5.2", "checkCRCOnRecover=false");
+    let crc_settings = |call: &str| {
+        let comparison = json(&store, call);
+        ["left", "right"]
+            .map(|side| comparison[side]["options"]["settings"]["checkCRCOnRecover"].clone())
+    };
+    assert_eq!(
+        crc_settings("compare --with --delete checkpoint"),
+        ["false", "false"]
+    );
+
+    let other = rocketmq("4.5.2", "checkCRCOnRecover=true");
+    assert_eq!(
+        crc_settings(&format!("compare {}", other.store.display())),
+        ["false", "true"]
+    );
+}
