@@ -6,7 +6,7 @@
 //! messages are lost.
 
 use super::lazy_rebuild::{
-    DispatchRecord, PendingIndexEntries, RebuiltIndexFile, SlotState, indexed_keys, key_hashes,
+    DispatchRecord, PendingIndexEntries, RebuiltIndexFile, SlotState, key_hashes,
     seconds_since_file_start,
 };
 use crate::decode::java;
@@ -22,6 +22,7 @@ use crate::rocketmq::ids;
 use crate::rocketmq::options::Settings;
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::common::store_log::lines;
+use crate::rocketmq::startup::record::dispatch_request::KeyCount;
 use crate::rocketmq::startup::{INDEX_MSG_TIMESTAMP, StartupContext, StartupResult};
 use crate::store::overlay::{FileNo, Overlay};
 use crate::store::{ReadError, Store, StorePath};
@@ -334,7 +335,7 @@ impl StartupContext<'_> {
             self.dispatched.count_rule_application(&rules::INDEX_OFF);
             return Ok(());
         }
-        let Some(mut file_index) = self.get_or_create_index_file()? else {
+        let Some(file_index) = self.get_or_create_index_file()? else {
             return Ok(());
         };
         let indexed_up_to = self
@@ -355,21 +356,39 @@ impl StartupContext<'_> {
         {
             pending.begin_record(record, 0);
         }
-        let properties = record.properties();
+        self.index_keys_of_message(file_index, record)
+    }
+
+    /// Adds a message's unique id, keys and tag to the index, starting in file `file_index`.
+    fn index_keys_of_message(
+        &mut self,
+        mut file_index: usize,
+        record: &DispatchRecord<'_>,
+    ) -> StartupResult {
+        let request = record.request;
         let is_rollback = message::transaction(request.sys_flag) == Transaction::Rollback;
+        let KeyCount { mut keys, has_tag } = record.key_count();
         if self.rule_applies(&rules::INDEX_ROLLBACK, is_rollback) {
             self.dispatched
                 .count_rule_application(&rules::INDEX_ROLLBACK);
-        } else if self.rule_applies(&rules::INDEX_TAGS, properties.tags().is_some()) {
+            return Ok(());
+        }
+        if self.rule_applies(&rules::INDEX_TAGS, has_tag) {
             self.dispatched.count_rule_application(&rules::INDEX_TAGS);
+            keys = keys.saturating_add(1);
         }
         // A file can fill up between two keys of one message.
         if self.index.counts_only {
-            for key_number in 0..indexed_keys(request, properties, self.rules).count() {
+            for key_number in 0..keys {
                 file_index = self.put_key(file_index, None, record, key_number)?;
             }
         } else {
-            let hashes = key_hashes(request, record.topic_bytes(), properties, self.rules);
+            let hashes = key_hashes(
+                request,
+                record.topic_bytes(),
+                record.properties(),
+                self.rules,
+            );
             for (key_number, hash) in hashes.enumerate() {
                 file_index = self.put_key(file_index, Some(hash), record, key_number)?;
             }

@@ -13,7 +13,9 @@ use crate::rocketmq::format::index_file::{
 use crate::rocketmq::format::message::{Transaction, transaction};
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::record::check_message::RecordCheckResult;
-use crate::rocketmq::startup::record::dispatch_request::{DispatchProperties, DispatchRequest};
+use crate::rocketmq::startup::record::dispatch_request::{
+    DispatchProperties, DispatchRequest, KeyCount,
+};
 use crate::rocketmq::startup::record::log_scanner::{LogScanner, RecordValidator, record_len};
 use crate::store::overlay::{FileNo, Overlay};
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
@@ -53,6 +55,13 @@ impl<'r> DispatchRecord<'r> {
                 .properties_for_release(self.texts, self.splits_values)
         };
         self.parsed_properties.get_or_init(read)
+    }
+
+    /// Counts the texts under which the message is indexed.
+    pub fn key_count(&self) -> KeyCount {
+        self.request
+            .key_count
+            .unwrap_or_else(|| self.properties().key_count())
     }
 
     /// Returns the `tagsCode` for the queue entry: the due time of a delayed message, otherwise the

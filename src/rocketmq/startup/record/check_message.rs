@@ -242,6 +242,7 @@ fn validate_record(
         sys_flag: head.sys_flag,
         version,
         read: cursor.pos(),
+        key_count: None,
     }))
 }
 

@@ -24,6 +24,17 @@ pub struct DispatchRequest {
     pub version: MessageVersion,
     /// The number of bytes that the parser consumed. For a valid record this equals `msg_size`.
     pub read: usize,
+    /// What the message is indexed under, if the record's summary has counted that.
+    pub(crate) key_count: Option<KeyCount>,
+}
+
+/// The number of texts under which a message is indexed. A trial needs only this, and so does not
+/// parse the properties.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct KeyCount {
+    /// The unique id and the keys.
+    pub keys: usize,
+    pub has_tag: bool,
 }
 
 impl DispatchRequest {
@@ -130,6 +141,20 @@ impl<'r> DispatchProperties<'r> {
         let keys = self.keys.unwrap_or(&[]);
         keys.split(|byte| *byte == b' ')
             .filter(|key| !key.is_empty())
+    }
+
+    /// Counts the texts under which the message is indexed.
+    pub(crate) fn key_count(&self) -> KeyCount {
+        KeyCount {
+            keys: self.uniq_key.into_iter().chain(self.keys()).count(),
+            has_tag: self.tags.is_some(),
+        }
+    }
+
+    /// Returns true if every release finds the same id, keys and tag; see [`Self::parse_for_release`].
+    pub(crate) fn has_unambiguous_keys(&self) -> bool {
+        let mut values = [self.uniq_key, self.keys, self.tags].into_iter().flatten();
+        values.all(|value| !value.contains(&1))
     }
 
     /// Returns the `KEYS` property without splitting it.

@@ -8,7 +8,7 @@ use super::check_message::{
     self, BrokerCopyBufferSize, RecordCheckOptions, SCHEDULE_TOPIC, check_inner_batch,
 };
 use super::delay_levels::DelayLevels;
-use super::dispatch_request::DispatchRequest;
+use super::dispatch_request::{DispatchProperties, DispatchRequest, KeyCount};
 use crate::decode::Cursor;
 use crate::decode::crc::rocketmq_crc32;
 use crate::decode::num::{u32_bits, usize_of};
@@ -53,12 +53,17 @@ struct SummaryHeader {
     topic_len: u16,
     properties_len: u16,
     flags: u8,
+    /// The number of index keys, if the flag [`HAS_KEY_COUNT`] is set.
+    keys: u8,
 }
 
 /// The record has a topic length of two bytes.
 const IS_V2: u8 = 1;
 /// The record ends with a correct `__CRC32#` property.
 const HAS_PROPERTY_CRC: u8 = 2;
+/// The record's index keys are counted, and are the same in every release.
+const HAS_KEY_COUNT: u8 = 4;
+const HAS_TAG: u8 = 8;
 
 /// What is known about an intact record without its body. Its lengths add up, its body has the
 /// stored checksum, and its ports, topic and inner batch are valid.
@@ -105,6 +110,10 @@ impl<'s> RecordSummary<'s> {
                 _ => MessageVersion::V2,
             },
             read: usize_of(header.size.into()),
+            key_count: (header.flags & HAS_KEY_COUNT != 0).then_some(KeyCount {
+                keys: header.keys.into(),
+                has_tag: header.flags & HAS_TAG != 0,
+            }),
         }
     }
 
@@ -180,23 +189,30 @@ fn summarize_record(record: &[u8], version: MessageVersion, summaries: &mut Vec<
     let read_body = true;
     let head = message::parse_header_and_body(&mut cursor, capacity, read_body, &mut ()).ok()?;
     let tail = message::parse_topic_and_properties(&mut cursor, version, capacity, &mut ()).ok()?;
+    let properties = DispatchProperties::parse(tail.properties);
     let is_intact = cursor.pos() == record.len()
         && head.body_len >= 0
         && tail.properties_len >= 0
         && head.has_valid_ports()
         && message::is_topic(tail.topic)
         && rocketmq_crc32(head.body) == u32_bits(head.body_crc)
-        && check_inner_batch(tail.properties).is_ok();
+        && (properties.inner_base.is_none() || check_inner_batch(tail.properties).is_ok());
     if !is_intact {
         return None;
     }
-    let mut flags = 0;
-    if version == MessageVersion::V2 {
-        flags |= IS_V2;
-    }
-    if has_property_crc(record, frame.total_size, tail.properties) {
-        flags |= HAS_PROPERTY_CRC;
-    }
+    let key_count = properties.key_count();
+    let keys = u8::try_from(key_count.keys).ok();
+    let flag = |bit, is_set: bool| if is_set { bit } else { 0 };
+    let flags = flag(IS_V2, version == MessageVersion::V2)
+        | flag(
+            HAS_PROPERTY_CRC,
+            has_property_crc(record, frame.total_size, tail.properties),
+        )
+        | flag(
+            HAS_KEY_COUNT,
+            keys.is_some() && properties.has_unambiguous_keys(),
+        )
+        | flag(HAS_TAG, key_count.has_tag);
     summaries.extend_from_slice(bytemuck::bytes_of(&SummaryHeader {
         physical_offset: head.physical_offset,
         store_timestamp: head.store_timestamp,
@@ -208,6 +224,7 @@ fn summarize_record(record: &[u8], version: MessageVersion, summaries: &mut Vec<
         topic_len: tail.topic.len().try_into().ok()?,
         properties_len: tail.properties.len().try_into().ok()?,
         flags,
+        keys: keys.unwrap_or(0),
     }));
     summaries.extend_from_slice(tail.topic);
     summaries.extend_from_slice(tail.properties);
@@ -338,9 +355,16 @@ mod tests {
                         request.properties(summary.texts),
                         expected.properties(bytes)
                     );
+                    let properties = expected.properties_for_release(bytes, check.splits_values);
+                    assert!(
+                        request
+                            .key_count
+                            .is_none_or(|count| count == properties.key_count())
+                    );
                     let with_same_ranges = DispatchRequest {
                         topic: expected.topic.clone(),
                         properties: expected.properties.clone(),
+                        key_count: None,
                         ..request
                     };
                     assert_eq!(with_same_ranges, expected, "bit {bit}");
