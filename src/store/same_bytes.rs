@@ -27,30 +27,30 @@ fn origin_of<'f>(mut file: &'f Rc<dyn ReadAt>, range: &Range<u64>) -> &'f Rc<dyn
 
 /// Returns true if both files have at least `len` bytes, and those are the same.
 pub(crate) fn have_same_prefix(
-    left: &Rc<dyn ReadAt>,
-    right: &Rc<dyn ReadAt>,
+    one: &Rc<dyn ReadAt>,
+    other: &Rc<dyn ReadAt>,
     len: u64,
 ) -> Result<bool, ReadError> {
-    if left.size().min(right.size()) < len {
+    if one.size().min(other.size()) < len {
         return Ok(false);
     }
-    let mut compared_to = 0;
-    while !share_bytes(left, right, &(compared_to..len)) {
-        // A range that is a hole in both files is equal, so continue at the next data in either.
-        let next_data = [left, right]
-            .into_iter()
-            .filter_map(|file| file.data_from(compared_to))
-            .min();
-        let Some(start) = next_data.filter(|start| *start < len) else {
-            break;
-        };
-        let end = start.saturating_add(BLOCK_BYTES).min(len);
-        let is_same = share_bytes(left, right, &(start..end))
-            || read_range(left, start..end)? == read_range(right, start..end)?;
-        if !is_same {
+    if share_bytes(one, other, &(0..len)) {
+        return Ok(true);
+    }
+    let mut start = 0;
+    while start < len {
+        let block = start..start.saturating_add(BLOCK_BYTES).min(len);
+        start = block.end;
+        if share_bytes(one, other, &block) {
+            continue;
+        }
+        let next_data = |file: &Rc<dyn ReadAt>| file.data_from(block.start).unwrap_or(len);
+        let data_start = next_data(one).min(next_data(other));
+        if data_start >= block.end {
+            start = data_start;
+        } else if read_range(one, block.clone())? != read_range(other, block)? {
             return Ok(false);
         }
-        compared_to = end;
     }
     Ok(true)
 }

@@ -6,20 +6,21 @@
 
 use super::damage::name_damage;
 use super::ranking::{dominates, has_no_avoidable_harm, rank_plans};
-use super::trial::{PlanSimulator, SimulatedPlan, without_files};
+use super::trial::{PlanSimulator, SimulatedPlan, permanently_lost, without_files};
 use super::{SimulationError, StartupsByVersion};
 use crate::broker::{BrokerModel, RecoveryOptions, RecoveryResult};
 use crate::brokers;
 use crate::facts;
 use crate::recovery::edit::Edit;
 use crate::recovery::result::advice::AdvisedAction;
-use crate::recovery::result::losses::Loss;
+use crate::recovery::result::losses::{Loss, LossCount};
 use crate::recovery::result::plan::{ExpectedPlanResult, FROM_BACKUP, MUST_LEAD, Plan, Repair};
 use crate::recovery::{Finding, Severity, ids};
 use crate::salvage;
 use crate::store::find::end_of_data;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeSet;
+use std::iter::once;
 use std::mem::take;
 use std::rc::Rc;
 
@@ -397,23 +398,26 @@ impl PlanSearch<'_> {
         }
         let simulator = &mut self.simulator;
         let (edited, mut options) = simulator.apply_repairs(&plan.remedies)?;
+        // Neighbouring versions often serve the same messages.
+        let mut previous: Option<(Rc<RecoveryResult>, Option<LossCount>)> = None;
         for version in &self.other_versions {
             options.release = Some(version.clone());
             let other_recovery = match self.other_startups.get(version) {
                 Some(cached) if plan.is_unrepaired() => Rc::clone(cached),
                 _ => Rc::new(simulator.recover(&edited, &options)?),
             };
-            let lost = simulator.count_permanently_lost_messages(
-                &other_recovery,
-                &options,
-                plan,
-                recovery,
-            )?;
+            let of_previous = previous
+                .as_ref()
+                .map(|(recovery, losses)| (&**recovery, *losses));
+            let known = once((recovery, plan.expect.losses)).chain(of_previous);
+            let losses = simulator.count_losses(&other_recovery, &options, known)?;
+            let lost = permanently_lost(losses);
             if lost.is_none_or(|lost| lost > unavoidable) {
                 let broker = &other_recovery.outcome.broker;
                 let name = format!("{} {}", broker.family, broker.release);
                 plan.elsewhere.push((name, lost));
             }
+            previous = Some((other_recovery, losses));
         }
         Ok(())
     }

@@ -259,38 +259,30 @@ impl PlanSimulator<'_> {
         }
     }
 
-    /// Counts the messages that `recovery` loses and that no replica sends again. Returns `None` if
-    /// the broker does not start.
+    /// Counts the messages that a startup loses. The count is `None` if the broker does not start.
     ///
-    /// If `recovery` serves the same messages as `known_recovery`, the startup under `known_plan`,
-    /// that plan's count is returned without searching the log again.
-    pub fn count_permanently_lost_messages(
+    /// If `recovery` serves the same messages as one of the `known` startups, that count is
+    /// returned without searching the log again.
+    pub fn count_losses<'k>(
         &self,
         recovery: &RecoveryResult,
         options: &RecoveryOptions,
-        known_plan: &Plan,
-        known_recovery: &RecoveryResult,
-    ) -> Result<Option<u64>, ReadError> {
-        // Whether a replica sends a message again can depend on the version.
-        let refetches_nothing = known_plan
-            .expect
-            .losses
-            .is_some_and(|count| count.refetched == 0);
-        let is_same_version =
-            known_recovery.outcome.broker.release == recovery.outcome.broker.release;
-        if (refetches_nothing || is_same_version)
-            && let Some(advisor) = self.broker.impact_analyzer()
-            && advisor.serve_the_same(known_recovery, recovery)?
-        {
-            return Ok(known_plan.expect.permanently_lost());
+        known: impl IntoIterator<Item = (&'k RecoveryResult, Option<LossCount>)>,
+    ) -> Result<Option<LossCount>, ReadError> {
+        for (known_recovery, losses) in known {
+            // Whether a replica sends a message again can depend on the version.
+            let refetches_nothing = losses.is_some_and(|count| count.refetched == 0);
+            let is_same_version =
+                known_recovery.outcome.broker.release == recovery.outcome.broker.release;
+            if (refetches_nothing || is_same_version)
+                && let Some(advisor) = self.broker.impact_analyzer()
+                && advisor.serve_the_same(known_recovery, recovery)?
+            {
+                return Ok(losses);
+            }
         }
         let examined = self.files_to_examine(recovery)?;
-        let losses = brokers::losses(&examined, recovery, options, &mut drop, &mut |_| {})?;
-        let result = ExpectedPlanResult {
-            losses,
-            ..ExpectedPlanResult::default()
-        };
-        Ok(result.permanently_lost())
+        brokers::losses(&examined, recovery, options, &mut drop, &mut |_| {})
     }
 
     /// Simulates a crash directly after `recovery`, the startup under `plan`, and returns what the
@@ -315,9 +307,9 @@ impl PlanSimulator<'_> {
         let edits: Vec<Edit> = plan.steps().cloned().collect();
         let options = options_with_setting_edits(&self.options, &edits);
         let second_recovery = self.recover(&last_running_stage.after.to_store(), &options)?;
-        let lost_in_total = self
-            .count_permanently_lost_messages(&second_recovery, &options, plan, recovery)?
-            .unwrap_or(0);
+        let losses =
+            self.count_losses(&second_recovery, &options, [(recovery, plan.expect.losses)])?;
+        let lost_in_total = permanently_lost(losses).unwrap_or(0);
         let lost_before = plan.expect.permanently_lost().unwrap_or(0);
         let ledger = second_recovery.outcome.ledger;
         let truncated = [ledger.cut_readable, ledger.cut_unreadable, ledger.unwritten];
@@ -337,6 +329,15 @@ fn remaining_problem(outcome: &Outcome, next_repair: Option<&Repair>) -> Option<
     } else {
         next_repair.map(|repair| repair.id.clone())
     }
+}
+
+/// Returns the number of lost messages that no replica sends again.
+pub(super) fn permanently_lost(losses: Option<LossCount>) -> Option<u64> {
+    let result = ExpectedPlanResult {
+        losses,
+        ..ExpectedPlanResult::default()
+    };
+    result.permanently_lost()
 }
 
 /// Returns a view of `store` that lacks some files.

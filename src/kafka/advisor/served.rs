@@ -2,24 +2,26 @@
 
 use crate::broker::RecoveryResult;
 use crate::kafka::analysis::consumer::{LoadedBroker, ServedPartition};
+use crate::kafka::format::layout;
+use crate::kafka::release::ReleaseBehavior;
 use crate::kafka::startup::segment::LogSegment;
 use crate::store::overlay::Overlay;
 use crate::store::same_bytes::have_same_prefix;
 use crate::store::{ReadError, StorePath};
 
-/// Returns true if both startups are of one version, and end with the same partitions, segments and
-/// offset indexes. Versions differ in how they read damaged files, so they are never taken to serve
-/// the same.
+/// Returns true if both startups read their logs in the same way, and end with the same partitions,
+/// segments and offset indexes.
 pub(super) fn serve_the_same(
     one: &RecoveryResult,
     other: &RecoveryResult,
 ) -> Result<bool, ReadError> {
-    let (Some((partitions, disk)), Some((other_partitions, other_disk))) =
-        (served(one), served(other))
+    let (Some((broker, disk)), Some((other_broker, other_disk))) = (served(one), served(other))
     else {
         return Ok(false);
     };
-    let is_alike = one.outcome.broker.release == other.outcome.broker.release
+    let partitions = &broker.partitions;
+    let other_partitions = &other_broker.partitions;
+    let is_alike = read_logs_alike(broker, other_broker)
         && partitions.len() == other_partitions.len()
         && partitions
             .iter()
@@ -39,12 +41,35 @@ pub(super) fn serve_the_same(
     Ok(true)
 }
 
-/// Returns the partitions and files of a broker that becomes ready.
-fn served(started: &RecoveryResult) -> Option<(&[ServedPartition], &Overlay)> {
-    let loaded = started.memory.downcast_ref::<LoadedBroker>()?;
-    let stage = started.stages.first()?;
-    let is_ready = started.outcome.end.gets_ready();
-    is_ready.then_some((&loaded.partitions, &stage.after))
+/// Returns the state and the files of a broker that becomes ready.
+fn served(recovery: &RecoveryResult) -> Option<(&LoadedBroker, &Overlay)> {
+    let broker = recovery.memory.downcast_ref::<LoadedBroker>()?;
+    let stage = recovery.stages.first()?;
+    recovery
+        .outcome
+        .end
+        .gets_ready()
+        .then_some((broker, &stage.after))
+}
+
+/// Returns true if two versions find and decode batches and committed offsets in the same way, even
+/// in damaged files.
+fn read_logs_alike(one: &LoadedBroker, other: &LoadedBroker) -> bool {
+    let read_path = |policy: &ReleaseBehavior| {
+        let checks_size_first = policy.old.map(|old| old.checks_size_first);
+        (
+            policy.read_mode,
+            policy.searches_by_base,
+            policy.reads_from_base,
+            checks_size_first,
+        )
+    };
+    let has_groups = one
+        .partitions
+        .iter()
+        .any(|log| log.name.topic == layout::GROUPS_TOPIC);
+    read_path(&one.policy) == read_path(&other.policy)
+        && (!has_groups || one.policy.coordinator == other.policy.coordinator)
 }
 
 fn have_same_extent((one, other): (&ServedPartition, &ServedPartition)) -> bool {
