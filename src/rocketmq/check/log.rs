@@ -9,7 +9,7 @@
 
 use super::index::IndexChecker;
 use super::units::{QueueChecker, QueueEntryPresence};
-use super::{CheckContext, LONG_LEN, LogMessage};
+use super::{CheckContext, LogMessage};
 use crate::decode::Cursor;
 use crate::decode::num::{long_of, pos_of, u64_of};
 use crate::facts;
@@ -17,7 +17,7 @@ use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::{Fact, Facts, Location, Severity};
 use crate::rocketmq::format::dledger;
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
-use crate::rocketmq::format::message;
+use crate::rocketmq::format::message::{self, INT_LEN, LONG_LEN};
 use crate::rocketmq::ids;
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::record::check_message::{
@@ -564,7 +564,7 @@ impl LogChecker<'_, '_> {
 /// Returns the name and the location of the first field whose value no broker writes.
 fn first_implausible_field(message: &LogMessage<'_>) -> Option<(&'static str, Location)> {
     const QUEUE_ID_AT: u64 = 12;
-    const QUEUE_ID_LEN: u64 = 4;
+
     /// The size of the length field between the topic and the properties.
     const PROPERTIES_LENGTH_LEN: usize = 2;
 
@@ -572,7 +572,7 @@ fn first_implausible_field(message: &LogMessage<'_>) -> Option<(&'static str, Lo
     let topic = request.topic_bytes(message.texts);
     let field = |name, position, len| Some((name, message.field_location(position, len)));
     if request.queue_id < 0 {
-        field("queueId", QUEUE_ID_AT, QUEUE_ID_LEN)
+        field("queueId", QUEUE_ID_AT, INT_LEN)
     } else if request.queue_offset < 0 {
         field("queueOffset", message::QUEUE_OFFSET_AT, LONG_LEN)
     } else if request.store_timestamp <= 0 {

@@ -35,9 +35,6 @@ use crate::store::{ReadError, Store, StorePath};
 use index::IndexChecker;
 use units::QueueChecker;
 
-/// The size of a Java `long` field.
-const LONG_LEN: u64 = 8;
-
 /// An intact message and its location in the log.
 struct LogMessage<'m> {
     path: &'m StorePath,

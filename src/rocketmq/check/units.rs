@@ -8,7 +8,7 @@
 
 mod unmatched;
 
-use super::{CheckContext, LONG_LEN, LogMessage};
+use super::{CheckContext, LogMessage};
 use crate::decode::num::{java_div, long_of, pos_of, usize_of};
 use crate::decode::{Cursor, java};
 use crate::facts;
@@ -17,7 +17,7 @@ use crate::recovery::{Fact, Location, Severity};
 use crate::rocketmq::contents::extension::{self, ResolvedTagsCode};
 use crate::rocketmq::format::consume_queue::{self, UNIT_U64, Unit};
 use crate::rocketmq::format::layout::{self, FileRole, Layout, QueueKey};
-use crate::rocketmq::format::message::{self, Transaction};
+use crate::rocketmq::format::message::{self, LONG_LEN, Transaction};
 use crate::rocketmq::format::queue_ext;
 use crate::rocketmq::ids;
 use crate::rocketmq::startup::queues::special_queues::RocksDbAndBatchQueues;

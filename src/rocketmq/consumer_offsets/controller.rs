@@ -13,6 +13,7 @@ use crate::facts;
 use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::{Location, Severity};
 use crate::rocketmq::contents::running::{BrokerStateAfterStartup, RunningBroker};
+use crate::rocketmq::format::checkpoint::FIELD_LEN;
 use crate::rocketmq::format::layout;
 use crate::rocketmq::ids;
 use crate::rocketmq::release::Release;
@@ -21,7 +22,6 @@ use crate::store::{ReadError, Store};
 
 /// The position of `confirmPhyOffset` in the checkpoint file.
 const CONFIRM_OFFSET_AT: u64 = 32;
-const CONFIRM_OFFSET_LEN: u64 = 8;
 
 /// Returns the replica's epochs and offsets. Returns `None` outside controller mode, or if the
 /// epoch file prevents startup.
@@ -67,11 +67,7 @@ pub fn report_unconfirmed_messages(
     if messages > 0 {
         let log_end = running.memory.log.max_offset();
         let facts = facts! { messages = messages, confirmed = confirm_offset, end = log_end };
-        let location = Location::before(
-            &layout::checkpoint_file(),
-            CONFIRM_OFFSET_AT,
-            CONFIRM_OFFSET_LEN,
-        );
+        let location = Location::before(&layout::checkpoint_file(), CONFIRM_OFFSET_AT, FIELD_LEN);
         findings.add(
             ids::POSITIONS_UNCONFIRMED,
             Severity::Warning,

@@ -5,13 +5,13 @@
 //! distinguish 4.9.3 from 4.9.8, which is harmless because their rules are the same. Nor do they
 //! distinguish 4.9.3 from 4.9.1 and 4.9.2.
 
-use super::raw_message::{FRAME_LEN, decode_message};
+use super::raw_message::decode_message;
 use crate::decode::Cursor;
 use crate::decode::num::{pos_of, u64_of, usize_of};
 use crate::recovery::Location;
 use crate::recovery::versions::release::{DetectedVersion, VersionBound, VersionHint};
-use crate::rocketmq::format::checkpoint::{self, Checkpoint};
-use crate::rocketmq::format::message::{self, MessageVersion};
+use crate::rocketmq::format::checkpoint::{self, Checkpoint, FIELD_LEN};
+use crate::rocketmq::format::message::{self, FRAME_LEN, MessageVersion};
 use crate::rocketmq::format::{index_file, layout};
 use crate::rocketmq::ids;
 use crate::rocketmq::release::SupportedRelease;
@@ -20,8 +20,6 @@ use crate::store::{ReadError, ReadWindow, Store, StorePath};
 /// The number of messages that version detection samples from the newest non-empty commit log file.
 const SAMPLED_MESSAGES: usize = 200;
 
-/// The size of a Java `long`, and of each field of the checkpoint file.
-const LONG_LEN: u64 = 8;
 /// The position of `masterFlushedOffset` in the checkpoint file. `confirmPhyOffset` follows it.
 const MASTER_FLUSHED_OFFSET_AT: u64 = 24;
 /// The position of `logicsPhysicalOffset` in the checkpoint file.
@@ -81,7 +79,7 @@ fn add_checkpoint_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Resul
     let Some(checkpoint) = read_checkpoint(store, &path)? else {
         return Ok(());
     };
-    let logics_offset_field = Location::before(&path, LOGICS_PHYSICAL_OFFSET_AT, LONG_LEN);
+    let logics_offset_field = Location::before(&path, LOGICS_PHYSICAL_OFFSET_AT, FIELD_LEN);
     if checkpoint.logics_physical_offset != 0 {
         hints.push(VersionHint {
             bound: VersionBound::Since("5.5"),
@@ -97,7 +95,7 @@ fn add_checkpoint_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Resul
             place: Some(Location::before(
                 &path,
                 MASTER_FLUSHED_OFFSET_AT,
-                2 * LONG_LEN,
+                2 * FIELD_LEN,
             )),
         });
     }

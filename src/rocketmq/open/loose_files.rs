@@ -5,14 +5,14 @@
 //! placed is reported.
 
 use super::file_kind::{FileKind, identify_file, offset_in_name};
-use super::raw_message::{FRAME_LEN, decode_message};
+use super::raw_message::decode_message;
 use crate::decode::Cursor;
 use crate::decode::num::{long_of, pos_of, usize_of};
 use crate::facts;
 use crate::recovery::{Fact, Finding, Location, Severity};
 use crate::rocketmq::format::consume_queue::{self, UNIT, UNIT_U64};
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
-use crate::rocketmq::format::message::{self, MessageVersion};
+use crate::rocketmq::format::message::{self, FRAME_LEN, MessageVersion};
 use crate::rocketmq::ids;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 use std::collections::BTreeSet;

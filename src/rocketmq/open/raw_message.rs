@@ -5,9 +5,6 @@ use crate::rocketmq::format::message::{
     self, MessageVersion, RecordHeaderAndBody, TopicAndProperties,
 };
 
-/// The length of the size and the magic code, with which every record begins.
-pub(super) const FRAME_LEN: u64 = 8;
-
 /// Decodes the message that begins at the cursor, or returns `None` if it is malformed.
 pub(super) fn decode_message<'b>(
     cursor: &mut Cursor<'b>,

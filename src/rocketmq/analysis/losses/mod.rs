@@ -569,7 +569,7 @@ impl<'s> LossFinder<'_, 's> {
         let location = &record.place;
         if may_decide_lost_message && let Some(file) = original.get(&location.file) {
             // Reading a record includes the size and magic code of the next one.
-            let read_limit = location.length.saturating_add(records::FRAME_LEN);
+            let read_limit = location.length.saturating_add(message::FRAME_LEN);
             let mut window = ReadWindow::for_point_reads(&**file).at_most(read_limit);
             let file_start = record.offset.saturating_sub(long_of(location.offset));
             if let Some(op_record) =

@@ -16,8 +16,8 @@ use crate::decode::{Cursor, CursorError};
 use crate::recovery::Location;
 use crate::rocketmq::format::layout::{FileRole, Layout};
 use crate::rocketmq::format::message::{
-    self, Frame, MessageVersion, RecordHeaderAndBody, RecordParseError, TopicAndProperties,
-    Transaction,
+    self, FRAME_LEN, Frame, MessageVersion, RecordHeaderAndBody, RecordParseError,
+    TopicAndProperties, Transaction,
 };
 use crate::rocketmq::format::{dledger, topics};
 use crate::rocketmq::startup::record::check_message::RecordCheckOptions;
@@ -33,8 +33,6 @@ pub const MIN_RECORD_SIZE: i64 = 91;
 /// messages of up to 4 MiB.
 const MAX_RECORD_SIZE: u64 = 64 << 20;
 
-/// The length of the size and the magic code, with which every record begins.
-pub(super) const FRAME_LEN: u64 = 8;
 /// The stored length of an IPv4 address with its port.
 const IPV4_HOST_LEN: i32 = 8;
 /// The stored length of an IPv6 address with its port.
