@@ -93,6 +93,28 @@ pub struct RecordBytes<'r> {
     pub headers: &'r [(Vec<u8>, Option<Vec<u8>>)],
 }
 
+impl RecordBytes<'_> {
+    /// Returns true if a header has this name, and a value that matches `pattern` if one is given.
+    fn has_header(&self, name: &str, pattern: Option<&TextPattern>) -> bool {
+        self.headers.iter().any(|(header, value)| {
+            header == name.as_bytes()
+                && pattern.is_none_or(|pattern| matches_lossy_text(pattern, value.as_deref()))
+        })
+    }
+
+    /// Returns true if the pattern's text occurs in a header, the key or the value.
+    fn contains(&self, pattern: &TextPattern) -> bool {
+        let headers = self
+            .headers
+            .iter()
+            .flat_map(|(name, value)| [Some(name.as_slice()), value.as_deref()]);
+        headers
+            .chain([self.key, self.value])
+            .flatten()
+            .any(|part| pattern.is_in(part))
+    }
+}
+
 impl Filter {
     /// Returns true if the table row of a RocketMQ message or an end marker matches the filter.
     /// `property` looks up a property of the message by name.
@@ -115,113 +137,88 @@ impl Filter {
         message: &Message,
         property: impl Fn(&str) -> Option<Cow<'p, str>>,
     ) -> bool {
-        let keys = || {
-            let keys = message.keys.as_deref().unwrap_or("");
-            keys.split(' ').filter(|key| !key.is_empty())
+        let has_key = |pattern: &TextPattern| matches_any_key(pattern, message.keys.as_deref());
+        let has_property = |(name, pattern): &(String, Option<TextPattern>)| {
+            property(name).is_some_and(|value| matches_pattern(pattern, Some(&value)))
+        };
+        let matches_any_field = |pattern: &TextPattern| {
+            let labels = [&message.tag, &message.unique_key];
+            pattern.matches(&message.topic)
+                || has_key(pattern)
+                || labels
+                    .into_iter()
+                    .flatten()
+                    .any(|text| pattern.matches(text))
         };
         matches_pattern(&self.topic, Some(&message.topic))
             && is_in_range(&self.queue, i64::from(message.queue))
             && is_in_range(&self.queue_offset, message.queue_offset)
             && is_in_range(&self.log_offset, message.log_offset)
             && is_in_range(&self.store_ms, message.store_ms)
-            && self
-                .stands_at
-                .as_ref()
-                .is_none_or(|range| matches_log_position(row, range))
-            && self
-                .key
-                .as_ref()
-                .is_none_or(|word| keys().any(|key| word.matches(key)))
+            && self.matches_position(row)
+            && self.key.as_ref().is_none_or(has_key)
             && matches_pattern(&self.unique_key, message.unique_key.as_deref())
             && matches_pattern(&self.tag, message.tag.as_deref())
-            && self.properties.iter().all(|(name, word)| {
-                property(name)
-                    .is_some_and(|value| word.as_ref().is_none_or(|word| word.matches(&value)))
-            })
-            && self.any.iter().all(|word| {
-                word.matches(&message.topic)
-                    || keys().any(|key| word.matches(key))
-                    || [&message.tag, &message.unique_key]
-                        .into_iter()
-                        .flatten()
-                        .any(|text| word.matches(text))
-            })
+            && self.properties.iter().all(has_property)
+            && self.any.iter().all(matches_any_field)
+    }
+
+    fn matches_position(&self, row: &MessageRow) -> bool {
+        self.stands_at
+            .as_ref()
+            .is_none_or(|range| matches_log_position(row, range))
     }
 
     /// Returns true if a lost message matches, judged by the fields that a [`Loss`] has.
     pub fn matches_loss(&self, loss: &Loss) -> bool {
-        let keys = || {
-            let keys = loss.keys.as_deref().unwrap_or("");
-            keys.split(' ').filter(|key| !key.is_empty())
-        };
+        let has_key = |pattern: &TextPattern| matches_any_key(pattern, loss.keys.as_deref());
         let texts = [Some(&loss.topic), loss.tag.as_ref(), loss.uniq_key.as_ref()];
+        let matches_any_field = |pattern: &TextPattern| {
+            texts.iter().flatten().any(|text| pattern.matches(text)) || has_key(pattern)
+        };
         matches_pattern(&self.topic, Some(&loss.topic))
             && is_in_range(&self.queue, i64::from(loss.slot.queue_number()))
             && is_in_range(&self.queue_offset, loss.slot.offset())
             && is_in_range(&self.store_ms, loss.store_timestamp.unwrap_or(-1))
             && matches_pattern(&self.unique_key, loss.uniq_key.as_deref())
             && matches_pattern(&self.tag, loss.tag.as_deref())
-            && self
-                .key
-                .as_ref()
-                .is_none_or(|word| keys().any(|key| word.matches(key)))
-            && self.any.iter().all(|word| {
-                let mut texts = texts.iter().flatten();
-                texts.any(|text| word.matches(text)) || keys().any(|key| word.matches(key))
-            })
+            && self.key.as_ref().is_none_or(has_key)
+            && self.any.iter().all(matches_any_field)
     }
 
-    /// Returns true if the row of a Kafka record matches.
+    /// Returns true if the row of a Kafka record matches. A pattern for the key or the value also
+    /// matches the decoded fields of an internal record.
     pub fn matches_record(&self, row: &MessageRow, bytes: RecordBytes<'_>) -> bool {
         let RowContent::Record(record) = &row.what else {
             return false;
         };
-        let text = |bytes: Option<&'_ [u8]>| {
-            bytes.map(|bytes| String::from_utf8_lossy(bytes).into_owned())
+        let matches_key = |pattern: &TextPattern| {
+            matches_lossy_text(pattern, bytes.key) || matches_decoded_field(pattern, record)
         };
-        let says = |word: &TextPattern| {
-            let means = record.means.iter().flat_map(|means| &means.fields);
-            means.map(|(_, value)| value).any(|value| match value {
-                Value::Text(text) => word.matches(text),
-                _ => false,
-            })
+        let matches_value = |pattern: &TextPattern| {
+            bytes.value.is_some_and(|value| pattern.is_in(value))
+                || matches_decoded_field(pattern, record)
+        };
+        let matches_any_field = |pattern: &TextPattern| {
+            pattern.matches(&record.topic)
+                || bytes.contains(pattern)
+                || matches_decoded_field(pattern, record)
         };
         self.matches_category(row, Some(record))
             && matches_pattern(&self.topic, Some(&record.topic))
             && is_in_range(&self.queue, record.partition.map_or(-1, i64::from))
             && is_in_range(&self.queue_offset, record.offset)
-            && (self.stands_at.as_ref()).is_none_or(|range| matches_log_position(row, range))
+            && self.matches_position(row)
             && is_in_range(&self.store_ms, record.time_ms.unwrap_or(-1))
             && matches_pattern(&self.codec, record.batch.codec.as_deref())
             && is_in_range(&self.producer, record.batch.producer_id)
-            && self.key.as_ref().is_none_or(|word| {
-                text(bytes.key).is_some_and(|key| word.matches(&key)) || says(word)
-            })
+            && self.key.as_ref().is_none_or(matches_key)
+            && self.value.as_ref().is_none_or(matches_value)
             && self
-                .value
-                .as_ref()
-                .is_none_or(|word| bytes.value.is_some_and(|value| word.is_in(value)) || says(word))
-            && self.properties.iter().all(|(name, word)| {
-                bytes.headers.iter().any(|(header, value)| {
-                    header == name.as_bytes()
-                        && word.as_ref().is_none_or(|word| {
-                            text(value.as_deref()).is_some_and(|value| word.matches(&value))
-                        })
-                })
-            })
-            && self.any.iter().all(|word| {
-                let headers = bytes
-                    .headers
-                    .iter()
-                    .flat_map(|(name, value)| [Some(name), value.as_ref()]);
-                let parts = headers.flatten().map(Vec::as_slice);
-                word.matches(&record.topic)
-                    || parts
-                        .chain(bytes.key)
-                        .chain(bytes.value)
-                        .any(|part| word.is_in(part))
-                    || says(word)
-            })
+                .properties
+                .iter()
+                .all(|(name, pattern)| bytes.has_header(name, pattern.as_ref()))
+            && self.any.iter().all(matches_any_field)
     }
 
     /// Returns the positions in a log file at which matching rows can be, or `None` if the file has
@@ -277,6 +274,23 @@ impl Filter {
 fn matches_pattern(word: &Option<TextPattern>, text: Option<&str>) -> bool {
     word.as_ref()
         .is_none_or(|word| text.is_some_and(|text| word.matches(text)))
+}
+
+/// Returns true if the pattern matches one of the space-separated `keys`.
+fn matches_any_key(pattern: &TextPattern, keys: Option<&str>) -> bool {
+    keys.unwrap_or("")
+        .split(' ')
+        .any(|key| !key.is_empty() && pattern.matches(key))
+}
+
+fn matches_lossy_text(pattern: &TextPattern, bytes: Option<&[u8]>) -> bool {
+    bytes.is_some_and(|bytes| pattern.matches(&String::from_utf8_lossy(bytes)))
+}
+
+/// Returns true if the pattern matches a text field of an internal record.
+fn matches_decoded_field(pattern: &TextPattern, record: &BatchRecord) -> bool {
+    let mut fields = record.means.iter().flat_map(|internal| &internal.fields);
+    fields.any(|(_, value)| matches!(value, Value::Text(text) if pattern.matches(text)))
 }
 
 fn is_in_range(range: &Option<RangeInclusive<i64>>, number: i64) -> bool {

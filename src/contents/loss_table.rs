@@ -148,38 +148,46 @@ impl LostTopics {
 }
 
 impl LostTopic {
+    /// Counts a loss by queue and by store time. `clock` dates messages that have no timestamp.
     fn add(&mut self, loss: &Loss, clock: &[(i64, i64)]) {
-        let hour_of = |time: i64| time.saturating_sub(time.rem_euclid(3_600_000));
-        let count = |sum: &mut u64| *sum = sum.saturating_add(loss.messages());
-        count(&mut self.lost);
+        let messages = loss.messages();
+        self.lost = self.lost.saturating_add(messages);
         if loss.readable {
-            count(&mut self.readable);
+            self.readable = self.readable.saturating_add(messages);
         }
         let first = loss.slot.offset();
         let last = first.saturating_add_unsigned(loss.more);
-        let offsets = self.queues.entry(loss.slot.queue_number());
-        let offsets = offsets.or_insert(LostOffsets {
-            first,
-            last,
-            lost: 0,
-        });
+        let offsets = self
+            .queues
+            .entry(loss.slot.queue_number())
+            .or_insert(LostOffsets {
+                first,
+                last,
+                lost: 0,
+            });
         offsets.first = offsets.first.min(first);
         offsets.last = offsets.last.max(last);
-        count(&mut offsets.lost);
-        let stored = store_time_range(loss, clock);
-        if let Some((from, to)) = stored {
-            let (first, last) = self.stored.unwrap_or((from, to));
-            self.stored = Some((first.min(from), last.max(to)));
+        offsets.lost = offsets.lost.saturating_add(messages);
+        match store_time_range(loss, clock) {
+            Some((from, to)) => self.count_by_time(messages, from, to),
+            None => self.timeless = self.timeless.saturating_add(messages),
         }
-        match stored {
-            Some((from, to)) if hour_of(from) == hour_of(to) => {
-                count(self.hours.entry(hour_of(from)).or_default());
-            }
-            Some((from, to)) => {
-                let (first, last) = self.between.unwrap_or((from, to));
-                self.between = Some((first.min(from), last.max(to)));
-            }
-            None => count(&mut self.timeless),
+    }
+
+    /// Counts messages that were stored between the times `from` and `to`.
+    fn count_by_time(&mut self, messages: u64, from: i64, to: i64) {
+        const HOUR_MS: i64 = 3_600_000;
+        let hour_of = |time: i64| time.saturating_sub(time.rem_euclid(HOUR_MS));
+        let widened = |range: Option<(i64, i64)>| {
+            let (first, last) = range.unwrap_or((from, to));
+            Some((first.min(from), last.max(to)))
+        };
+        self.stored = widened(self.stored);
+        if hour_of(from) == hour_of(to) {
+            let count = self.hours.entry(hour_of(from)).or_default();
+            *count = count.saturating_add(messages);
+        } else {
+            self.between = widened(self.between);
         }
     }
 }
@@ -246,30 +254,30 @@ impl LossTable {
     }
 
     /// Returns a range of the rows that match `filter`. Unless these rows are buffered, it calls
-    /// `again` to read them from the log.
+    /// `reread` to read them from the log.
     pub fn rows(
         &mut self,
         filter: &LossFilter,
-        rows: Range<u64>,
-        again: RereadLossesCallback<'_>,
+        range: Range<u64>,
+        reread: RereadLossesCallback<'_>,
     ) -> Result<LostRows, ReadError> {
-        let is_all = *filter == LossFilter::default();
-        let buffered = match &self.filtered {
-            Some((last, buffer)) if last == filter => Some(buffer),
-            _ => is_all.then_some(&self.all),
+        let is_unfiltered = *filter == LossFilter::default();
+        let cached = match &self.filtered {
+            Some((last_filter, buffer)) if last_filter == filter => Some(buffer),
+            _ => is_unfiltered.then_some(&self.all),
         };
-        if let Some(rows) = buffered.and_then(|buffer| buffer.rows(rows.clone())) {
+        if let Some(rows) = cached.and_then(|buffer| buffer.rows(range.clone())) {
             return Ok(rows);
         }
         // Free the old buffer first, so that at most two exist at a time.
         self.filtered = None;
-        let mut buffer = LossBuffer::for_requested_rows(rows.clone(), self.capacity);
-        self.each(filter, again, &mut |run| buffer.add(&run))?;
-        let rows = buffer.rows(rows).unwrap_or_default();
-        if is_all {
-            self.all = buffer
+        let mut buffer = LossBuffer::for_requested_rows(range.clone(), self.capacity);
+        self.each(filter, reread, &mut |loss| buffer.add(&loss))?;
+        let rows = buffer.rows(range).unwrap_or_default();
+        if is_unfiltered {
+            self.all = buffer;
         } else {
-            self.filtered = Some((filter.clone(), buffer))
+            self.filtered = Some((filter.clone(), buffer));
         }
         Ok(rows)
     }

@@ -78,30 +78,37 @@ impl SlaveTruncationAction {
     /// Predicts how much of its log `slave` truncates when it connects to `master`, from their
     /// epochs. Returns `None` if either lacks the data for that.
     fn predict(slave: &ConsumerOffsets, master: &ConsumerOffsets) -> Option<Self> {
-        let own = slave.replica.as_ref()?;
-        let theirs = master.replica.as_ref()?;
-        let end = own.end;
+        let slave_replica = slave.replica.as_ref()?;
+        let master_replica = master.replica.as_ref()?;
+        let slave_end = slave_replica.end;
         let master_end = master.commit_log?.max_offset;
-        if own.epochs.is_empty() {
+        let slave_epochs = &slave_replica.epochs;
+        if slave_epochs.is_empty() {
             return Some(Self::Unasked);
         }
         // The controller only ever increases the epoch.
-        let known = own.epochs.last().max(theirs.epochs.last());
-        let next = known.map_or(1, |(epoch, _)| epoch.saturating_add(1));
-        let epochs = theirs.as_master(master_end, next);
-        let cut = |master_end| own.epochs.consistent_point(end, &epochs, master_end);
-        let (Some(offset), Some(later)) = (cut(master_end), cut(i64::MAX)) else {
+        let latest = slave_epochs.last().max(master_replica.epochs.last());
+        let next_epoch = latest.map_or(1, |(epoch, _)| epoch.saturating_add(1));
+        let master_epochs = master_replica.as_master(master_end, next_epoch);
+        let consistent_point = |end| slave_epochs.consistent_point(slave_end, &master_epochs, end);
+        // The second point applies once the master has stored new messages.
+        let (Some(offset), Some(later_offset)) =
+            (consistent_point(master_end), consistent_point(i64::MAX))
+        else {
             return Some(Self::Never);
         };
-        let bytes = end.saturating_sub(offset);
-        Some(match later.min(end) {
-            _ if bytes <= 0 => Self::KeepsAll,
-            kept_to if kept_to > offset => Self::CutsAtOnce {
+        let bytes = slave_end.saturating_sub(offset);
+        let kept_to = later_offset.min(slave_end);
+        Some(if bytes <= 0 {
+            Self::KeepsAll
+        } else if kept_to > offset {
+            Self::CutsAtOnce {
                 offset,
                 bytes,
                 kept_to,
-            },
-            _ => Self::Cuts { offset, bytes },
+            }
+        } else {
+            Self::Cuts { offset, bytes }
         })
     }
 }
@@ -130,120 +137,160 @@ pub struct GroupPair {
     pub right: Option<i64>,
 }
 
+/// One node's queue ends and committed offsets, indexed for the comparison.
+struct NodeOffsets<'a> {
+    /// The ends by topic and queue id, or `None` if only a consumer offset file was given.
+    queues: Option<BTreeMap<(&'a str, i32), &'a QueueEnds>>,
+    /// The committed offsets by group, topic and queue id.
+    committed: BTreeMap<(&'a str, &'a str, i32), i64>,
+}
+
+impl<'a> NodeOffsets<'a> {
+    fn new(node: &'a ConsumerOffsets) -> Self {
+        let queues = node
+            .topics
+            .iter()
+            .map(|ends| ((ends.topic.as_str(), ends.queue_id), ends));
+        let key = |row: &'a GroupProgress| (row.group.as_str(), row.topic.as_str(), row.queue_id);
+        let committed = node
+            .groups
+            .iter()
+            .filter(|row| !row.is_clients_own)
+            .filter_map(|row| Some((key(row), row.consumer_offset?)));
+        Self {
+            queues: node.knows_queues().then(|| queues.collect()),
+            committed: committed.collect(),
+        }
+    }
+
+    /// Returns the end of a queue, which is 0 if the node lacks it, or `None` if it is unknown.
+    fn queue_end(&self, topic: &'a str, queue_id: i32) -> Option<i64> {
+        let ends = self.queues.as_ref()?.get(&(topic, queue_id));
+        Some(ends.map_or(0, |ends| ends.max_offset))
+    }
+}
+
 impl NodePairComparison {
     /// Compares the queues and committed offsets of two nodes.
     pub fn of(left: &ConsumerOffsets, right: &ConsumerOffsets) -> Self {
-        let mut pair = Self {
+        let mut comparison = Self {
             left: FailoverResult::new(left),
             right: FailoverResult::new(right),
             ..Self::default()
         };
-        pair.left.follower = SlaveTruncationAction::predict(right, left);
-        pair.right.follower = SlaveTruncationAction::predict(left, right);
+        comparison.left.follower = SlaveTruncationAction::predict(right, left);
+        comparison.right.follower = SlaveTruncationAction::predict(left, right);
         // A replica of a commit log should have all of its queues. Kafka spreads partitions over
         // nodes, so a partition that one node lacks is not lost.
-        let is_of_one = |of: &ConsumerOffsets| of.commit_log.is_some() || !of.knows_queues();
-        let is_one_log = is_of_one(left) && is_of_one(right);
-        let both_know = left.knows_queues() && right.knows_queues();
-        let ends = |of: &ConsumerOffsets| -> BTreeMap<(String, i32), QueueEnds> {
-            let key = |ends: &QueueEnds| (ends.topic.clone(), ends.queue_id);
-            let topics = of.topics.iter();
-            topics.map(|ends| (key(ends), ends.clone())).collect()
+        let may_have_commit_log =
+            |node: &ConsumerOffsets| node.commit_log.is_some() || !node.knows_queues();
+        let share_all_queues = may_have_commit_log(left) && may_have_commit_log(right);
+        let left = NodeOffsets::new(left);
+        let right = NodeOffsets::new(right);
+        comparison.compare_queues(&left, &right, share_all_queues);
+        comparison.compare_committed_offsets(&left, &right, share_all_queues);
+        comparison
+    }
+
+    /// Compares the queues that both nodes have or, if they `share_all_queues`, that either has.
+    fn compare_queues<'a>(
+        &mut self,
+        left: &NodeOffsets<'a>,
+        right: &NodeOffsets<'a>,
+        share_all_queues: bool,
+    ) {
+        let (Some(left), Some(right)) = (&left.queues, &right.queues) else {
+            return;
         };
-        let left_ends = ends(left);
-        let right_ends = ends(right);
-        let queues: BTreeSet<_> = left_ends.keys().chain(right_ends.keys()).collect();
+        let queues: BTreeSet<_> = left.keys().chain(right.keys()).collect();
         for queue in queues {
-            let ours = left_ends.get(queue);
-            let theirs = right_ends.get(queue);
-            if both_know && (is_one_log || ours.is_some() && theirs.is_some()) {
-                pair.compare_queue_ends(queue, ours, theirs);
+            let left_ends = left.get(queue).copied();
+            let right_ends = right.get(queue).copied();
+            if share_all_queues || (left_ends.is_some() && right_ends.is_some()) {
+                self.compare_queue_ends(*queue, left_ends, right_ends);
             }
         }
-        let positions = |of: &ConsumerOffsets| -> BTreeMap<(String, String, i32), i64> {
-            let key = |row: &GroupProgress| (row.group.clone(), row.topic.clone(), row.queue_id);
-            let rows = of.groups.iter().filter(|row| !row.is_clients_own);
-            rows.filter_map(|row| Some((key(row), row.consumer_offset?)))
-                .collect()
-        };
-        let left_at = positions(left);
-        let right_at = positions(right);
-        let rows: BTreeSet<_> = left_at.keys().chain(right_at.keys()).collect();
-        let mut groups = [
-            GroupOffsetRollback::default(),
-            GroupOffsetRollback::default(),
-        ];
-        for row in rows {
-            let ours = left_at.get(row).copied();
-            let theirs = right_at.get(row).copied();
-            if ours == theirs || !is_one_log && (ours.is_none() || theirs.is_none()) {
+    }
+
+    /// Records the committed offsets that differ. An offset that only one node has counts only if
+    /// the nodes `share_all_queues`.
+    fn compare_committed_offsets<'a>(
+        &mut self,
+        left: &NodeOffsets<'a>,
+        right: &NodeOffsets<'a>,
+        share_all_queues: bool,
+    ) {
+        let keys: BTreeSet<_> = left
+            .committed
+            .keys()
+            .chain(right.committed.keys())
+            .collect();
+        let mut left_rollback = GroupOffsetRollback::default();
+        let mut right_rollback = GroupOffsetRollback::default();
+        for key in keys {
+            let left_offset = left.committed.get(key).copied();
+            let right_offset = right.committed.get(key).copied();
+            let is_comparable =
+                share_all_queues || (left_offset.is_some() && right_offset.is_some());
+            if left_offset == right_offset || !is_comparable {
                 continue;
             }
-            let (group, topic, queue_id) = row.clone();
-            let queue = (topic.clone(), queue_id);
-            let end = |of: &ConsumerOffsets, ends: &BTreeMap<_, QueueEnds>| {
-                let known = ends.get(&queue).map_or(0, |at| at.max_offset);
-                of.knows_queues().then_some(known)
-            };
-            let left_end = end(left, &left_ends);
-            let right_end = end(right, &right_ends);
+            let &(group, topic, queue_id) = key;
             // If a node was given only as a consumer offset file, its queue ends are unknown. Use
             // the other node's queue end instead.
-            let or_other = |own: Option<i64>, other| own.or(other).unwrap_or(i64::MAX);
-            let [of_left, of_right] = &mut groups;
-            of_left.add_queue_offsets(&group, ours, theirs, or_other(left_end, right_end));
-            of_right.add_queue_offsets(&group, theirs, ours, or_other(right_end, left_end));
-            pair.groups.push(GroupPair {
-                group,
-                topic,
+            let known_left_end = left.queue_end(topic, queue_id);
+            let known_right_end = right.queue_end(topic, queue_id);
+            let left_end = known_left_end.or(known_right_end).unwrap_or(i64::MAX);
+            let right_end = known_right_end.or(known_left_end).unwrap_or(i64::MAX);
+            left_rollback.add_queue_offsets(group, left_offset, right_offset, left_end);
+            right_rollback.add_queue_offsets(group, right_offset, left_offset, right_end);
+            self.groups.push(GroupPair {
+                group: group.to_owned(),
+                topic: topic.to_owned(),
                 queue_id,
-                left: ours,
-                right: theirs,
+                left: left_offset,
+                right: right_offset,
             });
         }
-        let [of_left, of_right] = groups;
-        of_left.write_totals(&mut pair.left);
-        of_right.write_totals(&mut pair.right);
-        pair
+        left_rollback.write_totals(&mut self.left);
+        right_rollback.write_totals(&mut self.right);
     }
 
     /// Records a queue that differs between the two nodes, and counts the messages that each lacks.
     /// Queues of equal length have forked if their last store times differ.
     fn compare_queue_ends(
         &mut self,
-        (topic, queue_id): &(String, i32),
-        left: Option<&QueueEnds>,
-        right: Option<&QueueEnds>,
+        (topic, queue_id): (&str, i32),
+        left_queue: Option<&QueueEnds>,
+        right_queue: Option<&QueueEnds>,
     ) {
-        let ends = |of: Option<&QueueEnds>| {
-            of.map_or_else(LogEnds::default, |ends| LogEnds {
-                min_offset: ends.min_offset,
-                max_offset: ends.max_offset,
-            })
+        let log_ends = |queue: &QueueEnds| LogEnds {
+            min_offset: queue.min_offset,
+            max_offset: queue.max_offset,
         };
-        let ours = ends(left);
-        let theirs = ends(right);
-        let last = |of: Option<&QueueEnds>| of.and_then(|ends| ends.last_update);
-        let times = last(left).zip(last(right));
-        let is_forked = ours.max_offset == theirs.max_offset
-            && times.is_some_and(|(ours, theirs)| ours != theirs);
-        if ours.max_offset == theirs.max_offset && !is_forked {
+        let left = left_queue.map(log_ends).unwrap_or_default();
+        let right = right_queue.map(log_ends).unwrap_or_default();
+        let left_time = left_queue.and_then(|queue| queue.last_update);
+        let right_time = right_queue.and_then(|queue| queue.last_update);
+        let times_differ = left_time.is_some() && right_time.is_some() && left_time != right_time;
+        let has_same_end = left.max_offset == right.max_offset;
+        if has_same_end && !times_differ {
             return;
         }
         // Count only the extra messages that the node with the longer queue still has. Messages
         // that its retention has already deleted cannot be saved by choosing that node.
-        let only = |of: LogEnds, other: LogEnds| {
-            let from = other.max_offset.max(of.min_offset);
-            pos_of(of.max_offset.saturating_sub(from))
+        let extra_messages = |longer: LogEnds, shorter: LogEnds| {
+            let first_extra = shorter.max_offset.max(longer.min_offset);
+            pos_of(longer.max_offset.saturating_sub(first_extra))
         };
-        self.left.lost = self.left.lost.saturating_add(only(theirs, ours));
-        self.right.lost = self.right.lost.saturating_add(only(ours, theirs));
+        self.left.lost = self.left.lost.saturating_add(extra_messages(right, left));
+        self.right.lost = self.right.lost.saturating_add(extra_messages(left, right));
         self.queues.push(QueuePair {
-            topic: topic.clone(),
-            queue_id: *queue_id,
-            left: ours,
-            right: theirs,
-            is_forked,
+            topic: topic.to_owned(),
+            queue_id,
+            left,
+            right,
+            is_forked: has_same_end && times_differ,
         });
     }
 

@@ -4,8 +4,8 @@
 use super::identity::{are_connected, ensure_same_group, group_of, unread};
 use super::merge::{LockstepLogReader, ReplicaLogCursor};
 use super::salvager_for;
-use crate::broker::RecoveryOptions;
 use crate::broker::salvage::{LogCopies, LogCopy, LogEntry, LogReplicationInfo};
+use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::brokers;
 use crate::contents::replicas::{
     ComparedLog, ComparedNode, ReplicaComparison, ReplicaFix, ReplicaLogStatus,
@@ -53,57 +53,75 @@ pub fn compare(
     let mut comparison = ReplicaComparison::default();
     let logs = start_nodes(nodes, &mut comparison, progress)?;
     let names: BTreeSet<&String> = logs.iter().flat_map(|(copies, _)| copies.keys()).collect();
-    let mut read = Progress {
-        bytes: 0,
-        of: nodes.iter().map(|node| node.store.bytes()).sum(),
-    };
-    let mut on_entry = |entry: &LogEntry| {
-        let before = read.bytes;
-        read.bytes = before.saturating_add(entry.place.length);
-        if before >> 23 != read.bytes >> 23 {
-            progress(read);
-        }
-    };
+    let mut on_entry = progress_reporter(nodes, progress);
     let mut has_shared_log = false;
-    let mut tallies = Vec::new();
+    let mut results = Vec::new();
     for name in names {
-        let replicas = copies_of_log(name, &logs, &comparison.nodes);
-        has_shared_log |= replicas.len() > 1;
-        // A topic that was deleted and created again while a node was down has the same name there,
-        // but it is another log.
-        let ids: BTreeSet<&str> = replicas.iter().filter_map(|(_, copy)| copy.id()).collect();
-        if ids.len() > 1 {
+        let copies = copies_of_log(name, &logs, &comparison.nodes);
+        has_shared_log |= copies.len() > 1;
+        let groups = group_by_log_id(copies);
+        if groups.len() > 1 {
             comparison.recreated.push(name.clone());
         }
-        let mut by_id: BTreeMap<_, (Vec<ReplicaStats>, Vec<&dyn LogCopy>)> = BTreeMap::new();
-        for (replica, copy) in replicas {
-            let id = copy.id().filter(|_| ids.len() > 1);
-            by_id.entry(id).or_default().extend([(replica, copy)]);
-        }
-        for (replicas, copies) in by_id.into_values() {
-            let tally = CopiesComparison::compare_copies(replicas, &copies, &mut on_entry);
-            tallies.push((name, tally.map_err(unread)?));
+        for group in groups {
+            let result = CopiesComparison::compare_copies(group, &mut on_entry).map_err(unread)?;
+            results.push((name, result));
         }
     }
-    let compared = || tallies.iter().map(|(_, tally)| tally);
-    comparison.is_unconfirmed = !are_known_replicas(nodes, compared()).map_err(unread)?;
-    // Break ties between equally good copies of a log by preferring the node that has a worse copy
-    // in the fewest other logs. One node then leads all logs where possible.
-    let worse_copies = |node| {
-        tallies
-            .iter()
-            .filter(|(_, tally)| tally.is_outranked(node))
-            .count()
-    };
-    let worse_copies: Vec<usize> = (0..nodes.len()).map(worse_copies).collect();
-    comparison.logs = tallies
-        .iter()
-        .filter_map(|(name, tally)| tally.to_compared_log(name, &worse_copies))
-        .collect();
+    let compared_logs = results.iter().map(|(_, result)| result);
+    comparison.is_unconfirmed =
+        !are_known_replicas(nodes, compared_logs.clone()).map_err(unread)?;
     if !has_shared_log {
         return Err(Explanation::new("nothing-shared", facts! {}));
     }
+    // Break ties between equally good copies of a log by preferring the node that has a worse copy
+    // in the fewest other logs. One node then leads all logs where possible.
+    let worse_copies: Vec<usize> = (0..nodes.len())
+        .map(|node| {
+            compared_logs
+                .clone()
+                .filter(|log| log.is_outranked(node))
+                .count()
+        })
+        .collect();
+    comparison.logs = results
+        .iter()
+        .filter_map(|(name, result)| result.to_compared_log(name, &worse_copies))
+        .collect();
     Ok(comparison)
+}
+
+/// Returns a callback that counts the bytes of each entry, and reports progress at intervals.
+fn progress_reporter(nodes: &[Node], progress: &mut dyn FnMut(Progress)) -> impl FnMut(&LogEntry) {
+    const STEP_BYTES: u64 = 8 << 20;
+    let mut state = Progress {
+        bytes: 0,
+        of: nodes.iter().map(|node| node.store.bytes()).sum(),
+    };
+    move |entry| {
+        let previous_step = state.bytes / STEP_BYTES;
+        state.bytes = state.bytes.saturating_add(entry.place.length);
+        if state.bytes / STEP_BYTES != previous_step {
+            progress(state);
+        }
+    }
+}
+
+/// One node's copy of a log, with its statistics.
+type ReplicaCopy<'l> = (ReplicaStats, &'l dyn LogCopy);
+
+/// Separates copies that have different ids. A topic that was deleted and created again while a
+/// node was down has the same name there, but it is another log.
+fn group_by_log_id(copies: Vec<ReplicaCopy<'_>>) -> Vec<Vec<ReplicaCopy<'_>>> {
+    let ids: BTreeSet<&str> = copies.iter().filter_map(|(_, copy)| copy.id()).collect();
+    if ids.len() <= 1 {
+        return vec![copies];
+    }
+    let mut by_id: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for (stats, copy) in copies {
+        by_id.entry(copy.id()).or_default().push((stats, copy));
+    }
+    by_id.into_values().collect()
 }
 
 /// The logs of one node, and the end offset of each after startup.
@@ -119,28 +137,21 @@ fn start_nodes(
     let mut logs = Vec::new();
     let mut first_family = None;
     for node in nodes {
-        let path = Fact::path(&node.name);
-        let started = match brokers::recover(&node.store, &node.request, false, progress) {
-            Ok(started) => started,
-            Err(error) => {
-                let facts = facts! { path = path, why = error.to_string() };
-                return Err(Explanation::new("unread", facts));
-            }
-        };
-        let Outcome { broker, end, .. } = &started.outcome;
-        if end.kind == EndKind::Unreadable {
-            return Err(Explanation::new("no-store", facts! { path = path }));
-        }
+        let recovery = recover_node(node, progress)?;
+        let Outcome { broker, end, .. } = &recovery.outcome;
         let family = first_family.get_or_insert_with(|| broker.family.clone());
         if *family != broker.family {
-            let facts = facts! { left = Fact::word(family.clone()), right = Fact::word(broker.family.clone()) };
+            let facts = facts! {
+                left = Fact::word(family.clone()),
+                right = Fact::word(broker.family.clone()),
+            };
             return Err(Explanation::new("other-broker", facts));
         }
         for earlier in nodes.iter().take(logs.len()) {
             ensure_same_group([(&earlier.name, &earlier.store), (&node.name, &node.store)])?;
         }
         let salvager = salvager_for(&node.store, &node.request).map_err(unread)?;
-        let ends = end.gets_ready().then(|| salvager.log_ends(&started));
+        let ends = end.gets_ready().then(|| salvager.log_ends(&recovery));
         comparison.has_partitions = broker.has_records();
         comparison.nodes.push(ComparedNode {
             name: node.name.clone(),
@@ -152,12 +163,30 @@ fn start_nodes(
     Ok(logs)
 }
 
+/// Simulates the startup of a node. It fails if the node's options are invalid or its store cannot
+/// be read.
+fn recover_node(
+    node: &Node,
+    progress: &mut dyn FnMut(Progress),
+) -> Result<RecoveryResult, Explanation> {
+    let path = || Fact::path(&node.name);
+    let with_state = false;
+    let recovery =
+        brokers::recover(&node.store, &node.request, with_state, progress).map_err(|error| {
+            Explanation::new("unread", facts! { path = path(), why = error.to_string() })
+        })?;
+    if recovery.outcome.end.kind == EndKind::Unreadable {
+        return Err(Explanation::new("no-store", facts! { path = path() }));
+    }
+    Ok(recovery)
+}
+
 /// Returns every node's copy of the log `name`, with empty statistics.
 fn copies_of_log<'l>(
     name: &str,
     logs: &'l [NodeLogs],
     nodes: &[ComparedNode],
-) -> Vec<(ReplicaStats, &'l dyn LogCopy)> {
+) -> Vec<ReplicaCopy<'l>> {
     let mut replicas = Vec::new();
     for (index, ((copies, ends), node)) in logs.iter().zip(nodes).enumerate() {
         if let Some(copy) = copies.get(name) {
@@ -210,6 +239,15 @@ struct MissingEntries {
     fork: Option<LogDivergence>,
 }
 
+impl MissingEntries {
+    /// Returns true if some of the entries belong to the history that both copies share.
+    fn begin_before_fork(&self) -> bool {
+        self.fork
+            .as_ref()
+            .is_none_or(|fork| self.first < fork.offset)
+    }
+}
+
 /// The offset at which two copies diverge: from there on, they have different entries at the same
 /// offsets.
 struct LogDivergence {
@@ -251,6 +289,14 @@ impl ReplicaStats {
 
     fn startup_keeps_all_entries(&self) -> bool {
         self.end_once_started() >= self.log_end_before_startup()
+    }
+
+    /// Notes whether `entry` is in a later file than the first. That matters only for a log whose
+    /// offsets are byte positions.
+    fn record_file_of(&mut self, entry: &LogEntry) {
+        if self.info.needs_overlap {
+            self.has_several_files |= entry.offset.abs_diff(self.info.start) != entry.place.offset;
+        }
     }
 
     /// Records that this copy lacks an entry of the copy on `node`.
@@ -334,59 +380,54 @@ impl EntryCount {
 }
 
 impl CopiesComparison {
-    /// Reads all copies of a log in lockstep, and records where they differ. `replicas` and
-    /// `copies` are in the same order.
+    /// Reads all copies of a log in lockstep, and records where they differ.
     fn compare_copies(
-        replicas: Vec<ReplicaStats>,
-        copies: &[&dyn LogCopy],
+        copies: Vec<ReplicaCopy<'_>>,
         on_entry: &mut dyn FnMut(&LogEntry),
     ) -> Result<Self, ReadError> {
+        let (replicas, copies): (Vec<_>, Vec<_>) = copies.into_iter().unzip();
         let compacted_to = replicas
             .iter()
             .map(|replica| replica.info.compacted_to)
             .max()
             .unwrap_or(0);
         let nodes: Vec<usize> = replicas.iter().map(|replica| replica.node).collect();
-        let mut tally = Self {
+        let mut comparison = Self {
             replicas,
             diverges_at: None,
             sharing: BTreeSet::new(),
             altered: EntryCount::default(),
             in_other_epoch: BTreeMap::new(),
         };
-        let mut merge = LockstepLogReader::new(
-            copies
-                .iter()
-                .map(|copy| copy.items())
-                .collect::<Result<Vec<_>, _>>()?,
-        )?;
-        while let Some(offset) = merge.advance()? {
-            for (index, (source, node)) in merge.copies.iter().zip(&nodes).enumerate() {
-                let Some(entry) = source.entry_at(offset) else {
+        let items: Result<Vec<_>, _> = copies.iter().map(|copy| copy.items()).collect();
+        let mut reader = LockstepLogReader::new(items?)?;
+        while let Some(offset) = reader.advance()? {
+            let cursors = reader.copies.iter().zip(&nodes);
+            for (index, (cursor, &node)) in cursors.clone().enumerate() {
+                let Some(entry) = cursor.entry_at(offset) else {
                     continue;
                 };
                 on_entry(entry);
-                if let Some(replica) = tally
-                    .replicas
-                    .get_mut(index)
-                    .filter(|replica| replica.info.needs_overlap)
-                {
-                    replica.has_several_files |=
-                        entry.offset.abs_diff(replica.info.start) != entry.place.offset;
+                if let Some(replica) = comparison.replicas.get_mut(index) {
+                    replica.record_file_of(entry);
                 }
-                let mut earlier = merge.copies.iter().zip(&nodes).take(index).rev();
-                let twin = earlier.find(|(copy, _)| copy.has_entry(entry));
-                let twin = twin.and_then(|(copy, other)| Some((copy.entry_at(offset)?, *other)));
-                if let Some((twin, other)) = twin {
-                    tally.compare_bytes((other, *node), twin, entry);
+                // A twin is the same entry on the nearest earlier node that has it.
+                let twin = cursors
+                    .clone()
+                    .take(index)
+                    .rfind(|(earlier, _)| earlier.has_entry(entry));
+                if let Some((earlier, &earlier_node)) = twin
+                    && let Some(twin_entry) = earlier.entry_at(offset)
+                {
+                    comparison.compare_bytes((earlier_node, node), twin_entry, entry);
                 }
                 if offset >= compacted_to {
-                    tally.compare_entry(*node, entry, twin.is_some(), &merge);
+                    comparison.compare_entry(node, entry, twin.is_some(), &reader);
                 }
             }
         }
-        tally.record_damage(merge.copies, compacted_to);
-        Ok(tally)
+        comparison.record_damage(reader.copies, compacted_to);
+        Ok(comparison)
     }
 
     /// Takes each copy's damage and last entry from the cursor that has read it.
@@ -436,15 +477,13 @@ impl CopiesComparison {
         node: usize,
         entry: &LogEntry,
         is_counted: bool,
-        merge: &LockstepLogReader<'_>,
+        reader: &LockstepLogReader<'_>,
     ) {
         let messages = if is_counted { 0 } else { entry.messages };
-        for (replica, cursor) in self
-            .replicas
-            .iter_mut()
-            .zip(&merge.copies)
-            .filter(|(_, cursor)| !cursor.has_entry(entry))
-        {
+        for (replica, cursor) in self.replicas.iter_mut().zip(&reader.copies) {
+            if cursor.has_entry(entry) {
+                continue;
+            }
             if entry.offset < replica.info.start {
                 replica.older = replica.older.saturating_add(messages);
                 continue;
@@ -499,20 +538,22 @@ impl CopiesComparison {
     /// Chooses the leader and summarizes the comparison, or returns `None` if all copies are empty.
     /// `worse_copies` counts, for each node, the logs of which another node has a better copy.
     fn to_compared_log(&self, name: &str, worse_copies: &[usize]) -> Option<ComparedLog> {
-        self.replicas
-            .iter()
-            .find(|replica| replica.last.is_some() || replica.damaged > 0)?;
+        let is_empty = |replica: &ReplicaStats| replica.last.is_none() && replica.damaged == 0;
+        if self.replicas.iter().all(is_empty) {
+            return None;
+        }
         let leader = self.replicas.iter().max_by_key(|replica| {
             let tie_break = (worse_copies.get(replica.node), replica.node);
             (self.leader_rank(replica), Reverse(tie_break))
         })?;
-        let copy = |node: usize| match self.replicas.iter().find(|replica| replica.node == node) {
-            Some(replica) => compare_replica_with_leader(replica, leader),
-            None => ReplicaLogStatus {
-                catches_up: true,
-                ..ReplicaLogStatus::default()
-            },
-        };
+        let status_of =
+            |node: usize| match self.replicas.iter().find(|replica| replica.node == node) {
+                Some(replica) => compare_replica_with_leader(replica, leader),
+                None => ReplicaLogStatus {
+                    catches_up: true,
+                    ..ReplicaLogStatus::default()
+                },
+            };
         Some(ComparedLog {
             name: name.to_owned(),
             best: self
@@ -523,7 +564,7 @@ impl CopiesComparison {
                 .collect(),
             leader: leader.node,
             diverges_at: self.diverges_at,
-            nodes: (0..worse_copies.len()).map(copy).collect(),
+            nodes: (0..worse_copies.len()).map(status_of).collect(),
             elected: leader.info.is_elected,
             metadata: leader.info.is_metadata,
             altered: self.altered.count,
@@ -532,6 +573,7 @@ impl CopiesComparison {
     }
 }
 
+/// Returns the state of one copy relative to the leader's, and what must be done about it.
 fn compare_replica_with_leader(replica: &ReplicaStats, leader: &ReplicaStats) -> ReplicaLogStatus {
     let fork = leader
         .lacks
@@ -540,26 +582,27 @@ fn compare_replica_with_leader(replica: &ReplicaStats, leader: &ReplicaStats) ->
     let is_leader = replica.node == leader.node;
     let is_complete = replica.startup_keeps_all_entries();
     let catches_up = if is_leader {
-        replica.startup_keeps_all_entries()
+        is_complete
     } else {
         replica.catches_up_with(leader)
     };
-    let lacks_shared_history = |lacks: &MissingEntries| {
-        lacks
-            .fork
-            .as_ref()
-            .is_none_or(|fork| lacks.first < fork.offset)
-    };
-    let fix = match is_leader {
-        true if !is_complete || replica.lacks.values().any(lacks_shared_history) => {
+    let equals_leader = is_complete && fork.is_none() && !replica.lacks.contains_key(&leader.node);
+    let fix = if is_leader {
+        let lacks_shared_history = replica
+            .lacks
+            .values()
+            .any(MissingEntries::begin_before_fork);
+        if is_complete && !lacks_shared_history {
+            ReplicaFix::None
+        } else {
             ReplicaFix::Repair
         }
-        true => ReplicaFix::None,
-        false if is_complete && fork.is_none() && !replica.lacks.contains_key(&leader.node) => {
-            ReplicaFix::None
-        }
-        false if catches_up => ReplicaFix::Fetch,
-        false => ReplicaFix::Replace,
+    } else if equals_leader {
+        ReplicaFix::None
+    } else if catches_up {
+        ReplicaFix::Fetch
+    } else {
+        ReplicaFix::Replace
     };
     ReplicaLogStatus {
         start: Some(replica.info.start),

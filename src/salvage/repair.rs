@@ -6,7 +6,7 @@
 use super::identity::{first_conflict, group_of};
 use super::merge::LockstepLogReader;
 use crate::broker::RecoveryOptions;
-use crate::broker::salvage::{LogCopy, LogGap};
+use crate::broker::salvage::{LogCopy, LogEntry, LogGap};
 use crate::brokers;
 use crate::recovery::edit::{self, Edit};
 use crate::recovery::result::plan::{FROM_REPLICA, Repair};
@@ -33,33 +33,37 @@ pub(crate) fn plan_repair_from_replicas(
             continue;
         }
         let sources = salvager.log_copies(replica, options)?;
-        for (name, copy) in salvager.log_copies(&edit::apply(store, &repair.edits)?, options)? {
+        let repaired_so_far = edit::apply(store, &repair.edits)?;
+        for (name, target) in salvager.log_copies(&repaired_so_far, options)? {
             let Some(source) = sources.get(&name) else {
                 continue;
             };
-            if copy
-                .id()
-                .zip(source.id())
-                .is_some_and(|(ours, theirs)| ours != theirs)
-            {
+            // Logs with the same name and different ids belong to a topic that was created again.
+            if matches!((target.id(), source.id()), (Some(ours), Some(theirs)) if ours != theirs) {
                 continue;
             }
-            for gap in fillable_gaps(&*copy, &**source, &mut budget)? {
-                let Some(edits) = copy.fill(&gap, replica)? else {
-                    continue;
-                };
-                repair.restores = gap.entries.iter().fold(repair.restores, |sum, entry| {
-                    sum.saturating_add(entry.messages)
-                });
-                for edit in edits {
-                    if !matches!(edit, Edit::Delete { .. }) || !repair.edits.contains(&edit) {
-                        repair.edits.push(edit);
-                    }
+            for gap in fillable_gaps(&*target, &**source, &mut budget)? {
+                if let Some(edits) = target.fill(&gap, replica)? {
+                    add_filled_gap(&mut repair, &gap, edits);
                 }
             }
         }
     }
     Ok((!repair.edits.is_empty()).then_some(repair))
+}
+
+/// Adds the edits that fill `gap` to `repair`. A file is deleted only once.
+fn add_filled_gap(repair: &mut Repair, gap: &LogGap, edits: Vec<Edit>) {
+    for entry in &gap.entries {
+        repair.restores = repair.restores.saturating_add(entry.messages);
+    }
+    for edit in edits {
+        let is_repeated_deletion =
+            matches!(edit, Edit::Delete { .. }) && repair.edits.contains(&edit);
+        if !is_repeated_deletion {
+            repair.edits.push(edit);
+        }
+    }
 }
 
 /// Returns the ranges of entries that `target` lacks and `source` can supply. The search stops
@@ -74,58 +78,80 @@ fn fillable_gaps(
         .start
         .max(info.compacted_to)
         .max(source.info().compacted_to);
-    let mut merge = LockstepLogReader::new([target.items()?, source.items()?])?;
-    let (mut gaps, mut gap, mut gap_bytes) = (Vec::new(), LogGap::default(), 0u64);
-    let (mut has_common_entry, mut ends_in_damage) = (false, false);
-    let mut keep = |gap: LogGap, bytes: u64, budget: &mut u64| {
-        if let Some(left) = budget
-            .checked_sub(bytes)
-            .filter(|_| !gap.entries.is_empty())
-        {
-            *budget = left;
-            gaps.push(gap);
-        }
+    let mut reader = LockstepLogReader::new([target.items()?, source.items()?])?;
+    let mut collector = GapCollector {
+        budget,
+        gaps: Vec::new(),
+        current: LogGap::default(),
+        current_bytes: 0,
     };
-    while let Some(offset) = merge.advance()? {
-        let [own, other] = merge.copies.as_slice() else {
+    let mut has_common_entry = false;
+    let mut ends_in_damage = false;
+    while let Some(offset) = reader.advance()? {
+        let [target_cursor, source_cursor] = reader.copies.as_slice() else {
             break;
         };
-        ends_in_damage = own.is_in_damage;
-        let theirs = other
+        ends_in_damage = target_cursor.is_in_damage;
+        let source_entry = source_cursor
             .entry_at(offset)
-            .filter(|_| offset >= first_comparable);
-        if let Some(entry) = theirs.filter(|entry| !own.has_entry(entry)) {
-            if own
-                .overlapping_entry(entry)
-                .is_some_and(|own| !own.is_filler)
-            {
+            .filter(|entry| entry.offset >= first_comparable);
+        if let Some(missing) = source_entry.filter(|entry| !target_cursor.has_entry(entry)) {
+            let overlapping = target_cursor.overlapping_entry(missing);
+            if overlapping.is_some_and(|entry| !entry.is_filler) {
                 // The logs have diverged, so discard the current gap: its entries may already
                 // belong to the other node's different history.
-                gap.entries.clear();
+                collector.current.entries.clear();
                 break;
             }
-            gap_bytes = gap_bytes.saturating_add(entry.place.length);
-            if gap_bytes <= *budget {
-                gap.entries.push(entry.clone());
-            }
-        } else if let Some(entry) = own.entry_at(offset) {
-            has_common_entry |= theirs.is_some();
-            let following = LogGap {
-                previous: Some(entry.clone()),
-                ..LogGap::default()
-            };
-            let closed = LogGap {
-                next: Some(entry.clone()),
-                ..std::mem::replace(&mut gap, following)
-            };
-            keep(closed, std::mem::take(&mut gap_bytes), budget);
+            collector.add_missing_entry(missing);
+        } else if let Some(entry) = target_cursor.entry_at(offset) {
+            has_common_entry |= source_entry.is_some();
+            collector.end_gap(Some(entry));
         }
     }
     // Fill the gap at the end of the log only if it starts with damage, or if the node will not
     // fetch the missing entries by itself.
-    if ends_in_damage || !info.is_follower && !info.is_metadata {
-        keep(gap, gap_bytes, budget);
+    let fetches_by_itself = info.is_follower || info.is_metadata;
+    if ends_in_damage || !fetches_by_itself {
+        collector.end_gap(None);
     }
-    gaps.retain(|_| has_common_entry);
-    Ok(gaps)
+    Ok(if has_common_entry {
+        collector.gaps
+    } else {
+        Vec::new()
+    })
+}
+
+/// Groups consecutive missing entries into gaps, and keeps the gaps that fit into a budget.
+struct GapCollector<'b> {
+    budget: &'b mut u64,
+    gaps: Vec<LogGap>,
+    current: LogGap,
+    current_bytes: u64,
+}
+
+impl GapCollector<'_> {
+    fn add_missing_entry(&mut self, entry: &LogEntry) {
+        self.current_bytes = self.current_bytes.saturating_add(entry.place.length);
+        if self.current_bytes <= *self.budget {
+            self.current.entries.push(entry.clone());
+        }
+    }
+
+    /// Ends the current gap before the entry `next`, or at the end of the log.
+    fn end_gap(&mut self, next: Option<&LogEntry>) {
+        let following = LogGap {
+            previous: next.cloned(),
+            ..LogGap::default()
+        };
+        let mut gap = std::mem::replace(&mut self.current, following);
+        let bytes = std::mem::take(&mut self.current_bytes);
+        if !gap.entries.is_empty()
+            && let Some(budget_left) = self.budget.checked_sub(bytes)
+        {
+            *self.budget = budget_left;
+            gap.next = next.cloned();
+            self.gaps.push(gap);
+        }
+    }
 }

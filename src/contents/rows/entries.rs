@@ -2,6 +2,7 @@
 
 use super::{Explanation, RowFate};
 use crate::decode::FieldTree;
+use crate::decode::num::long_of;
 use crate::recovery::Location;
 use crate::recovery::replay::map::LaneKind;
 use crate::recovery::replay::trace::StoreSnapshotPoint;
@@ -32,22 +33,23 @@ impl QueueOrIndexEntryList {
     pub fn part(&self, from: u64, count: u64) -> QueueOrIndexEntryList {
         let mut pieces = Vec::new();
         let to = from.saturating_add(count);
-        let mut row = 0u64;
+        let mut piece_start = 0u64;
         for piece in &self.pieces {
-            let end = row.saturating_add(piece.count);
-            let (low, high) = (from.max(row), to.min(end));
+            let piece_end = piece_start.saturating_add(piece.count);
+            let low = from.max(piece_start);
+            let high = to.min(piece_end);
             if low < high {
-                let skip = low.saturating_sub(row);
+                let skipped = low.saturating_sub(piece_start);
                 pieces.push(FileEntryRange {
-                    start: piece.start.saturating_add(skip.saturating_mul(piece.step)),
-                    first: piece
-                        .first
-                        .saturating_add(crate::decode::num::long_of(skip)),
+                    start: piece
+                        .start
+                        .saturating_add(skipped.saturating_mul(piece.step)),
+                    first: piece.first.saturating_add(long_of(skipped)),
                     count: high.saturating_sub(low),
                     ..piece.clone()
                 });
             }
-            row = end;
+            piece_start = piece_end;
         }
         QueueOrIndexEntryList {
             pieces,

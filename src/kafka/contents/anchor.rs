@@ -5,7 +5,7 @@ use super::index_file::{IndexFileKind, written_entry_count};
 use super::next_batch::IntactBatchFinder;
 use crate::kafka::format::index::OFFSET_ENTRY;
 use crate::kafka::format::layout;
-use crate::store::{ReadError, Store, StorePath};
+use crate::store::{ReadAt, ReadError, Store, StorePath};
 
 /// Returns the last indexed position at or before `position` if a valid batch begins there, and
 /// otherwise 0.
@@ -17,31 +17,37 @@ pub(crate) fn indexed_batch_start(
     let Some(stem) = log.as_str().strip_suffix(layout::LOG) else {
         return Ok(0);
     };
-    let path = StorePath::new(&format!("{stem}{}", layout::INDEX));
-    let (Some(file), Some(index)) = (store.get(log), store.get(&path)) else {
+    let index_path = StorePath::new(&format!("{stem}{}", layout::INDEX));
+    let (Some(file), Some(index)) = (store.get(log), store.get(&index_path)) else {
         return Ok(0);
     };
-    let capacity = index.size().checked_div(OFFSET_ENTRY).unwrap_or(0);
-    let (mut low, mut high) = (
-        0,
-        written_entry_count(store, &path, IndexFileKind::Offsets)?.min(capacity),
-    );
+    let capacity = index.size() / OFFSET_ENTRY;
+    let mut low = 0;
+    let mut high = written_entry_count(store, &index_path, IndexFileKind::Offsets)?.min(capacity);
     let mut nearest = 0;
     while low < high {
         let middle = low.midpoint(high);
-        let mut bytes = [0; 4];
-        let at = middle.saturating_mul(OFFSET_ENTRY).saturating_add(4);
-        index
-            .read_exact_at(at, &mut bytes)
-            .map_err(|error| error.in_file(path.as_str()))?;
-        let named = u64::from(u32::from_be_bytes(bytes));
-        if named <= position {
-            nearest = named;
+        let indexed = position_in_entry(&**index, middle)
+            .map_err(|error| error.in_file(index_path.as_str()))?;
+        if indexed <= position {
+            nearest = indexed;
             low = middle.saturating_add(1);
         } else {
             high = middle;
         }
     }
-    let begins = IntactBatchFinder::new(&**file, log).intact_batch_at(nearest)?;
-    Ok(if begins.is_some() { nearest } else { 0 })
+    let batch = IntactBatchFinder::new(&**file, log).intact_batch_at(nearest)?;
+    Ok(if batch.is_some() { nearest } else { 0 })
+}
+
+/// Reads the log position from an offset index entry, where it follows the relative offset.
+fn position_in_entry(index: &dyn ReadAt, entry_number: u64) -> Result<u64, ReadError> {
+    const RELATIVE_OFFSET_BYTES: u64 = 4;
+    let entry_start = entry_number.saturating_mul(OFFSET_ENTRY);
+    let mut bytes = [0; 4];
+    index.read_exact_at(
+        entry_start.saturating_add(RELATIVE_OFFSET_BYTES),
+        &mut bytes,
+    )?;
+    Ok(u32::from_be_bytes(bytes).into())
 }

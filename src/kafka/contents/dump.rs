@@ -3,12 +3,13 @@
 //!
 //! [`super::records`] presents the same records as table rows.
 
-use super::walk::{SegmentFile, list_segment_files, next_batch_ignoring_size_limit};
+use super::walk::{
+    SegmentFile, legacy_message, list_segment_files, next_batch_ignoring_size_limit, none_if_thrown,
+};
 use crate::broker::RecoveryOptions;
 use crate::decode::java;
-use crate::kafka::format::batch::{self, BatchHeader};
+use crate::kafka::format::batch;
 use crate::kafka::format::compression::Codec;
-use crate::kafka::format::legacy::LegacyMessage;
 use crate::kafka::format::record::{DecodedRecords, Record};
 use crate::kafka::startup::BrokerException;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
@@ -73,18 +74,14 @@ fn segments_sorted_by_partition<'s>(
 fn dump_segment(
     mut batches: BatchReader<'_>,
     size: u64,
-    line: &mut impl FnMut(Json),
+    emit_line: &mut impl FnMut(Json),
 ) -> Result<(), ReadError> {
     let mut position = 0;
-    let stopped = loop {
+    let stop_reason = loop {
         match next_batch_ignoring_size_limit(&mut batches) {
             Ok(Some(batch)) => {
                 position = batch.end();
-                match dump_batch(&mut batches, &batch, line) {
-                    Ok(()) => {}
-                    Err(BrokerException::Read(error)) => return Err(error),
-                    Err(_) => {}
-                }
+                none_if_thrown(dump_batch(&mut batches, &batch, emit_line))?;
             }
             Ok(None) => break None,
             Err(BrokerException::Read(error)) => return Err(error),
@@ -93,18 +90,36 @@ fn dump_segment(
         }
     };
     let mut end = json!({"t": "end", "pos": position, "left": size.saturating_sub(position)});
-    if let (Some(why), Json::Object(members)) = (stopped, &mut end) {
-        members.insert("error".to_owned(), why.into());
+    if let (Some(reason), Json::Object(members)) = (stop_reason, &mut end) {
+        members.insert("error".to_owned(), reason.into());
     }
-    line(end);
+    emit_line(end);
     Ok(())
 }
 
+/// Emits one line for the header of a batch and one for each record, followed by the decode error
+/// if there is one.
 fn dump_batch(
     batches: &mut BatchReader<'_>,
     batch: &LocatedBatchHeader,
-    line: &mut impl FnMut(Json),
+    emit_line: &mut impl FnMut(Json),
 ) -> Result<(), BrokerException> {
+    emit_line(batch_json(batches, batch)?);
+    let DecodedRecords { records, fault } = batches.records(batch)?;
+    for record in &records {
+        emit_line(record_json(record));
+    }
+    if let Some(fault) = fault {
+        emit_line(json!({"t": "error", "error": format!("{fault:?}")}));
+    }
+    Ok(())
+}
+
+/// Returns the header fields of a batch, up to the first one for which Kafka would throw.
+fn batch_json(
+    batches: &mut BatchReader<'_>,
+    batch: &LocatedBatchHeader,
+) -> Result<Json, BrokerException> {
     let mut members = Map::new();
     let mut put = |key: &str, value: Json| {
         members.insert(key.to_owned(), value);
@@ -116,37 +131,32 @@ fn dump_batch(
     // Releases before 0.11 have no base offset field, so the stored offset is used. Decompressing
     // the message to find its first offset could throw, and the other fields would then not be
     // dumped.
-    let base = match batches.is_legacy() {
-        true => Ok(batch.offset),
-        false => batches.base_offset(batch),
+    let base = if batches.is_legacy() {
+        Some(batch.offset)
+    } else {
+        none_if_thrown(batches.base_offset(batch))?
     };
-    if let Err(BrokerException::Read(error)) = base {
-        return Err(BrokerException::Read(error));
-    }
     let bytes = batches.bytes(batch)?.to_vec();
-    let described = match base {
-        Ok(base) => {
-            put("base", base.into());
-            if batch.is_v2() {
-                emit_v2_batch_fields(batch, &bytes, batches.has_unknown_zstd(batch), &mut put)
-            } else {
-                emit_legacy_message_fields(batch, &bytes, batches.is_legacy(), &mut put)
-            }
+    let completed = base.and_then(|base| {
+        put("base", base.into());
+        if batch.is_v2() {
+            emit_v2_batch_fields(batch, &bytes, batches.has_unknown_zstd(batch), &mut put)
+        } else {
+            emit_legacy_message_fields(batch, &bytes, batches.is_legacy(), &mut put)
         }
-        Err(_) => None,
-    };
-    if described.is_none() {
+    });
+    if completed.is_none() {
         put("error", "exception".into());
     }
-    line(Json::Object(members));
-    let DecodedRecords { records, fault } = batches.records(batch)?;
-    for record in &records {
-        line(record_json(record));
+    Ok(Json::Object(members))
+}
+
+fn timestamp_type_name(attributes: i16) -> &'static str {
+    if attributes & batch::LOG_APPEND_TIME != 0 {
+        "LOG_APPEND_TIME"
+    } else {
+        "CREATE_TIME"
     }
-    if let Some(fault) = fault {
-        line(json!({"t": "error", "error": format!("{fault:?}")}));
-    }
-    Ok(())
 }
 
 /// Passes the header fields of a v2 batch to `put`. Stops and returns `None` at the first field for
@@ -169,51 +179,39 @@ fn emit_v2_batch_fields(
     put("valid", is_valid.into());
     // Kafka reads the remaining fields from an in-memory copy of the batch, so they cannot come
     // from bytes after the batch's end.
-    let own: BatchHeader = header.limited_to(batch.size);
-    let attributes = own.attributes().ok()?;
+    let in_memory = header.limited_to(batch.size);
+    let attributes = in_memory.attributes().ok()?;
     if has_unknown_codec {
         return None;
     }
-    put(
-        "codec",
-        Codec::from_id(i64::from(attributes & batch::CODEC_MASK))?
-            .name()
-            .into(),
-    );
-    let is_append_time = attributes & batch::LOG_APPEND_TIME != 0;
-    put(
-        "tsType",
-        if is_append_time {
-            "LOG_APPEND_TIME"
-        } else {
-            "CREATE_TIME"
-        }
-        .into(),
-    );
-    put("maxTs", own.max_timestamp().ok()?.into());
-    put("count", own.count().ok()?.into());
-    put("pid", own.producer_id().ok()?.into());
-    put("epoch", own.producer_epoch().ok()?.into());
-    put("seq", own.base_sequence().ok()?.into());
-    put("lastSeq", own.last_sequence().ok()?.into());
-    put("leaderEpoch", own.leader_epoch().ok()?.into());
+    let codec = Codec::from_id(i64::from(attributes & batch::CODEC_MASK))?;
+    put("codec", codec.name().into());
+    put("tsType", timestamp_type_name(attributes).into());
+    put("maxTs", in_memory.max_timestamp().ok()?.into());
+    put("count", in_memory.count().ok()?.into());
+    put("pid", in_memory.producer_id().ok()?.into());
+    put("epoch", in_memory.producer_epoch().ok()?.into());
+    put("seq", in_memory.base_sequence().ok()?.into());
+    put("lastSeq", in_memory.last_sequence().ok()?.into());
+    put("leaderEpoch", in_memory.leader_epoch().ok()?.into());
     put("txn", (attributes & batch::TRANSACTIONAL != 0).into());
     put("control", (attributes & batch::CONTROL != 0).into());
     if attributes & batch::DELETE_HORIZON != 0 {
-        put("deleteHorizon", own.base_timestamp().ok()?.into());
+        put("deleteHorizon", in_memory.base_timestamp().ok()?.into());
     }
     Some(())
 }
 
 /// Emits the fields of a v0 or v1 message. `is_legacy_release` is true for a release before 0.11,
-/// which does not know zstd.
+/// which does not know zstd. Stops and returns `None` at the first field for which Kafka would
+/// throw.
 fn emit_legacy_message_fields(
     batch: &LocatedBatchHeader,
     bytes: &[u8],
     is_legacy_release: bool,
     put: &mut impl FnMut(&str, Json),
 ) -> Option<()> {
-    let message = LegacyMessage::new(bytes.get(12..).unwrap_or(&[]));
+    let message = legacy_message(bytes);
     put("last", batch.offset.into());
     put("crc", message.crc()?.into());
     put("valid", message.is_valid().into());
@@ -222,13 +220,12 @@ fn emit_legacy_message_fields(
         return None;
     }
     put("codec", codec.name().into());
-    let is_append_time = message.attributes()? & 0x08 != 0;
-    let kind = match (message.magic()?, is_append_time) {
-        (0, _) => "NO_TIMESTAMP_TYPE",
-        (_, true) => "LOG_APPEND_TIME",
-        (_, false) => "CREATE_TIME",
+    let attributes = message.attributes()?;
+    let timestamp_type = match message.magic()? {
+        0 => "NO_TIMESTAMP_TYPE",
+        _ => timestamp_type_name(attributes.into()),
     };
-    put("tsType", kind.into());
+    put("tsType", timestamp_type.into());
     put("maxTs", message.timestamp()?.into());
     Some(())
 }

@@ -13,7 +13,7 @@ use crate::contents::rows::{
 use crate::decode::num::{long_of, pos_of, usize_of};
 use crate::decode::{FieldRow, FieldTree, Value};
 use crate::facts;
-use crate::kafka::format::batch::CONTROL;
+use crate::kafka::format::batch::{CONTROL, NO_TIMESTAMP};
 use crate::kafka::format::index::AbortedTxn;
 use crate::kafka::format::layout;
 use crate::kafka::ids;
@@ -41,20 +41,20 @@ pub fn list(
         _ => (&PARTITION_COLUMNS, partition_index_paths(store, &path)),
     };
     let mut pieces = Vec::new();
-    let mut first = 0;
-    for file in files {
-        let Some((index_kind, _)) = IndexFileKind::from_path(&file) else {
+    let mut first_number = 0;
+    for index_path in files {
+        let Some((index_kind, _)) = IndexFileKind::from_path(&index_path) else {
             continue;
         };
-        let count = written_entry_count(store, &file, index_kind)?;
+        let count = written_entry_count(store, &index_path, index_kind)?;
         pieces.push(FileEntryRange {
-            file,
+            file: index_path,
             start: 0,
             step: index_kind.entry_size(),
-            first,
+            first: first_number,
             count,
         });
-        first = first.saturating_add(long_of(count));
+        first_number = first_number.saturating_add(long_of(count));
     }
     Ok(QueueOrIndexEntryList {
         kind,
@@ -102,100 +102,161 @@ pub fn for_each_entry(
     list: &QueueOrIndexEntryList,
     mut visit: impl FnMut(u64, EntryRow) -> bool,
 ) -> Result<(), ReadError> {
-    let mut logs = SegmentLookup::new(store, recovered, options, list.image);
-    let mut row = 0u64;
-    for piece in &list.pieces {
-        let (Some(file), Some((index_kind, base))) = (
-            store.get(&piece.file),
-            IndexFileKind::from_path(&piece.file),
-        ) else {
+    let mut segments = SegmentLookup::new(store, recovered, options, list.image);
+    let mut row_number = 0u64;
+    for range in &list.pieces {
+        let Some(mut reader) = EntryReader::open(store, range) else {
             continue;
         };
-        let size = usize_of(piece.step);
-        let mut window = ReadWindow::for_point_reads(&**file);
-        let read = |window: &mut ReadWindow<'_>, at: u64| {
-            let bytes = window.bytes_at(at, size);
-            let bytes = bytes.map_err(|error| error.in_file(piece.file.as_str()))?;
-            Ok::<_, ReadError>(IndexEntry::read(
-                index_kind,
-                base,
-                bytes.get(..size).unwrap_or(bytes),
-            ))
-        };
-        let mut before = match piece.start.checked_sub(piece.step) {
-            Some(at) => read(&mut window, at)?,
-            None => None,
-        };
-        let mut log = logs.segment(&piece.file.parent(), base);
-        for at in 0..piece.count {
-            let start = piece.start.saturating_add(at.saturating_mul(piece.step));
-            let length = piece.step.min(file.size().saturating_sub(start));
-            let place = Location::before(&piece.file, start, length).in_snapshot(list.image);
-            let entry = read(&mut window, start)?;
-            let number = piece.first.saturating_add(long_of(at));
-            let check = match (&entry, log.as_mut()) {
-                (None, _) => IndexEntryCheckResult::invalid_entry("short", facts! {}),
-                (Some(entry), _) if entry.is_unwritten() => IndexEntryCheckResult {
-                    note: Some(Explanation::new("unwritten", facts! {})),
-                    ..IndexEntryCheckResult::default()
-                },
-                (Some(_), None) => IndexEntryCheckResult::invalid_entry("k-no-log", facts! {}),
-                (Some(entry), Some(log)) => log.check_entry(entry, before.as_ref(), base)?,
-            };
-            let fields = index_entry_column_values(list, &piece.file, entry.as_ref(), &place);
-            let entry_row = EntryRow {
-                number,
-                place,
-                fields,
+        let mut previous = reader.entry_before_range()?;
+        let mut segment = segments.segment(&range.file.parent(), reader.base);
+        for index in 0..range.count {
+            let location = reader.location_of(index).in_snapshot(list.image);
+            let entry = reader.entry_at(location.offset)?;
+            let check = check_against_log(
+                entry.as_ref(),
+                previous.as_ref(),
+                segment.as_mut(),
+                reader.base,
+            )?;
+            let row = EntryRow {
+                number: range.first.saturating_add(long_of(index)),
+                fields: index_entry_column_values(list, entry.as_ref(), &location),
+                place: location,
                 target: check.target,
                 note: check.note,
                 wrong: check.wrong,
             };
-            if !visit(row, entry_row) {
+            if !visit(row_number, row) {
                 return Ok(());
             }
-            row = row.saturating_add(1);
-            before = entry;
+            row_number = row_number.saturating_add(1);
+            previous = entry;
         }
     }
     Ok(())
 }
 
+/// Reads a range of entries from one index file.
+struct EntryReader<'a> {
+    range: &'a FileEntryRange,
+    window: ReadWindow<'a>,
+    file_size: u64,
+    kind: IndexFileKind,
+    /// The base offset of the index's segment.
+    base: i64,
+}
+
+impl<'a> EntryReader<'a> {
+    /// Returns `None` if the range's file is missing or is not an index.
+    fn open(store: &'a Store, range: &'a FileEntryRange) -> Option<Self> {
+        let file = store.get(&range.file)?;
+        let (kind, base) = IndexFileKind::from_path(&range.file)?;
+        Some(Self {
+            range,
+            window: ReadWindow::for_point_reads(&**file),
+            file_size: file.size(),
+            kind,
+            base,
+        })
+    }
+
+    fn location_of(&self, index: u64) -> Location {
+        let range = self.range;
+        let start = range.start.saturating_add(index.saturating_mul(range.step));
+        let length = range.step.min(self.file_size.saturating_sub(start));
+        Location::before(&range.file, start, length)
+    }
+
+    /// Returns `None` if the file ends within the entry.
+    fn entry_at(&mut self, position: u64) -> Result<Option<IndexEntry>, ReadError> {
+        let size = usize_of(self.range.step);
+        let bytes = self
+            .window
+            .bytes_at(position, size)
+            .map_err(|error| error.in_file(self.range.file.as_str()))?;
+        Ok(IndexEntry::read(
+            self.kind,
+            self.base,
+            bytes.get(..size).unwrap_or(bytes),
+        ))
+    }
+
+    fn entry_before_range(&mut self) -> Result<Option<IndexEntry>, ReadError> {
+        match self.range.start.checked_sub(self.range.step) {
+            Some(position) => self.entry_at(position),
+            None => Ok(None),
+        }
+    }
+}
+
+/// Checks an entry, which may be incomplete, against its segment, which may be missing.
+fn check_against_log(
+    entry: Option<&IndexEntry>,
+    previous: Option<&IndexEntry>,
+    segment: Option<&mut SegmentBatchLookup<'_>>,
+    base: i64,
+) -> Result<IndexEntryCheckResult, ReadError> {
+    Ok(match (entry, segment) {
+        (None, _) => IndexEntryCheckResult::invalid_entry("short", facts! {}),
+        (Some(entry), _) if entry.is_unwritten() => IndexEntryCheckResult {
+            note: Some(Explanation::new("unwritten", facts! {})),
+            ..IndexEntryCheckResult::default()
+        },
+        (Some(_), None) => IndexEntryCheckResult::invalid_entry("k-no-log", facts! {}),
+        (Some(entry), Some(segment)) => segment.check_entry(entry, previous, base)?,
+    })
+}
+
 /// Returns an entry's fields, one for each column of the list.
 fn index_entry_column_values(
     list: &QueueOrIndexEntryList,
-    file: &StorePath,
     entry: Option<&IndexEntry>,
-    place: &Location,
+    location: &Location,
 ) -> FieldTree {
-    let mut tree = FieldTree::new("index entry", place.offset);
+    let mut tree = FieldTree::new("index entry", location.offset);
     let mut put = |name: &str, value: Value| {
         tree.rows.push(FieldRow {
             name: name.to_owned(),
-            start: place.offset,
-            len: place.length,
+            start: location.offset,
+            len: location.length,
             value,
         });
     };
-    let none = || Value::Text(String::new());
-    let Some(entry) = entry else {
-        list.columns.iter().for_each(|column| put(column, none()));
-        return tree;
-    };
-    if list.kind == LaneKind::Queue {
-        put("index", Value::Text(file_name_without_leading_zeros(file)));
-        let (offset, position, timestamp) = match *entry {
-            IndexEntry::Offset { offset, position } => {
-                (offset, Value::Int(position.into()), none())
-            }
-            IndexEntry::Time { timestamp, offset } => (offset, none(), Value::Time(timestamp)),
-            IndexEntry::Aborted(txn) => (txn.last_offset, none(), none()),
-        };
-        put("offset", Value::Int(offset));
-        put("position", position);
-        put("timestamp", timestamp);
-        return tree;
+    match entry {
+        None => list
+            .columns
+            .iter()
+            .for_each(|column| put(column, empty_cell())),
+        Some(entry) if list.kind == LaneKind::Queue => {
+            put_partition_columns(entry, &location.file, put)
+        }
+        Some(entry) => put_index_file_columns(entry, put),
     }
+    tree
+}
+
+fn empty_cell() -> Value {
+    Value::Text(String::new())
+}
+
+/// Passes an entry's values for the [`PARTITION_COLUMNS`] to `put`.
+fn put_partition_columns(entry: &IndexEntry, file: &StorePath, mut put: impl FnMut(&str, Value)) {
+    let (offset, position, timestamp) = match *entry {
+        IndexEntry::Offset { offset, position } => {
+            (offset, Value::Int(position.into()), empty_cell())
+        }
+        IndexEntry::Time { timestamp, offset } => (offset, empty_cell(), Value::Time(timestamp)),
+        IndexEntry::Aborted(txn) => (txn.last_offset, empty_cell(), empty_cell()),
+    };
+    put("index", Value::Text(file_name_without_leading_zeros(file)));
+    put("offset", Value::Int(offset));
+    put("position", position);
+    put("timestamp", timestamp);
+}
+
+/// Passes an entry's values for the columns of its own kind of index to `put`.
+fn put_index_file_columns(entry: &IndexEntry, mut put: impl FnMut(&str, Value)) {
     match *entry {
         IndexEntry::Offset { offset, position } => {
             put("offset", Value::Int(offset));
@@ -213,7 +274,6 @@ fn index_entry_column_values(
             put("lastStableOffset", Value::Int(txn.last_stable_offset));
         }
     }
-    tree
 }
 
 /// Returns the file name without leading zeros, such as `281.timeindex`.
@@ -247,28 +307,31 @@ impl IndexEntryCheckResult {
 const MAX_APPEND_BYTES: u64 = 16 << 20;
 
 impl SegmentBatchLookup<'_> {
-    /// Checks an index entry against its segment, and against the preceding entry `before` for
+    /// Checks an index entry against its segment, and against the `previous` entry for
     /// order.
     fn check_entry(
         &mut self,
         entry: &IndexEntry,
-        before: Option<&IndexEntry>,
+        previous: Option<&IndexEntry>,
         base: i64,
     ) -> Result<IndexEntryCheckResult, ReadError> {
-        match (*entry, before.copied()) {
-            (IndexEntry::Offset { offset, position }, before) => {
-                let is_ascending = match before {
-                    Some(IndexEntry::Offset { offset: lower, .. }) => lower < offset,
+        match (*entry, previous.copied()) {
+            (IndexEntry::Offset { offset, position }, previous) => {
+                let is_ascending = match previous {
+                    Some(IndexEntry::Offset {
+                        offset: previous_offset,
+                        ..
+                    }) => previous_offset < offset,
                     _ => true,
                 };
                 self.check_offset_entry(offset, position, is_ascending)
             }
-            (IndexEntry::Time { timestamp, offset }, before) => {
-                let is_ascending = match before {
+            (IndexEntry::Time { timestamp, offset }, previous) => {
+                let is_ascending = match previous {
                     Some(IndexEntry::Time {
-                        timestamp: older,
-                        offset: lower,
-                    }) => older < timestamp && lower <= offset,
+                        timestamp: previous_timestamp,
+                        offset: previous_offset,
+                    }) => previous_timestamp < timestamp && previous_offset <= offset,
                     _ => true,
                 };
                 self.check_time_entry(timestamp, offset, is_ascending)
@@ -286,43 +349,43 @@ impl SegmentBatchLookup<'_> {
         position: i32,
         is_ascending: bool,
     ) -> Result<IndexEntryCheckResult, ReadError> {
-        let at = pos_of(i64::from(position));
-        let found = if position < 0 {
+        let batch = if position < 0 {
             None
         } else {
-            self.valid_batch_at(at)?
+            self.valid_batch_at(pos_of(position.into()))?
         };
-        let Some(found) = found else {
-            return Ok(IndexEntryCheckResult::invalid_entry(
-                ids::K_NO_BATCH,
-                facts! { position = position },
-            ));
+        let Some(batch) = batch else {
+            let facts = facts! { position = position };
+            return Ok(IndexEntryCheckResult::invalid_entry(ids::K_NO_BATCH, facts));
         };
-        let target = Some(self.target(&found));
-        let ends_at = |span: &BatchWithOffsets| span.last == offset;
-        let mut ends = ends_at(&found);
-        let mut next = found.clone();
-        while !ends && next.last < offset && next.batch.end().saturating_sub(at) < MAX_APPEND_BYTES
-        {
-            match self.valid_batch_at(next.batch.end())? {
-                Some(span) => next = span,
-                None => break,
-            }
-            ends = ends_at(&next);
-        }
-        let wrong = if offset != found.base && !(offset > found.base && ends) {
-            let facts = facts! { offset = offset, base = found.base, last = found.last };
+        let ends_append = self.append_ends_at(&batch, offset)?;
+        let names_batch = offset == batch.base || (offset > batch.base && ends_append);
+        let wrong = if !names_batch {
+            let facts = facts! { offset = offset, base = batch.base, last = batch.last };
             Some(Explanation::new("k-entry-offset", facts))
         } else if !is_ascending {
             Some(Explanation::new("k-entry-back", facts! { offset = offset }))
         } else {
-            self.truncation_warning(&found)
+            self.truncation_warning(&batch)
         };
         Ok(IndexEntryCheckResult {
-            target,
+            target: Some(self.target(&batch)),
             note: None,
             wrong,
         })
+    }
+
+    /// Returns true if `first`, or a batch soon after it, has `offset` as its last offset.
+    fn append_ends_at(&mut self, first: &BatchWithOffsets, offset: i64) -> Result<bool, ReadError> {
+        let search_end = first.batch.position.saturating_add(MAX_APPEND_BYTES);
+        let mut current = first.clone();
+        while current.last < offset && current.batch.end() < search_end {
+            match self.valid_batch_at(current.batch.end())? {
+                Some(next) => current = next,
+                None => break,
+            }
+        }
+        Ok(current.last == offset)
     }
 
     /// Checks a time index entry, which holds the largest timestamp so far and the offset that has
@@ -333,23 +396,26 @@ impl SegmentBatchLookup<'_> {
         offset: i64,
         is_ascending: bool,
     ) -> Result<IndexEntryCheckResult, ReadError> {
-        let Some(found) = self.batch_containing(offset)? else {
+        let Some(indexed) = self.batch_containing(offset)? else {
             return Ok(IndexEntryCheckResult::invalid_entry(
                 "k-no-offset",
                 facts! { offset = offset },
             ));
         };
-        let latest = found.batch.max_timestamp(self.path).unwrap_or(-1);
-        let wrong = if latest != timestamp {
-            let facts = facts! { says = timestamp, latest = latest };
+        let max_timestamp = indexed
+            .batch
+            .max_timestamp(self.path)
+            .unwrap_or(NO_TIMESTAMP);
+        let wrong = if max_timestamp != timestamp {
+            let facts = facts! { says = timestamp, latest = max_timestamp };
             Some(Explanation::new("k-entry-time", facts))
         } else if !is_ascending {
             Some(Explanation::new("k-time-back", facts! { offset = offset }))
         } else {
-            self.truncation_warning(&found)
+            self.truncation_warning(&indexed)
         };
         Ok(IndexEntryCheckResult {
-            target: Some(self.target(&found)),
+            target: Some(self.target(&indexed)),
             note: None,
             wrong,
         })
@@ -370,23 +436,23 @@ impl SegmentBatchLookup<'_> {
             let facts = facts! { last = txn.last_offset, base = base };
             return Ok(IndexEntryCheckResult::invalid_entry("k-txn-below", facts));
         }
-        let Some(found) = self.batch_containing(txn.last_offset)? else {
+        let Some(indexed) = self.batch_containing(txn.last_offset)? else {
             let facts = facts! { offset = txn.last_offset };
             return Ok(IndexEntryCheckResult::invalid_entry("k-no-offset", facts));
         };
-        let header = &found.batch.header;
+        let header = &indexed.batch.header;
         let is_control = |attributes| attributes & CONTROL != 0;
-        let is_marker = found.batch.is_v2()
+        let is_marker = indexed.batch.is_v2()
             && header.attributes().is_ok_and(is_control)
             && header.producer_id() == Ok(txn.producer_id);
         let wrong = if is_marker {
-            self.truncation_warning(&found)
+            self.truncation_warning(&indexed)
         } else {
             let facts = facts! { offset = txn.last_offset, producer = txn.producer_id };
             Some(Explanation::new("k-txn-marker", facts))
         };
         Ok(IndexEntryCheckResult {
-            target: Some(self.target(&found)),
+            target: Some(self.target(&indexed)),
             note: None,
             wrong,
         })

@@ -5,63 +5,76 @@
 
 use super::anchor::indexed_batch_start;
 use super::record_fields::{self, InternalRecordKind};
-use crate::broker::{LogRecordSpan as Seen, RecordKind};
+use super::walk::{legacy_message, none_if_thrown};
+use crate::broker::{LogRecordSpan, RecordKind};
 use crate::decode::num::{long_len, long_of, pos_of, u64_of, usize_of};
-use crate::decode::{Cursor, FieldTree, Value};
+use crate::decode::{Cursor, FieldRow, FieldTree, Value};
 use crate::kafka::format::batch::{self, BatchHeader};
 use crate::kafka::format::layout;
-use crate::kafka::format::legacy::{self, LegacyMessage};
+use crate::kafka::format::legacy;
 use crate::kafka::format::{index, snapshot};
 use crate::kafka::startup::BrokerException;
-use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
+use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, read_small_file};
 use crate::recovery::replay::map::MapFile;
 use crate::recovery::{Location, Outcome};
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
+use std::ops::RangeInclusive;
+
+/// The position of the magic byte, which is the same in a batch and in a legacy message.
+const MAGIC_POSITION: usize = 16;
+/// The magic values with which Kafka reads bytes as a record batch.
+const RECORD_BATCH_MAGICS: RangeInclusive<u8> = 2..=127;
+/// The lane of the store map that holds the segments.
+const LOG_LANE: usize = 0;
 
 /// Decodes the batch, index entry, producer snapshot or text file at a location.
-pub fn fields(store: &Store, place: &Location) -> Result<FieldTree, ReadError> {
-    let path = &place.file;
+pub fn fields(store: &Store, location: &Location) -> Result<FieldTree, ReadError> {
+    let path = &location.file;
     let Some(file) = store.get(path) else {
         return Ok(FieldTree::new("no such file", 0));
     };
-    let name = path.name();
-    let plain = [layout::DELETED, layout::CLEANED, layout::SWAP]
-        .iter()
-        .find_map(|suffix| name.strip_suffix(suffix))
-        .unwrap_or(name);
-    if plain.ends_with(layout::LOG) || layout::parse_raft_snapshot_name(name).is_some() {
-        let from = indexed_batch_start(store, path, place.offset)?;
-        return batch_fields(&**file, path, from, place.offset);
+    let name = without_temporary_suffix(path.name());
+    if name.ends_with(layout::LOG) || layout::parse_raft_snapshot_name(path.name()).is_some() {
+        let scan_start = indexed_batch_start(store, path, location.offset)?;
+        return batch_fields(&**file, path, scan_start, location.offset);
     }
-    let entries = [
+    let index_formats = [
         (layout::TIME_INDEX, "time index entry", index::TIME_ENTRY),
         (layout::TXN_INDEX, "aborted transaction", index::ABORTED_TXN),
         (layout::INDEX, "offset index entry", index::OFFSET_ENTRY),
     ];
-    for (extension, title, size) in entries {
-        if plain.ends_with(extension) {
-            let at = place
-                .offset
-                .saturating_sub(place.offset.checked_rem(size).unwrap_or(0));
-            return decode_index_entry_fields(&**file, title, extension, at, size);
+    for (extension, title, entry_size) in index_formats {
+        if name.ends_with(extension) {
+            let within_entry = location.offset.checked_rem(entry_size).unwrap_or(0);
+            let start = location.offset.saturating_sub(within_entry);
+            return decode_index_entry_fields(&**file, title, extension, start, entry_size);
         }
     }
-    if plain.ends_with(layout::SNAPSHOT) {
-        let bytes = crate::kafka::startup::batches::read_small_file(&**file)?;
-        let mut tree = FieldTree::new("producer snapshot", 0);
-        let read = snapshot::read_fields(&mut Cursor::whole(&bytes), &mut tree);
-        if let (Err(snapshot::SnapshotError::Crc { stored, computed }), true) =
-            (snapshot::read(&bytes), read.is_ok())
-        {
-            tree.set("crc", Value::Differs { stored, computed });
-        }
-        if read.is_err() {
-            tree.stopped = Some("the file ends here".to_owned());
-        }
-        return Ok(tree);
+    if name.ends_with(layout::SNAPSHOT) {
+        return producer_snapshot_fields(&**file);
     }
     text_lines_as_fields(&**file)
+}
+
+/// Removes the suffix that a file has while it is being deleted or compacted.
+fn without_temporary_suffix(name: &str) -> &str {
+    [layout::DELETED, layout::CLEANED, layout::SWAP]
+        .iter()
+        .find_map(|suffix| name.strip_suffix(suffix))
+        .unwrap_or(name)
+}
+
+fn producer_snapshot_fields(file: &dyn ReadAt) -> Result<FieldTree, ReadError> {
+    let bytes = read_small_file(file)?;
+    let mut tree = FieldTree::new("producer snapshot", 0);
+    let parsed = snapshot::read_fields(&mut Cursor::whole(&bytes), &mut tree);
+    if parsed.is_err() {
+        tree.stopped = Some("the file ends here".to_owned());
+    } else if let Err(snapshot::SnapshotError::Crc { stored, computed }) = snapshot::read(&bytes) {
+        tree.set("crc", Value::Differs { stored, computed });
+    }
+    Ok(tree)
 }
 
 fn batch_fields(
@@ -91,33 +104,36 @@ fn batch_fields(
 
 /// Decodes the header of a batch or legacy message and verifies its checksum. The flag is true if
 /// the batch is complete.
-pub(crate) fn header_fields(bytes: &[u8], at: u64) -> (FieldTree, bool) {
-    let is_v2 = bytes.get(16).is_some_and(|magic| (2..=127).contains(magic));
-    let mut tree = FieldTree::new(if is_v2 { "record batch" } else { "message" }, at);
+pub(crate) fn header_fields(bytes: &[u8], position: u64) -> (FieldTree, bool) {
+    let is_v2 = bytes
+        .get(MAGIC_POSITION)
+        .is_some_and(|magic| RECORD_BATCH_MAGICS.contains(magic));
+    let mut tree = FieldTree::new(if is_v2 { "record batch" } else { "message" }, position);
     let header = BatchHeader::new(bytes);
     let is_complete = if is_v2 {
         header.visit_fields(&mut tree).is_ok()
     } else {
         legacy::read_fields(&mut Cursor::whole(bytes), &mut tree).is_ok()
     };
-    let claimed = header.length().map(i64::from).unwrap_or(-1);
-    let is_torn = claimed.saturating_add(long_of(batch::LOG_OVERHEAD)) > long_len(bytes.len());
+    let stated_length = header.length().map_or(-1, i64::from);
+    let stated_size = stated_length.saturating_add(long_of(batch::LOG_OVERHEAD));
+    let is_torn = stated_size > long_len(bytes.len());
     // The checksum of a torn batch cannot match, so verifying it would say nothing about the
     // remaining bytes.
     if !is_complete || is_torn {
         return (tree, false);
     }
     let (stored, computed) = if is_v2 {
-        let records = u64_of(bytes.len()).saturating_sub(batch::HEADER_U64);
-        tree.rows.push(crate::decode::FieldRow {
+        let records_len = u64_of(bytes.len()).saturating_sub(batch::HEADER_U64);
+        tree.rows.push(FieldRow {
             name: "records".to_owned(),
-            start: at.saturating_add(batch::HEADER_U64),
-            len: records,
-            value: Value::Bytes(records),
+            start: position.saturating_add(batch::HEADER_U64),
+            len: records_len,
+            value: Value::Bytes(records_len),
         });
         (header.crc().unwrap_or(0), batch::computed_crc(bytes))
     } else {
-        let message = LegacyMessage::new(bytes.get(12..).unwrap_or(&[]));
+        let message = legacy_message(bytes);
         (message.crc().unwrap_or(0), message.computed_crc())
     };
     if stored != computed {
@@ -180,7 +196,7 @@ fn text_lines_as_fields(file: &dyn ReadAt) -> Result<FieldTree, ReadError> {
     for (no, line) in bytes.split_inclusive(|byte| *byte == b'\n').enumerate() {
         let len = u64_of(line.len());
         let text = String::from_utf8_lossy(line).trim_end().to_owned();
-        tree.rows.push(crate::decode::FieldRow {
+        tree.rows.push(FieldRow {
             name: format!("line {}", no.saturating_add(1)),
             start: at,
             len,
@@ -198,82 +214,79 @@ pub fn records(
     outcome: &Outcome,
     around: i64,
     bytes: u64,
-) -> Result<Vec<Seen>, ReadError> {
-    let reach = long_of(bytes);
-    let (from, to) = (around.saturating_sub(reach), around.saturating_add(reach));
-    let mut seen = Vec::new();
-    for on_map in &outcome.map.files {
-        let end = on_map.start.saturating_add(long_of(on_map.size));
-        if on_map.lane != 0 || end < from || on_map.start > to {
+) -> Result<Vec<LogRecordSpan>, ReadError> {
+    let from = around.saturating_sub(long_of(bytes));
+    let to = around.saturating_add(long_of(bytes));
+    let mut spans = Vec::new();
+    for segment in &outcome.map.files {
+        let segment_end = segment.start.saturating_add(long_of(segment.size));
+        if segment.lane != LOG_LANE || segment_end < from || segment.start > to {
             continue;
         }
-        let Some(file) = store.get(&on_map.path) else {
+        let Some(file) = store.get(&segment.path) else {
             continue;
         };
-        let low = pos_of(from.saturating_sub(on_map.start));
-        let high = pos_of(to.saturating_sub(on_map.start)).min(file.size());
-        let mut batches = BatchReader::new(
-            &**file,
-            &on_map.path,
-            indexed_batch_start(store, &on_map.path, low)?,
-            file.size(),
-        );
-        collect_batches_in_byte_range(&mut batches, on_map, &**file, (low, high), &mut seen)?;
+        let first = pos_of(from.saturating_sub(segment.start));
+        let last = pos_of(to.saturating_sub(segment.start)).min(file.size());
+        let scan_start = indexed_batch_start(store, &segment.path, first)?;
+        let mut batches = BatchReader::new(&**file, &segment.path, scan_start, file.size());
+        collect_batches_in_byte_range(&mut batches, segment, &**file, first..=last, &mut spans)?;
     }
-    Ok(seen)
+    Ok(spans)
 }
 
+/// Appends a span for each batch that overlaps `range`. If the batches end early, one more span
+/// covers the rest of the file.
 fn collect_batches_in_byte_range(
     batches: &mut BatchReader<'_>,
-    on_map: &MapFile,
+    segment: &MapFile,
     file: &dyn ReadAt,
-    (low, high): (u64, u64),
-    seen: &mut Vec<Seen>,
+    range: RangeInclusive<u64>,
+    spans: &mut Vec<LogRecordSpan>,
 ) -> Result<(), ReadError> {
-    let path = &on_map.path;
-    let start = on_map.start;
-    let mut push = |at: u64, length: u64, kind, label: String| {
-        seen.push(Seen {
-            place: Location::before(path, at, length),
-            log_offset: start.saturating_add(long_of(at)),
-            kind,
-            label,
-        });
+    let span = |position, length, kind, label| LogRecordSpan {
+        place: Location::before(&segment.path, position, length),
+        log_offset: segment.start.saturating_add(long_of(position)),
+        kind,
+        label,
     };
-    loop {
-        let at = batches.position();
-        if at > high {
+    let (position, kind) = loop {
+        let position = batches.position();
+        if position > *range.end() {
             return Ok(());
         }
         match batches.next() {
-            Ok(Some(batch)) if batch.end() <= low => {}
+            Ok(Some(batch)) if batch.end() <= *range.start() => {}
             Ok(Some(batch)) => {
-                let kind = match batches.ensure_valid(&batch) {
-                    Ok(()) => RecordKind::Message,
-                    Err(BrokerException::Read(error)) => return Err(error),
-                    Err(_) => RecordKind::Bad,
-                };
-                let last = batch.last_offset(path).unwrap_or(batch.offset);
-                let label = if last == batch.offset {
-                    format!("{} #{last}", path.parent())
+                let is_valid = none_if_thrown(batches.ensure_valid(&batch))?.is_some();
+                let kind = if is_valid {
+                    RecordKind::Message
                 } else {
-                    format!("{} #{}–{last}", path.parent(), batch.offset)
+                    RecordKind::Bad
                 };
-                push(at, batch.size, kind, label);
+                let label = batch_label(&segment.path, &batch);
+                spans.push(span(position, batch.size, kind, label));
             }
+            Ok(None) => break (position, RecordKind::Torn),
             Err(BrokerException::Read(error)) => return Err(error),
-            ended => {
-                let left = file.size().saturating_sub(at);
-                if left > 0 {
-                    let kind = match ended {
-                        _ if end_of_data(file, at)? == at => RecordKind::Zeros,
-                        Ok(_) => RecordKind::Torn,
-                        Err(_) => RecordKind::Unknown,
-                    };
-                    push(at, left, kind, String::new());
-                }
-                return Ok(());
-            }
+            Err(_) => break (position, RecordKind::Unknown),
         }
+    };
+    let remaining = file.size().saturating_sub(position);
+    if remaining > 0 {
+        let is_zeros = end_of_data(file, position)? == position;
+        let kind = if is_zeros { RecordKind::Zeros } else { kind };
+        spans.push(span(position, remaining, kind, String::new()));
+    }
+    Ok(())
+}
+
+/// Returns the partition and the offsets of a batch, such as `orders-0 #4–7`.
+fn batch_label(path: &StorePath, batch: &LocatedBatchHeader) -> String {
+    let last = batch.last_offset(path).unwrap_or(batch.offset);
+    if last == batch.offset {
+        format!("{} #{last}", path.parent())
+    } else {
+        format!("{} #{}–{last}", path.parent(), batch.offset)
     }
 }

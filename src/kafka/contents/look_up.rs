@@ -12,8 +12,11 @@ use crate::contents::rows::{
     Explanation, FetchFrom, FetchRequest, FetchResponse, FetchStep, RecoveredLogState, RowFate,
     TargetMessage,
 };
+use crate::decode::num::u64_of;
 use crate::facts;
+use crate::kafka::format::index::{OFFSET_ENTRY, TIME_ENTRY};
 use crate::kafka::format::layout;
+use crate::kafka::format::record::Record;
 use crate::kafka::ids;
 use crate::kafka::release::ReleaseBehavior;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
@@ -32,31 +35,46 @@ pub fn fetch(
     store: &Store,
     recovered: &RecoveredLogState,
     options: &RecoveryOptions,
-    wanted: &FetchRequest,
+    request: &FetchRequest,
     image: StoreSnapshotPoint,
 ) -> Result<FetchResponse, ReadError> {
-    let dir = StorePath::new(&wanted.partition);
-    let mut of_partition: Vec<(i64, SegmentFile<'_>)> = list_segment_files(store, options)
+    let dir = StorePath::new(&request.partition);
+    let mut segments: Vec<Segment<'_>> = list_segment_files(store, options)
         .into_iter()
-        .filter(|segment| segment.path.parent() == dir)
-        .filter_map(|segment| Some((layout::offset_from_name(segment.path.name()).ok()?, segment)))
+        .filter(|log| log.path.parent() == dir)
+        .filter_map(Segment::new)
         .collect();
-    of_partition.sort_by_key(|(base, _)| *base);
+    segments.sort_by_key(|segment| segment.base);
     let mut tracer = FetchTracer {
         disk: Overlay::over(store),
         store,
         image,
         policy: requested_release(options).recovery_behavior(),
-        segments: of_partition,
-        bounds: recovered.bounds(&wanted.partition, image),
-        fetched: FetchResponse::default(),
+        bounds: recovered.bounds(&request.partition, image),
+        steps: Vec::new(),
     };
-    let status = match wanted.from {
-        FetchFrom::Offset(offset) => tracer.fetch_by_offset(offset)?,
-        FetchFrom::Time(time) => tracer.fetch_by_timestamp(time)?,
+    let status = match request.from {
+        FetchFrom::Offset(offset) => tracer.fetch_by_offset(&segments, offset)?,
+        FetchFrom::Time(time) => tracer.fetch_by_timestamp(&segments, time)?,
     };
-    status.clone_into(&mut tracer.fetched.status);
-    Ok(tracer.fetched)
+    Ok(FetchResponse {
+        status: status.to_owned(),
+        steps: tracer.steps,
+    })
+}
+
+/// A segment of the fetched partition.
+struct Segment<'s> {
+    base: i64,
+    log: SegmentFile<'s>,
+}
+
+impl<'s> Segment<'s> {
+    /// Returns `None` if the file name is not a base offset.
+    fn new(log: SegmentFile<'s>) -> Option<Self> {
+        let base = layout::offset_from_name(log.path.name()).ok()?;
+        Some(Self { base, log })
+    }
 }
 
 /// The state of one traced fetch.
@@ -65,16 +83,14 @@ struct FetchTracer<'s> {
     store: &'s Store,
     image: StoreSnapshotPoint,
     policy: ReleaseBehavior,
-    /// The partition's segments with their base offsets, in ascending order.
-    segments: Vec<(i64, SegmentFile<'s>)>,
     /// The log start and end offsets, if a simulated startup has determined them.
     bounds: Option<(i64, i64)>,
-    fetched: FetchResponse,
+    steps: Vec<FetchStep>,
 }
 
-impl<'s> FetchTracer<'s> {
+impl FetchTracer<'_> {
     fn add_step(&mut self, id: &str, facts: Facts, place: Option<Location>) {
-        self.fetched.steps.push(FetchStep {
+        self.steps.push(FetchStep {
             why: Explanation::new(id, facts),
             place: place.map(|place| place.in_snapshot(self.image)),
             target: None,
@@ -83,7 +99,11 @@ impl<'s> FetchTracer<'s> {
 
     /// Reproduces `UnifiedLog.read`: begins in the last segment whose base offset is at or below
     /// `offset`, and continues until a segment has a batch.
-    fn fetch_by_offset(&mut self, offset: i64) -> Result<&'static str, ReadError> {
+    fn fetch_by_offset(
+        &mut self,
+        segments: &[Segment<'_>],
+        offset: i64,
+    ) -> Result<&'static str, ReadError> {
         if let Some((start, end)) = self.bounds {
             self.add_step("bounds", facts! { start = start, end = end }, None);
             if offset < start || offset > end {
@@ -93,36 +113,23 @@ impl<'s> FetchTracer<'s> {
                 return Ok("AT_THE_END");
             }
         }
-        let after = self.segments.partition_point(|(base, _)| *base <= offset);
-        let Some(first) = after.checked_sub(1) else {
+        let Some(first) = segments.iter().rposition(|segment| segment.base <= offset) else {
             return Ok("OFFSET_OUT_OF_RANGE");
         };
-        for number in first..self.segments.len() {
-            let Some((base, path)) = self.segment_base_and_path(number) else {
-                break;
-            };
-            let id = if number == first {
+        for (index, Segment { base, log }) in segments.iter().enumerate().skip(first) {
+            let id = if index == first {
                 "segment"
             } else {
                 "next-segment"
             };
-            let place = Location::before(&path, 0, 0);
-            self.add_step(
-                id,
-                facts! { path = &path, base = base, offset = offset },
-                Some(place),
-            );
-            let from = self.indexed_position(base, &path, offset)?;
-            if self.scan_for_offset(number, from, offset)? {
+            let facts = facts! { path = log.path, base = *base, offset = offset };
+            self.add_step(id, facts, Some(Location::before(log.path, 0, 0)));
+            let from = self.indexed_position(*base, log.path, offset)?;
+            if self.scan_for_offset(log, from, offset)? {
                 return Ok("FOUND");
             }
         }
         Ok("NO_RECORDS")
-    }
-
-    fn segment_base_and_path(&self, number: usize) -> Option<(i64, StorePath)> {
-        let (base, segment) = self.segments.get(number)?;
-        Some((*base, segment.path.clone()))
     }
 
     /// Opens an index as a running broker has it mapped, limited to the written entries.
@@ -168,7 +175,7 @@ impl<'s> FetchTracer<'s> {
             self.add_step(ids::INDEX_NONE, facts, Some(Location::before(&path, 0, 0)));
             return Ok(0);
         };
-        let place = Location::before(&path, slot.saturating_mul(8), 8);
+        let place = Location::before(&path, slot.saturating_mul(OFFSET_ENTRY), OFFSET_ENTRY);
         let facts = facts! {
             path = &path, entries = index.entries, number = slot, found = entry.0, position = entry.1, offset = offset,
         };
@@ -180,30 +187,26 @@ impl<'s> FetchTracer<'s> {
     /// `offset`. Returns false if there is none.
     fn scan_for_offset(
         &mut self,
-        number: usize,
+        log: &SegmentFile<'_>,
         from: u64,
         offset: i64,
     ) -> Result<bool, ReadError> {
-        let Some((_, segment)) = self.segments.get(number) else {
+        let size = log.file.size();
+        let mut batches = log.batches(from);
+        let search_result =
+            find_batch_for_offset(&mut batches, log.path, offset, &self.policy, size);
+        let batch = none_if_thrown(search_result)?.flatten();
+        let to = batch.as_ref().map_or(size, |batch| batch.position);
+        self.trace_skipped_batches(log, from, to, offset)?;
+        let Some(batch) = batch else {
+            self.add_step(
+                "no-batch",
+                facts! { path = log.path, offset = offset },
+                None,
+            );
             return Ok(false);
         };
-        let (path, size) = (segment.path, segment.file.size());
-        let mut batches = segment.batches(from);
-        let found = none_if_thrown(find_batch_for_offset(
-            &mut batches,
-            path,
-            offset,
-            &self.policy,
-            size,
-        ))?
-        .flatten();
-        let to = found.as_ref().map_or(size, |batch| batch.position);
-        self.trace_skipped_batches(number, from, to, offset)?;
-        let Some(batch) = found else {
-            self.add_step("no-batch", facts! { path = path, offset = offset }, None);
-            return Ok(false);
-        };
-        self.trace_matching_batch(number, &batch, |record| record.0 >= offset)?;
+        self.trace_matching_batch(log, &batch, |record| record.offset >= offset)?;
         Ok(true)
     }
 
@@ -211,36 +214,30 @@ impl<'s> FetchTracer<'s> {
     /// and `to`.
     fn trace_skipped_batches(
         &mut self,
-        number: usize,
+        log: &SegmentFile<'_>,
         from: u64,
         to: u64,
         offset: i64,
     ) -> Result<(), ReadError> {
-        let Some((_, segment)) = self.segments.get(number) else {
-            return Ok(());
-        };
-        let mut batches = segment.batches(from);
-        let mut passed: Vec<(i64, i64, Location)> = Vec::new();
-        let mut more = 0u64;
+        let mut batches = log.batches(from);
+        let mut skipped = 0usize;
         while batches.position() < to {
             let Some(batch) = none_if_thrown(batches.next())?.flatten() else {
                 break;
             };
-            if passed.len() == MAX_LISTED_BATCHES {
-                more = more.saturating_add(1);
-                continue;
+            skipped = skipped.saturating_add(1);
+            if skipped <= MAX_LISTED_BATCHES {
+                let base = base_offset_of(&mut batches, &batch)?;
+                let last = batch.last_offset(log.path).unwrap_or(batch.offset);
+                let facts =
+                    facts! { base = base, last = last, position = batch.position, offset = offset };
+                let location = Location::before(log.path, batch.position, batch.size);
+                self.add_step("passed", facts, Some(location));
             }
-            let last = batch.last_offset(segment.path).unwrap_or(batch.offset);
-            let place = Location::before(segment.path, batch.position, batch.size);
-            passed.push((base_offset_of(&mut batches, &batch)?, last, place));
         }
-        for (base, last, place) in passed {
-            let facts =
-                facts! { base = base, last = last, position = place.offset, offset = offset };
-            self.add_step("passed", facts, Some(place));
-        }
-        if more > 0 {
-            self.add_step("passed-more", facts! { n = more }, None);
+        let unlisted = u64_of(skipped.saturating_sub(MAX_LISTED_BATCHES));
+        if unlisted > 0 {
+            self.add_step("passed-more", facts! { n = unlisted }, None);
         }
         Ok(())
     }
@@ -249,150 +246,145 @@ impl<'s> FetchTracer<'s> {
     /// `is_wanted`.
     fn trace_matching_batch(
         &mut self,
-        number: usize,
+        log: &SegmentFile<'_>,
         batch: &LocatedBatchHeader,
-        is_wanted: impl Fn((i64, i64)) -> bool,
+        is_wanted: impl Fn(&Record) -> bool,
     ) -> Result<(), ReadError> {
-        let Some((_, segment)) = self.segments.get(number) else {
+        let mut batches = log.batches(batch.position);
+        let base = base_offset_of(&mut batches, batch)?;
+        let last = batch.last_offset(log.path).unwrap_or(batch.offset);
+        let facts = facts! { base = base, last = last, position = batch.position };
+        let batch_location = Location::before(log.path, batch.position, batch.size);
+        self.add_step("batch", facts, Some(batch_location));
+
+        let records = records_with_locations(&mut batches, batch, log.path)?;
+        let Some((record, location)) = records.into_iter().find(|(record, _)| is_wanted(record))
+        else {
+            self.add_step("no-record", facts! {}, None);
             return Ok(());
         };
-        let path = segment.path;
-        let mut batches = segment.batches(batch.position);
-        let base = base_offset_of(&mut batches, batch)?;
-        let last = batch.last_offset(path).unwrap_or(batch.offset);
-        let batch_location = Location::before(path, batch.position, batch.size);
-        let records = records_with_locations(&mut batches, batch, path)?;
-        let record = records
-            .into_iter()
-            .find(|(record, _)| is_wanted((record.offset, record.timestamp)));
-        self.add_step(
-            "batch",
-            facts! { base = base, last = last, position = batch.position },
-            Some(batch_location),
-        );
-        let (id, facts, target) = match record {
-            Some((record, place)) => {
-                let target = TargetMessage {
-                    place: place.in_snapshot(self.image),
-                    log_offset: record.offset,
-                    label: format!("{} #{}", path.parent(), record.offset),
-                    fate: RowFate::Kept,
-                };
-                (
-                    "record",
-                    facts! { offset = record.offset, time = record.timestamp },
-                    Some(target),
-                )
-            }
-            None => ("no-record", facts! {}, None),
-        };
-        self.fetched.steps.push(FetchStep {
-            why: Explanation::new(id, facts),
+        let facts = facts! { offset = record.offset, time = record.timestamp };
+        self.steps.push(FetchStep {
+            why: Explanation::new("record", facts),
             place: None,
-            target,
+            target: Some(TargetMessage {
+                place: location.in_snapshot(self.image),
+                log_offset: record.offset,
+                label: format!("{} #{}", log.path.parent(), record.offset),
+                fate: RowFate::Kept,
+            }),
         });
         Ok(())
     }
 
     /// Reproduces `fetchOffsetByTimestamp`: picks the first segment whose largest timestamp is at
     /// least `time`, searches its time index and offset index, and then scans batches and records.
-    fn fetch_by_timestamp(&mut self, time: i64) -> Result<&'static str, ReadError> {
+    fn fetch_by_timestamp(
+        &mut self,
+        segments: &[Segment<'_>],
+        time: i64,
+    ) -> Result<&'static str, ReadError> {
         if !self.policy.has_time_index() {
             return Ok("NO_TIME_INDEX");
         }
-        for number in 0..self.segments.len() {
-            let Some((base, path)) = self.segment_base_and_path(number) else {
-                break;
-            };
-            let index = self.open_index(base, &path, MappedIndexKind::Time)?;
-            let latest = match &index {
+        for segment in segments {
+            let index = self.open_index(segment.base, segment.log.path, MappedIndexKind::Time)?;
+            let last_entry = match &index {
                 Some((_, index)) => index.last_written(&self.disk)?,
                 None => None,
             };
-            let place = Location::before(&path, 0, 0);
-            match latest {
-                Some((latest, _)) if latest < time => {
-                    self.add_step(
-                        "segment-older",
-                        facts! { path = &path, base = base, latest = latest },
-                        Some(place),
-                    );
-                    continue;
-                }
-                Some((latest, _)) => {
-                    self.add_step(
-                        "segment-younger",
-                        facts! { path = &path, base = base, latest = latest },
-                        Some(place),
-                    );
-                }
-                // The segment has no time index entry. The broker would use the file's modification
-                // time, which is not available here.
-                None => self.add_step(
-                    "segment-untimed",
-                    facts! { path = &path, base = base },
-                    Some(place),
-                ),
+            let largest_timestamp = last_entry.map(|(timestamp, _)| timestamp);
+            self.trace_segment_age(segment, largest_timestamp, time);
+            if largest_timestamp.is_some_and(|largest| largest < time) {
+                continue;
             }
-            let mut offset = base;
-            if let Some((index_path, index)) = index
-                && let Some((slot, entry)) = index.floor_time(&self.disk, time)?
-            {
-                let place = Location::before(&index_path, slot.saturating_mul(12), 12);
-                let facts = facts! {
-                    path = &index_path, entries = index.entries, number = slot, found = entry.0, offset = entry.1,
-                };
-                self.add_step("time-index", facts, Some(place));
-                offset = offset.max(entry.1);
-            }
-            let from = self.indexed_position(base, &path, offset)?;
-            if self.scan_for_timestamp(number, from, time)? {
+            let indexed_offset = match &index {
+                Some((path, index)) => self.indexed_offset(path, index, time)?,
+                None => None,
+            };
+            let offset = indexed_offset.map_or(segment.base, |offset| offset.max(segment.base));
+            let from = self.indexed_position(segment.base, segment.log.path, offset)?;
+            if self.scan_for_timestamp(&segment.log, from, time)? {
                 return Ok("FOUND");
             }
         }
         Ok("NO_RECORDS")
     }
 
+    /// Adds the step that compares a segment's largest timestamp with the requested `time`.
+    fn trace_segment_age(
+        &mut self,
+        segment: &Segment<'_>,
+        largest_timestamp: Option<i64>,
+        time: i64,
+    ) {
+        let path = segment.log.path;
+        let location = Some(Location::before(path, 0, 0));
+        // Without a time index entry, the broker would use the file's modification time, which is
+        // not available here.
+        let Some(largest) = largest_timestamp else {
+            let facts = facts! { path = path, base = segment.base };
+            self.add_step("segment-untimed", facts, location);
+            return;
+        };
+        let id = if largest < time {
+            "segment-older"
+        } else {
+            "segment-younger"
+        };
+        let facts = facts! { path = path, base = segment.base, latest = largest };
+        self.add_step(id, facts, location);
+    }
+
+    /// Returns the offset in the last time index entry at or before `time`.
+    fn indexed_offset(
+        &mut self,
+        path: &StorePath,
+        index: &MappedIndex,
+        time: i64,
+    ) -> Result<Option<i64>, ReadError> {
+        let Some((slot, (timestamp, offset))) = index.floor_time(&self.disk, time)? else {
+            return Ok(None);
+        };
+        let location = Location::before(path, slot.saturating_mul(TIME_ENTRY), TIME_ENTRY);
+        let facts = facts! {
+            path = path, entries = index.entries, number = slot, found = timestamp, offset = offset,
+        };
+        self.add_step("time-index", facts, Some(location));
+        Ok(Some(offset))
+    }
+
     /// Reproduces `FileRecords.searchForTimestamp`. Returns true if a record is found.
     fn scan_for_timestamp(
         &mut self,
-        number: usize,
+        log: &SegmentFile<'_>,
         from: u64,
         time: i64,
     ) -> Result<bool, ReadError> {
-        let Some((_, segment)) = self.segments.get(number) else {
-            return Ok(false);
-        };
-        let path = segment.path;
-        let start = self.bounds.map_or(i64::MIN, |(start, _)| start);
-        let mut batches = segment.batches(from);
-        let mut passed = 0u64;
-        let found = loop {
+        let log_start = self.bounds.map_or(i64::MIN, |(start, _)| start);
+        let is_wanted = |record: &Record| record.timestamp >= time && record.offset >= log_start;
+        let mut batches = log.batches(from);
+        let mut skipped = 0u64;
+        let matching_batch = loop {
             let Some(batch) = none_if_thrown(batches.next())?.flatten() else {
                 break None;
             };
-            let reaches_time = batch.max_timestamp(path).is_ok_and(|latest| latest >= time);
-            if reaches_time {
-                let records = records_with_locations(&mut batches, &batch, path)?;
-                let has = |record: &crate::kafka::format::record::Record| {
-                    record.timestamp >= time && record.offset >= start
-                };
-                if records.iter().any(|(record, _)| has(record)) {
+            if batch.max_timestamp(log.path).is_ok_and(|max| max >= time) {
+                let records = records_with_locations(&mut batches, &batch, log.path)?;
+                if records.iter().any(|(record, _)| is_wanted(record)) {
                     break Some(batch);
                 }
             }
-            passed = passed.saturating_add(1);
+            skipped = skipped.saturating_add(1);
         };
-        if passed > 0 {
-            self.add_step("passed-older", facts! { n = passed }, None);
+        if skipped > 0 {
+            self.add_step("passed-older", facts! { n = skipped }, None);
         }
-        let Some(batch) = found else {
-            self.add_step("no-younger", facts! { path = path }, None);
+        let Some(batch) = matching_batch else {
+            self.add_step("no-younger", facts! { path = log.path }, None);
             return Ok(false);
         };
-        self.trace_matching_batch(number, &batch, |(offset, stamp)| {
-            stamp >= time && offset >= start
-        })?;
+        self.trace_matching_batch(log, &batch, is_wanted)?;
         Ok(true)
     }
 }

@@ -68,37 +68,42 @@ impl<'f> IntactBatchFinder<'f> {
         Ok(size)
     }
 
-    /// Returns the batch at position `at`, if there is one with a valid checksum.
-    pub fn intact_batch_at(&mut self, at: u64) -> Result<Option<LocatedBatchHeader>, ReadError> {
-        self.headers.skip_to(at);
+    /// Returns the batch at `position`, if there is one with a valid checksum.
+    pub fn intact_batch_at(
+        &mut self,
+        position: u64,
+    ) -> Result<Option<LocatedBatchHeader>, ReadError> {
+        self.headers.skip_to(position);
         let batch = match self.headers.next() {
             Ok(Some(batch)) if (0..=2).contains(&batch.magic) => batch,
             Ok(_) => return Ok(None),
             Err(thrown) => return into_read_error(thrown).map_or(Ok(None), Err),
         };
-        if !has_plausible_header(&batch) {
-            return Ok(None);
-        }
-        let is_intact = if batch.crc_verified {
-            true
-        } else if batch.size > LARGE_BATCH_BYTES && !self.has_consistent_fields(&batch)? {
-            false
-        } else if !batch.is_v2() {
-            let stored = batch.header.legacy_crc().unwrap_or(0);
-            stored
-                == self
-                    .legacy_checksums
-                    .range_checksum(at.saturating_add(16), batch.end())?
-        } else if batch.size >= batch::HEADER_U64 {
-            let stored = batch.header.crc().unwrap_or(0);
-            stored
-                == self
-                    .v2_checksums
-                    .range_checksum(at.saturating_add(21), batch.end())?
-        } else {
-            false
-        };
+        let is_intact = has_plausible_header(&batch)
+            && (batch.crc_verified || self.has_valid_checksum(&batch)?);
         Ok(is_intact.then_some(batch))
+    }
+
+    /// Returns true if the stored checksum of a candidate matches its bytes.
+    fn has_valid_checksum(&mut self, batch: &LocatedBatchHeader) -> Result<bool, ReadError> {
+        /// The first byte that the checksum covers: the magic of a legacy message, and the
+        /// attributes of a v2 batch.
+        const LEGACY_COVERED_FROM: u64 = 16;
+        const V2_COVERED_FROM: u64 = 21;
+        if batch.size > LARGE_BATCH_BYTES && !self.has_consistent_fields(batch)? {
+            return Ok(false);
+        }
+        if !batch.is_v2() {
+            let start = batch.position.saturating_add(LEGACY_COVERED_FROM);
+            let computed = self.legacy_checksums.range_checksum(start, batch.end())?;
+            return Ok(batch.header.legacy_crc().unwrap_or(0) == computed);
+        }
+        if batch.size < batch::HEADER_U64 {
+            return Ok(false);
+        }
+        let start = batch.position.saturating_add(V2_COVERED_FROM);
+        let computed = self.v2_checksums.range_checksum(start, batch.end())?;
+        Ok(batch.header.crc().unwrap_or(0) == computed)
     }
 
     /// Returns true if the fields of a candidate agree with each other, as they do in everything

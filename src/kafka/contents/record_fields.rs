@@ -1,14 +1,14 @@
 //! Decodes Kafka's internal records for display after a batch's header fields: consumer group
 //! records, KRaft metadata and control records.
 
-use crate::decode::num::u64_of;
+use super::walk::none_if_thrown;
+use crate::decode::num::{long_len, u64_of};
 use crate::decode::{FieldRow, FieldTree, Value};
 use crate::kafka::format::batch::{CODEC_MASK, CONTROL, HEADER, HEADER_U64};
 use crate::kafka::format::layout;
-use crate::kafka::format::record::Record;
+use crate::kafka::format::record::{DecodedRecords, Record};
 use crate::kafka::format::varint::varint;
 use crate::kafka::format::{group_record, metadata_record};
-use crate::kafka::startup::BrokerException;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
 use crate::store::{ReadError, StorePath};
 
@@ -67,53 +67,57 @@ pub(crate) fn append_internal_records(
     batch: &LocatedBatchHeader,
     record_kind: InternalRecordKind,
 ) -> Result<(), ReadError> {
-    let records = match batches.records(batch) {
-        Ok(records) => records.records,
-        Err(BrokerException::Read(error)) => return Err(error),
-        Err(_) => return Ok(()),
+    let Some(DecodedRecords { records, .. }) = none_if_thrown(batches.records(batch))? else {
+        return Ok(());
     };
-    let spans = match batches.bytes(batch) {
-        Ok(bytes) => record_byte_ranges(batch, bytes, records.len()),
-        Err(BrokerException::Read(error)) => return Err(error),
-        Err(_) => return Ok(()),
+    let Some(bytes) = none_if_thrown(batches.bytes(batch))? else {
+        return Ok(());
     };
-    let header = if batch.is_v2() { HEADER_U64 } else { 0 };
-    let all = (
-        batch.position.saturating_add(header),
-        batch.size.saturating_sub(header),
-    );
-    let spans = spans.unwrap_or_else(|| vec![all; records.len()]);
-    let mut push = |(start, len): (u64, u64), name: String, value: Value| {
-        tree.rows.push(FieldRow {
+    let spans = record_byte_ranges(batch, bytes, records.len())
+        .unwrap_or_else(|| vec![payload_byte_range(batch); records.len()]);
+    for (record, &(start, len)) in records.iter().zip(&spans).take(MAX_SHOWN_RECORDS) {
+        let fields = labelled_fields(record, record_kind).into_iter();
+        tree.rows.extend(fields.map(|(name, value)| FieldRow {
             name,
             start,
             len,
             value,
-        });
-    };
-    for (record, span) in records.iter().zip(&spans).take(MAX_SHOWN_RECORDS) {
-        let name = format!("record {}", record.offset);
-        let Some((kind, fields)) = record_kind.decode(record) else {
-            push(
-                *span,
-                name,
-                Value::Text("not a recognised Kafka record".to_owned()),
-            );
-            continue;
-        };
-        push(*span, name.clone(), Value::Text(kind.to_owned()));
-        for (field, value) in fields {
-            push(*span, format!("{name} {field}"), value);
-        }
+        }));
     }
-    if let (more @ 1.., Some(span)) = (
-        records.len().saturating_sub(MAX_SHOWN_RECORDS),
-        spans.last(),
-    ) {
-        let more = i64::try_from(more).unwrap_or(i64::MAX);
-        push(*span, "more records".to_owned(), Value::Int(more));
+    let omitted = records.len().saturating_sub(MAX_SHOWN_RECORDS);
+    if omitted > 0
+        && let Some(&(start, len)) = spans.last()
+    {
+        tree.rows.push(FieldRow {
+            name: "more records".to_owned(),
+            start,
+            len,
+            value: Value::Int(long_len(omitted)),
+        });
     }
     Ok(())
+}
+
+/// Returns the type of a record and then its fields, each labelled with the record's offset.
+fn labelled_fields(record: &Record, record_kind: InternalRecordKind) -> Vec<(String, Value)> {
+    let label = format!("record {}", record.offset);
+    let (type_name, fields) = record_kind
+        .decode(record)
+        .unwrap_or(("not a recognised Kafka record", Vec::new()));
+    let mut labelled = vec![(label.clone(), Value::Text(type_name.to_owned()))];
+    for (field, value) in fields {
+        labelled.push((format!("{label} {field}"), value));
+    }
+    labelled
+}
+
+/// Returns the file position and length of the bytes that hold all records of a batch.
+fn payload_byte_range(batch: &LocatedBatchHeader) -> (u64, u64) {
+    let header_size = if batch.is_v2() { HEADER_U64 } else { 0 };
+    (
+        batch.position.saturating_add(header_size),
+        batch.size.saturating_sub(header_size),
+    )
 }
 
 /// Returns the file position and length of each record. Returns `None` for a compressed or legacy

@@ -9,13 +9,13 @@ use super::anchor::indexed_batch_start;
 use super::inspect;
 use super::record_fields::InternalRecordKind;
 use super::walk::{
-    SegmentItem, batch_compression_codec, decode_batch_records, list_segment_files, none_if_thrown,
-    record_locations, records_with_locations,
+    SegmentFile, SegmentItem, batch_compression_codec, decode_batch_records, list_segment_files,
+    none_if_thrown, record_locations, records_with_locations,
 };
 use crate::broker::RecoveryOptions;
 use crate::contents::filter::{Filter, RecordBytes};
 use crate::contents::rows::{
-    BatchRecord, Explanation, InternalRecord, LogScanProgress, MessageDetails, MessageRow,
+    Batch, BatchRecord, Explanation, InternalRecord, LogScanProgress, MessageDetails, MessageRow,
     PayloadPart, RecoveredLogState, RowContent, ScanPosition, TextPrefix,
 };
 use crate::decode::num::{long_of, u64_of};
@@ -32,9 +32,9 @@ use crate::recovery::Location;
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 
-/// Passes the rows that match `filter` to `hit`, beginning at `from`. Stops after about `budget`
-/// bytes or when `hit` returns false. `hit` receives the position of the row's batch, the number of
-/// log bytes before it, and the row.
+/// Passes the rows that match `filter` to `on_match`, beginning at `from`. Stops after about
+/// `budget` bytes or when `on_match` returns false. `on_match` receives the position of the row's
+/// batch, the number of log bytes before it, and the row.
 pub fn search(
     store: &Store,
     options: &RecoveryOptions,
@@ -42,78 +42,44 @@ pub fn search(
     filter: &Filter,
     from: ScanPosition,
     budget: u64,
-    hit: &mut dyn FnMut(ScanPosition, u64, &MessageRow) -> bool,
+    on_match: &mut dyn FnMut(ScanPosition, u64, &MessageRow) -> bool,
 ) -> Result<LogScanProgress, ReadError> {
-    let axis = SegmentDiagramLayout::new(store);
+    let diagram = SegmentDiagramLayout::new(store);
     let segments = list_segment_files(store, options);
     let sizes = segments.iter().map(|segment| segment.file.size());
-    let of = sizes.clone().fold(0u64, u64::saturating_add);
-    let mut before = sizes.take(from.file).fold(0u64, u64::saturating_add);
-    let mut left = budget;
-    for (number, segment) in segments.iter().enumerate().skip(from.file) {
-        let (base, size) = (
-            axis.segment_start_position(segment.path),
-            segment.file.size(),
-        );
-        let Some(wanted) = filter.positions_in_file(base, size) else {
-            before = before.saturating_add(size);
-            continue;
+    let total_bytes = sizes.clone().fold(0, u64::saturating_add);
+    let mut bytes_before = sizes.take(from.file).fold(0, u64::saturating_add);
+    let mut budget_left = budget;
+    for (file, segment) in segments.iter().enumerate().skip(from.file) {
+        let builder = RecordRowBuilder {
+            path: segment.path,
+            start: diagram.segment_start_position(segment.path),
+            known: recovered,
+            filter,
         };
-        let start = match (number == from.file && from.pos > 0, *wanted.start()) {
-            (true, _) => from.pos,
-            (false, 0) => 0,
-            (false, first) => indexed_batch_start(store, segment.path, first)?,
+        let resume_at = if file == from.file { from.pos } else { 0 };
+        let mut emit_row = |pos, row: &MessageRow| {
+            on_match(
+                ScanPosition { file, pos },
+                bytes_before.saturating_add(pos),
+                row,
+            )
         };
-        let (mut batches, mut search) = (segment.batches(start), segment.intact_batch_finder());
-        loop {
-            let at = batches.position();
-            let read = |pos: u64| LogScanProgress {
-                next: Some(ScanPosition { file: number, pos }),
-                bytes: before.saturating_add(pos),
-                of,
-            };
-            if at > *wanted.end() {
-                break;
-            }
-            if left == 0 {
-                return Ok(read(at));
-            }
-            let rows = RecordRowBuilder {
-                path: segment.path,
-                start: base,
-                known: recovered,
-                filter,
-            };
-            let here = ScanPosition {
-                file: number,
-                pos: at,
-            };
-            let mut pass = |row: &MessageRow| hit(here, before.saturating_add(at), row);
-            let (wants_more, length) = match segment.next_item(&mut batches, &mut search)? {
-                SegmentItem::Batch(batch) if batch.end() <= *wanted.start() => (true, batch.size),
-                SegmentItem::Batch(batch) => {
-                    let wants_more = rows.emit_batch_rows(&mut batches, &batch, &mut pass)?;
-                    (wants_more, batch.size)
-                }
-                SegmentItem::Gap(place) => {
-                    let length = place.length;
-                    let gap = rows.row_for_non_batch_bytes(&**segment.file, place)?;
-                    let wanted = filter.matches_row(&gap, |_| None);
-                    (!wanted || pass(&gap), length)
-                }
-                SegmentItem::End => break,
-            };
-            if !wants_more {
-                return Ok(read(batches.position()));
-            }
-            left = left.saturating_sub(length);
+        if let Some(pos) =
+            builder.search_segment(store, segment, resume_at, &mut budget_left, &mut emit_row)?
+        {
+            return Ok(LogScanProgress {
+                next: Some(ScanPosition { file, pos }),
+                bytes: bytes_before.saturating_add(pos),
+                of: total_bytes,
+            });
         }
-        before = before.saturating_add(segment.file.size());
+        bytes_before = bytes_before.saturating_add(segment.file.size());
     }
     Ok(LogScanProgress {
         next: None,
-        bytes: before,
-        of,
+        bytes: bytes_before,
+        of: total_bytes,
     })
 }
 
@@ -127,6 +93,65 @@ struct RecordRowBuilder<'r> {
 }
 
 impl RecordRowBuilder<'_> {
+    /// Passes each matching row of `segment` to `emit_row`, with the position of its batch. Returns
+    /// the position at which to resume if `emit_row` returns false or the budget is used up.
+    fn search_segment(
+        &self,
+        store: &Store,
+        segment: &SegmentFile<'_>,
+        resume_at: u64,
+        budget_left: &mut u64,
+        emit_row: &mut dyn FnMut(u64, &MessageRow) -> bool,
+    ) -> Result<Option<u64>, ReadError> {
+        let Some(range) = self
+            .filter
+            .positions_in_file(self.start, segment.file.size())
+        else {
+            return Ok(None);
+        };
+        let start = if resume_at == 0 && *range.start() > 0 {
+            indexed_batch_start(store, self.path, *range.start())?
+        } else {
+            resume_at
+        };
+        let mut batches = segment.batches(start);
+        let mut finder = segment.intact_batch_finder();
+        while batches.position() <= *range.end() {
+            let position = batches.position();
+            if *budget_left == 0 {
+                return Ok(Some(position));
+            }
+            let mut emit = |row: &MessageRow| emit_row(position, row);
+            let (wants_more, length) = match segment.next_item(&mut batches, &mut finder)? {
+                SegmentItem::Batch(batch) if batch.end() <= *range.start() => (true, batch.size),
+                SegmentItem::Batch(batch) => {
+                    let wants_more = self.emit_batch_rows(&mut batches, &batch, &mut emit)?;
+                    (wants_more, batch.size)
+                }
+                SegmentItem::Gap(location) => {
+                    let row = self.row_for_non_batch_bytes(&**segment.file, location)?;
+                    (self.emit_if_matching(&row, &mut emit), row.place.length)
+                }
+                SegmentItem::End => break,
+            };
+            if !wants_more {
+                return Ok(Some(batches.position()));
+            }
+            *budget_left = budget_left.saturating_sub(length);
+        }
+        Ok(None)
+    }
+
+    /// Passes a row that holds no record to `emit` if it matches the filter. Returns false if
+    /// `emit` does.
+    fn emit_if_matching(
+        &self,
+        row: &MessageRow,
+        emit: &mut dyn FnMut(&MessageRow) -> bool,
+    ) -> bool {
+        !self.filter.matches_row(row, |_| None) || emit(row)
+    }
+
     fn build_row(&self, place: Location, what: RowContent, wrong: Vec<Explanation>) -> MessageRow {
         let position = match &what {
             RowContent::Record(record) => record.batch.position,
@@ -159,66 +184,44 @@ impl RecordRowBuilder<'_> {
         Ok(self.build_row(place, RowContent::End(word.to_owned()), wrong))
     }
 
-    /// Passes each record of a batch that matches the filter to `pass` as a table row. Returns
-    /// false as soon as `pass` returns false.
+    /// Passes each record of a batch that matches the filter to `emit` as a table row. A batch that
+    /// is empty or fails to decode gets a row that says so. Returns false as soon as `emit` does.
     fn emit_batch_rows(
         &self,
         batches: &mut BatchReader<'_>,
         batch: &LocatedBatchHeader,
-        pass: &mut dyn FnMut(&MessageRow) -> bool,
+        emit: &mut dyn FnMut(&MessageRow) -> bool,
     ) -> Result<bool, ReadError> {
-        let wrong = self.validation_errors(batches, batch)?;
+        let mut defects = self.validation_errors(batches, batch)?;
         let DecodedRecords { records, fault } = decode_batch_records(batches, batch)?;
-        let places = record_locations(batches, batch, self.path, records.len())?;
-        let about = batch_summary(batches, batch)?;
-        let folder = TopicPartition::from_segment_path(self.path);
-        let record_kind = InternalRecordKind::from_batch(self.path, batch);
-        for (record, place) in records.iter().zip(places) {
-            let of_batch = BatchRecord {
-                topic: folder.topic.clone(),
-                partition: folder.partition,
-                offset: record.offset,
-                time_ms: (record.timestamp >= 0).then_some(record.timestamp),
-                key: record.key.as_deref().map(key_or_value_preview),
-                value: record.value.as_deref().map(key_or_value_preview),
-                headers: record
-                    .headers
-                    .iter()
-                    .map(|(name, value)| {
-                        let value = value
-                            .as_deref()
-                            .map(|value| key_or_value_preview(value).text);
-                        (key_or_value_preview(name).text, value)
-                    })
-                    .collect(),
-                more_headers: 0,
-                batch: about.clone(),
-                means: record_kind
-                    .and_then(|record_kind| decode_internal_record(record_kind, record)),
-            };
-            let row = self.build_row(place, RowContent::Record(Box::new(of_batch)), wrong.clone());
+        let locations = record_locations(batches, batch, self.path, records.len())?;
+        let summary = batch_summary(batches, batch)?;
+        let partition = TopicPartition::from_segment_path(self.path);
+        let internal_kind = InternalRecordKind::from_batch(self.path, batch);
+        for (record, location) in records.iter().zip(locations) {
+            let preview = record_preview(record, &partition, &summary, internal_kind);
+            let content = RowContent::Record(Box::new(preview));
+            let row = self.build_row(location, content, defects.clone());
             let bytes = RecordBytes {
                 key: record.key.as_deref(),
                 value: record.value.as_deref(),
                 headers: &record.headers,
             };
-            if self.filter.matches_record(&row, bytes) && !pass(&row) {
+            if self.filter.matches_record(&row, bytes) && !emit(&row) {
                 return Ok(false);
             }
         }
-        let instead = match fault {
+        let end_id = match fault {
             Some(fault) => {
-                let mut wrong = wrong;
-                wrong.push(Explanation::new("k-records", facts! { why = fault.why() }));
-                ("records", wrong)
+                defects.push(Explanation::new("k-records", facts! { why = fault.why() }));
+                "records"
             }
-            None if records.is_empty() => ("empty", wrong),
+            None if records.is_empty() => "empty",
             None => return Ok(true),
         };
-        let (word, wrong) = instead;
-        let place = Location::before(self.path, batch.position, batch.size);
-        let row = self.build_row(place, RowContent::End(word.to_owned()), wrong);
-        Ok(!self.filter.matches_row(&row, |_| None) || pass(&row))
+        let location = Location::before(self.path, batch.position, batch.size);
+        let row = self.build_row(location, RowContent::End(end_id.to_owned()), defects);
+        Ok(self.emit_if_matching(&row, emit))
     }
 
     /// Returns the errors that the broker's validation finds in a batch, if checksum verification
@@ -270,11 +273,39 @@ impl TopicPartition {
     }
 }
 
+/// Returns what the message table shows of a record.
+fn record_preview(
+    record: &Record,
+    partition: &TopicPartition,
+    batch: &Batch,
+    internal_kind: Option<InternalRecordKind>,
+) -> BatchRecord {
+    let preview_text = |bytes: &[u8]| key_or_value_preview(bytes).text;
+    let headers = record
+        .headers
+        .iter()
+        .map(|(name, value)| (preview_text(name), value.as_deref().map(preview_text)));
+    BatchRecord {
+        topic: partition.topic.clone(),
+        partition: partition.partition,
+        offset: record.offset,
+        time_ms: (record.timestamp >= 0).then_some(record.timestamp),
+        key: record.key.as_deref().map(key_or_value_preview),
+        value: record.value.as_deref().map(key_or_value_preview),
+        headers: headers.collect(),
+        more_headers: 0,
+        batch: batch.clone(),
+        means: internal_kind.and_then(|kind| decode_internal_record(kind, record)),
+    }
+}
+
 /// Returns the batch header fields that are shown next to each record in the message table.
 pub(crate) fn batch_summary(
     batches: &mut BatchReader<'_>,
     batch: &LocatedBatchHeader,
-) -> Result<crate::contents::rows::Batch, ReadError> {
+) -> Result<Batch, ReadError> {
+    const NO_PRODUCER_ID: i64 = -1;
+    const NO_PRODUCER_EPOCH: i16 = -1;
     // Releases before 0.11 have no base offset field, and decompressing a message to find its first
     // offset could throw.
     let base = if batches.is_legacy() {
@@ -282,24 +313,27 @@ pub(crate) fn batch_summary(
     } else {
         none_if_thrown(batches.base_offset(batch))?
     };
-    let own = batch.header.limited_to(batch.size);
-    let attributes = own.attributes().ok().filter(|_| batch.is_v2()).unwrap_or(0);
-    let of_v2 = |read: Option<i64>| read.filter(|_| batch.is_v2()).unwrap_or(-1);
-    Ok(crate::contents::rows::Batch {
+    let mut summary = Batch {
         base_offset: base.unwrap_or(batch.offset),
         position: batch.position,
         size: batch.size,
         magic: batch.magic,
         codec: batch_compression_codec(batch).map(|codec| codec.name().to_owned()),
-        producer_id: of_v2(own.producer_id().ok()),
-        producer_epoch: own
-            .producer_epoch()
-            .ok()
-            .filter(|_| batch.is_v2())
-            .unwrap_or(-1),
-        transactional: attributes & TRANSACTIONAL != 0,
-        control: attributes & CONTROL != 0,
-    })
+        producer_id: NO_PRODUCER_ID,
+        producer_epoch: NO_PRODUCER_EPOCH,
+        transactional: false,
+        control: false,
+    };
+    if batch.is_v2() {
+        // A field after the end of a short batch keeps its default.
+        let header = batch.header.limited_to(batch.size);
+        let attributes = header.attributes().unwrap_or(0);
+        summary.producer_id = header.producer_id().unwrap_or(NO_PRODUCER_ID);
+        summary.producer_epoch = header.producer_epoch().unwrap_or(NO_PRODUCER_EPOCH);
+        summary.transactional = attributes & TRANSACTIONAL != 0;
+        summary.control = attributes & CONTROL != 0;
+    }
+    Ok(summary)
 }
 
 fn decode_internal_record(
@@ -343,62 +377,93 @@ fn key_or_value_preview(bytes: &[u8]) -> TextPrefix {
 /// headers, key and value.
 pub fn open(
     store: &Store,
-    place: &Location,
+    location: &Location,
     options: &RecoveryOptions,
 ) -> Result<MessageDetails, ReadError> {
-    let none = || {
-        Ok(MessageDetails {
-            fields: inspect::fields(store, place)?,
-            ..MessageDetails::default()
-        })
-    };
     let segments = list_segment_files(store, options);
-    let Some(segment) = segments.iter().find(|one| *one.path == place.file) else {
-        return none();
-    };
-    let (mut batches, mut search) = (segment.batches(0), segment.intact_batch_finder());
-    let batch = loop {
-        match segment.next_item(&mut batches, &mut search)? {
-            SegmentItem::Batch(batch) if batch.end() <= place.offset => {}
-            SegmentItem::Gap(_) if batches.position() <= place.offset => {}
-            SegmentItem::Batch(batch) => break batch,
-            SegmentItem::Gap(_) | SegmentItem::End => return none(),
-        }
+    if let Some(segment) = segments
+        .iter()
+        .find(|segment| *segment.path == location.file)
+        && let Some(details) = record_details(segment, location)?
+    {
+        return Ok(details);
+    }
+    Ok(MessageDetails {
+        fields: inspect::fields(store, location)?,
+        ..MessageDetails::default()
+    })
+}
+
+/// Returns the details of the record at `location`, or of the first record of the batch there.
+/// Returns `None` if no record can be decoded at that location.
+fn record_details(
+    segment: &SegmentFile<'_>,
+    location: &Location,
+) -> Result<Option<MessageDetails>, ReadError> {
+    let mut batches = segment.batches(0);
+    let Some(batch) = advance_to_byte(segment, &mut batches, location.offset)? else {
+        return Ok(None);
     };
     let records = records_with_locations(&mut batches, &batch, segment.path)?;
-    let wanted = records.iter().find(|(_, at)| match place.inner {
-        Some(_) => at.inner == place.inner,
-        None => at.offset.saturating_add(at.length) > place.offset,
+    let exact_match = records.iter().find(|(_, candidate)| match location.inner {
+        Some(_) => candidate.inner == location.inner,
+        None => candidate.offset.saturating_add(candidate.length) > location.offset,
     });
-    let Some((record, at)) = wanted.or(records.first()) else {
-        return none();
+    let Some((record, record_location)) = exact_match.or(records.first()) else {
+        return Ok(None);
     };
-    let bytes = none_if_thrown(batches.bytes(&batch).map(<[u8]>::to_vec))?.unwrap_or_default();
-    let mut fields = fields_of_record(segment.path, &batch, record, at);
-    let (head, _) = inspect::header_fields(&bytes, batch.position);
-    fields
-        .rows
-        .extend(head.rows.into_iter().map(|row| FieldRow {
-            name: format!("batch.{}", row.name),
-            ..row
-        }));
-    fields.stopped = head.stopped;
-    let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-    let headers = record.headers.iter().map(|(name, value)| {
-        let value = value.as_deref().map_or_else(|| "null".to_owned(), text);
-        (text(name), value)
-    });
-    Ok(MessageDetails {
+    let batch_bytes = none_if_thrown(batches.bytes(&batch))?.unwrap_or_default();
+    let mut fields = fields_of_record(segment.path, &batch, record, record_location);
+    append_batch_header(&mut fields, batch_bytes, batch.position);
+    Ok(Some(MessageDetails {
         heading: Some(format!("{} #{}", segment.path.parent(), record.offset)),
         fields,
-        properties: headers.collect(),
+        properties: headers_as_text(record),
         more_properties: 0,
         parts: vec![
             key_or_value_for_display("key", record.key.as_deref()),
             key_or_value_for_display("value", record.value.as_deref()),
         ],
         compressed: false,
-    })
+    }))
+}
+
+/// Reads up to the batch that contains the byte at `position`. Returns `None` if no batch does.
+fn advance_to_byte(
+    segment: &SegmentFile<'_>,
+    batches: &mut BatchReader<'_>,
+    position: u64,
+) -> Result<Option<LocatedBatchHeader>, ReadError> {
+    let mut finder = segment.intact_batch_finder();
+    loop {
+        match segment.next_item(batches, &mut finder)? {
+            SegmentItem::Batch(batch) if batch.end() <= position => {}
+            SegmentItem::Gap(_) if batches.position() <= position => {}
+            SegmentItem::Batch(batch) => return Ok(Some(batch)),
+            SegmentItem::Gap(_) | SegmentItem::End => return Ok(None),
+        }
+    }
+}
+
+/// Appends the header fields of the batch at `position`, each with the prefix `batch.`.
+fn append_batch_header(fields: &mut FieldTree, batch_bytes: &[u8], position: u64) {
+    let (header, _) = inspect::header_fields(batch_bytes, position);
+    fields
+        .rows
+        .extend(header.rows.into_iter().map(|row| FieldRow {
+            name: format!("batch.{}", row.name),
+            ..row
+        }));
+    fields.stopped = header.stopped;
+}
+
+fn headers_as_text(record: &Record) -> Vec<(String, String)> {
+    let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
+    let headers = record.headers.iter().map(|(name, value)| {
+        let value = value.as_deref().map_or_else(|| "null".to_owned(), text);
+        (text(name), value)
+    });
+    headers.collect()
 }
 
 /// Returns a key or value for display.
@@ -418,18 +483,18 @@ fn fields_of_record(
     path: &StorePath,
     batch: &LocatedBatchHeader,
     record: &Record,
-    at: &Location,
+    location: &Location,
 ) -> FieldTree {
-    let mut tree = FieldTree::new("record", at.offset);
+    let mut tree = FieldTree::new("record", location.offset);
     let mut put = |name: &str, value: Value| {
         tree.rows.push(FieldRow {
             name: name.to_owned(),
-            start: at.offset,
-            len: at.length,
+            start: location.offset,
+            len: location.length,
             value,
         });
     };
-    let size = |bytes: Option<&[u8]>| match bytes {
+    let size_or_null = |bytes: Option<&[u8]>| match bytes {
         Some(bytes) => Value::Bytes(u64_of(bytes.len())),
         None => Value::Text("null".to_owned()),
     };
@@ -441,14 +506,14 @@ fn fields_of_record(
     if record.sequence >= 0 {
         put("sequence", Value::Int(record.sequence.into()));
     }
-    put("key", size(record.key.as_deref()));
-    put("value", size(record.value.as_deref()));
+    put("key", size_or_null(record.key.as_deref()));
+    put("value", size_or_null(record.value.as_deref()));
     if !record.headers.is_empty() {
         put("headers", Value::Int(long_of(u64_of(record.headers.len()))));
     }
-    let read = InternalRecordKind::from_batch(path, batch)
+    let internal_record = InternalRecordKind::from_batch(path, batch)
         .and_then(|record_kind| record_kind.decode(record));
-    if let Some((kind, fields)) = read {
+    if let Some((kind, fields)) = internal_record {
         put("type", Value::Text(kind.to_owned()));
         for (name, value) in fields {
             put(&name, value);

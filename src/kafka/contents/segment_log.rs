@@ -19,6 +19,9 @@ use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeMap;
 
+/// The size of an offset index entry as an array length: a relative offset and a position.
+const OFFSET_ENTRY_LEN: usize = 2 * size_of::<i32>();
+
 /// All segments of a store, for resolving index entries.
 pub(crate) struct SegmentLookup<'s> {
     store: &'s Store,
@@ -132,34 +135,33 @@ impl SegmentBatchLookup<'_> {
         let Some(file) = self.store.get(&path) else {
             return Ok(0);
         };
-        let (mut low, mut high) = (
-            0,
-            written_entry_count(self.store, &path, IndexFileKind::Offsets)?,
-        );
-        let mut position = 0;
+        let mut low = 0;
+        let mut high = written_entry_count(self.store, &path, IndexFileKind::Offsets)?;
+        let mut nearest = 0;
         while low < high {
             let middle = low.midpoint(high);
-            let mut bytes = [0; 8];
-            let at = middle.saturating_mul(OFFSET_ENTRY);
-            if at.saturating_add(OFFSET_ENTRY) > file.size() {
+            let entry_start = middle.saturating_mul(OFFSET_ENTRY);
+            if entry_start.saturating_add(OFFSET_ENTRY) > file.size() {
                 return Ok(0);
             }
-            file.read_exact_at(at, &mut bytes)
+            let mut bytes = [0; OFFSET_ENTRY_LEN];
+            file.read_exact_at(entry_start, &mut bytes)
                 .map_err(|error| error.in_file(path.as_str()))?;
             match IndexEntry::read(IndexFileKind::Offsets, base, &bytes) {
                 Some(IndexEntry::Offset {
-                    offset: found,
-                    position: here,
-                }) if found <= offset => {
-                    position = pos_of(i64::from(here));
+                    offset: indexed_offset,
+                    position,
+                }) if indexed_offset <= offset => {
+                    nearest = pos_of(position.into());
                     low = middle.saturating_add(1);
                 }
                 _ => high = middle,
             }
         }
-        let there = self.valid_batch_at(position)?;
-        let fits = there.is_some_and(|spanned| spanned.base <= offset);
-        Ok(if fits { position } else { 0 })
+        let is_correct = self
+            .valid_batch_at(nearest)?
+            .is_some_and(|batch| batch.base <= offset);
+        Ok(if is_correct { nearest } else { 0 })
     }
 
     /// Describes the batch that an index entry points to: its location, its label and whether

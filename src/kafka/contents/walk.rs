@@ -6,10 +6,12 @@
 use super::next_batch::IntactBatchFinder;
 use super::record_fields;
 use crate::broker::RecoveryOptions;
-use crate::kafka::format::batch::CODEC_MASK;
+use crate::decode::num::usize_of;
+use crate::kafka::format::batch::{CODEC_MASK, LOG_OVERHEAD};
 use crate::kafka::format::compression::Codec;
 use crate::kafka::format::layout;
 use crate::kafka::format::layout::DirSuffix;
+use crate::kafka::format::legacy::LegacyMessage;
 use crate::kafka::format::record::{DecodedRecords, Record, RecordError};
 use crate::kafka::release::SegmentReadMode;
 use crate::kafka::startup::BrokerException;
@@ -62,27 +64,29 @@ impl SegmentFile<'_> {
     pub fn next_item(
         &self,
         batches: &mut BatchReader<'_>,
-        search: &mut IntactBatchFinder<'_>,
+        finder: &mut IntactBatchFinder<'_>,
     ) -> Result<SegmentItem, ReadError> {
-        let at = batches.position();
+        let start = batches.position();
         if let Some(batch) = none_if_thrown(next_batch_ignoring_size_limit(batches))?.flatten() {
             return Ok(SegmentItem::Batch(batch));
         }
         let file = &**self.file;
-        if at >= file.size() {
+        if start >= file.size() {
             return Ok(SegmentItem::End);
         }
-        let end = end_of_data(file, at).map_err(|error| error.in_file(self.path.as_str()))?;
-        let next = if end > at {
-            search.next_intact_position(at)?
+        let data_end =
+            end_of_data(file, start).map_err(|error| error.in_file(self.path.as_str()))?;
+        // Trailing zeros hold no batch, so they are not searched.
+        let gap_end = if data_end > start {
+            finder.next_intact_position(start)?
         } else {
             file.size()
         };
-        batches.skip_to(next);
+        batches.skip_to(gap_end);
         Ok(SegmentItem::Gap(Location::before(
             self.path,
-            at,
-            next.saturating_sub(at),
+            start,
+            gap_end.saturating_sub(start),
         )))
     }
 }
@@ -93,30 +97,31 @@ pub(crate) fn list_segment_files<'s>(
     options: &RecoveryOptions,
 ) -> Vec<SegmentFile<'s>> {
     let policy = requested_release(options).recovery_behavior();
-    let settings = options::resolve_settings(options, store)
-        .ok()
-        .map(|chosen| chosen.settings);
-    let largest = |path: &StorePath| {
-        let dir = path.parent();
-        let named = layout::parse_dir_name(dir.as_str(), &DirSuffix::ALL);
-        let topic = named.map_or_else(String::new, |named| named.topic);
-        let settings = settings.as_ref()?;
+    // With invalid settings the segments can still be read, but without a size limit.
+    let resolved = options::resolve_settings(options, store).ok();
+    let max_message_size = |path: &StorePath| {
+        let name = layout::parse_dir_name(path.parent().as_str(), &DirSuffix::ALL);
+        let topic = name.map_or_else(String::new, |name| name.topic);
+        let settings = &resolved.as_ref()?.settings;
         settings.segment_config(&topic, &policy).largest_message
     };
-    let is_segment = |path: &StorePath| {
-        let dir = path.parent();
-        let is_partition = !dir.as_str().is_empty() && !dir.as_str().contains('/');
-        is_partition && path.as_str().ends_with(layout::LOG)
-    };
-    let files = store.files().filter(|(path, _)| is_segment(path));
-    files
+    store
+        .files()
+        .filter(|(path, _)| is_segment(path))
         .map(|(path, file)| SegmentFile {
             path,
             file,
             read_mode: policy.read_mode,
-            largest: largest(path),
+            largest: max_message_size(path),
         })
         .collect()
+}
+
+/// Returns true for a `.log` file in a top-level folder.
+fn is_segment(path: &StorePath) -> bool {
+    let dir = path.parent();
+    let is_partition = !dir.as_str().is_empty() && !dir.as_str().contains('/');
+    is_partition && path.as_str().ends_with(layout::LOG)
 }
 
 /// Returns the requested release, or the default one if the request names no valid release.
@@ -182,14 +187,14 @@ pub(crate) fn record_locations(
         None => None,
     };
     if let Some(spans) = spans {
-        let place = |(start, len)| Location::before(path, start, len);
-        return Ok(spans.into_iter().map(place).collect());
+        let location = |(start, len)| Location::before(path, start, len);
+        return Ok(spans.into_iter().map(location).collect());
     }
-    let all = (0u32..).take(count).map(|inner| Location {
+    let inner_locations = (0u32..).take(count).map(|inner| Location {
         inner: Some(inner),
         ..batch_location.clone()
     });
-    Ok(all.collect())
+    Ok(inner_locations.collect())
 }
 
 /// Returns the records of a batch, each with its location.
@@ -212,4 +217,9 @@ pub(crate) fn batch_compression_codec(batch: &LocatedBatchHeader) -> Option<Code
         i64::from(own.legacy_attributes().ok()?)
     };
     Codec::from_id(attributes & i64::from(CODEC_MASK))
+}
+
+/// Returns the legacy message in the bytes of a batch, which begin with its offset and length.
+pub(crate) fn legacy_message(batch_bytes: &[u8]) -> LegacyMessage<'_> {
+    LegacyMessage::new(batch_bytes.get(usize_of(LOG_OVERHEAD)..).unwrap_or(&[]))
 }

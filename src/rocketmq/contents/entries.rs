@@ -9,7 +9,7 @@ use super::messages::{LocatedMessage, MessageLookup, MessageReader};
 use crate::contents::rows::{
     EntryRow, Explanation, FileEntryRange, QueueOrIndexEntryList, RecoveredLogState, RowFate,
 };
-use crate::decode::num::{long_of, pos_of, usize_of};
+use crate::decode::num::{java_div, long_of, pos_of, usize_of};
 use crate::decode::{Cursor, FieldTree, java};
 use crate::facts;
 use crate::recovery::replay::map::LaneKind;
@@ -20,6 +20,7 @@ use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::format::message::{self, Transaction};
 use crate::rocketmq::format::{consume_queue, index_file, queue_ext};
 use crate::rocketmq::options::Settings;
+use crate::rocketmq::startup::record::check_message::SCHEDULE_TOPIC;
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 
@@ -33,12 +34,12 @@ pub fn entry_list(
     name: &str,
     image: StoreSnapshotPoint,
 ) -> Result<QueueOrIndexEntryList, ReadError> {
-    let (columns, pieces): (&[&str], _) = match kind {
+    let (columns, ranges): (&[&str], _) = match kind {
         LaneKind::Index => (
             &["keyHash", "phyOffset", "timeDiff", "prevIndex"],
             index_file_entry_ranges(store, settings, name)?,
         ),
-        _ => (
+        LaneKind::Queue | LaneKind::Log => (
             &["offset", "size", "tagsCode"],
             queue_file_entry_ranges(store, recovered, name, image)?,
         ),
@@ -48,7 +49,7 @@ pub fn entry_list(
         name: name.to_owned(),
         image,
         columns: columns.iter().map(|column| (*column).to_owned()).collect(),
-        pieces,
+        pieces: ranges,
     })
 }
 
@@ -78,26 +79,27 @@ pub(crate) fn queue_file_entry_ranges(
         .filter_map(|entry| Some((java::parse_long(&entry.name)?, dir.join(&entry.name))))
         .collect();
     files.sort_unstable();
-    let mut pieces = Vec::new();
-    let last = files.len().saturating_sub(1);
-    for (number, (start, path)) in files.into_iter().enumerate() {
+    let mut ranges = Vec::new();
+    let last_index = files.len().saturating_sub(1);
+    for (index, (start_in_queue, path)) in files.into_iter().enumerate() {
         let Some(file) = store.get(&path) else {
             continue;
         };
-        let end = if number == last && image == StoreSnapshotPoint::Before {
+        // Before recovery, only the trailing zeros show how much of the last file is written.
+        let written = if index == last_index && image == StoreSnapshotPoint::Before {
             end_of_data(&**file, 0).map_err(|error| error.in_file(path.as_str()))?
         } else {
             recovered.written(image, &path, file.size())
         };
-        pieces.push(FileEntryRange {
+        ranges.push(FileEntryRange {
             file: path,
             start: 0,
             step,
-            first: crate::decode::num::java_div(start, i64::from(consume_queue::UNIT)),
-            count: end.div_ceil(step).min(file.size() / step),
+            first: java_div(start_in_queue, i64::from(consume_queue::UNIT)),
+            count: written.div_ceil(step).min(file.size() / step),
         });
     }
-    Ok(pieces)
+    Ok(ranges)
 }
 
 /// Returns the range of an index file's used entries. A corrupt count is limited to what the
@@ -139,97 +141,94 @@ pub fn for_each_row(
     mut visit: impl FnMut(u64, EntryRow) -> bool,
 ) -> Result<(), ReadError> {
     let mut log = MessageReader::new(store, settings);
-    let mut row = 0u64;
-    for piece in &list.pieces {
-        let Some(file) = store.get(&piece.file) else {
+    let mut row_number = 0u64;
+    for range in &list.pieces {
+        let Some(file) = store.get(&range.file) else {
             continue;
         };
         let mut window = ReadWindow::for_point_reads(&**file);
-        let mut place =
-            Location::before(&piece.file, piece.start, piece.step).in_snapshot(list.image);
-        for number in (0..piece.count).map(|at| piece.first.saturating_add(long_of(at))) {
+        let mut location =
+            Location::before(&range.file, range.start, range.step).in_snapshot(list.image);
+        for number in (0..range.count).map(|index| range.first.saturating_add(long_of(index))) {
             let bytes = window
-                .bytes_at(place.offset, usize_of(piece.step))
-                .map_err(|error| error.in_file(piece.file.as_str()))?;
-            let mut cursor = Cursor::new(bytes, piece.step);
-            let entry = match list.kind {
-                LaneKind::Index => index_row(&mut cursor, number, &place, &mut log, recovered)?,
-                _ => queue_entry_row(&mut cursor, number, &place, &list.name, &mut log, recovered)?,
+                .bytes_at(location.offset, usize_of(range.step))
+                .map_err(|error| error.in_file(range.file.as_str()))?;
+            let mut cursor = Cursor::new(bytes, range.step);
+            let row = match list.kind {
+                LaneKind::Index => index_row(&mut cursor, number, &location, &mut log, recovered)?,
+                _ => queue_entry_row(
+                    &mut cursor,
+                    number,
+                    &location,
+                    &list.name,
+                    &mut log,
+                    recovered,
+                )?,
             };
-            if !visit(row, entry) {
+            if !visit(row_number, row) {
                 return Ok(());
             }
-            row = row.saturating_add(1);
-            place.offset = place.offset.saturating_add(piece.step);
+            row_number = row_number.saturating_add(1);
+            location.offset = location.offset.saturating_add(range.step);
         }
     }
     Ok(())
 }
 
-/// Builds the row for a queue entry, including the message that it points to.
+/// Builds the row for the entry at `queue_offset` of a queue, including the message that it points
+/// to.
 pub(crate) fn queue_entry_row(
     cursor: &mut Cursor<'_>,
-    number: i64,
-    place: &Location,
+    queue_offset: i64,
+    location: &Location,
     queue: &str,
     log: &mut MessageReader<'_>,
     recovered: &RecoveredLogState,
 ) -> Result<EntryRow, ReadError> {
-    let mut fields = FieldTree::new("unit", place.offset);
-    let row = |fields, note, wrong| EntryRow {
-        number,
-        place: place.clone(),
-        fields,
-        target: None,
-        note,
-        wrong,
+    let mut row = empty_row("unit", queue_offset, location);
+    let Ok(entry) = consume_queue::parse_queue_entry(cursor, &mut row.fields) else {
+        row.wrong = Some(Explanation::new("short", facts! {}));
+        return Ok(row);
     };
-    let Ok(unit) = consume_queue::parse_queue_entry(cursor, &mut fields) else {
-        return Ok(row(
-            fields,
-            None,
-            Some(Explanation::new("short", facts! {})),
-        ));
-    };
-    if unit == consume_queue::Unit::BLANK {
-        return Ok(row(
-            fields,
-            Some(Explanation::new("blank", facts! {})),
-            None,
-        ));
+    if entry == consume_queue::Unit::BLANK {
+        row.note = Some(Explanation::new("blank", facts! {}));
+        return Ok(row);
     }
-    if unit.offset == 0 && unit.size == 0 {
-        return Ok(row(
-            fields,
-            Some(Explanation::new("unwritten", facts! {})),
-            None,
-        ));
+    if entry.offset == 0 && entry.size == 0 {
+        row.note = Some(Explanation::new("unwritten", facts! {}));
+        return Ok(row);
     }
-    let extended = extension::resolve_tags_code(log.store, queue, unit.tags_code)?;
-    let note = match &extended {
-        ResolvedTagsCode::Unit { unit, place } => Some(Explanation::new(
-            "extension",
-            facts! { path = &place.file, position = place.offset, code = Fact::content(unit.tags_code) },
-        )),
-        _ => None,
-    };
-    let lookup = log.read_at(unit.offset, recovered)?;
-    let message = match lookup {
-        MessageLookup::Message(message) => message,
-        other => {
-            return Ok(row(
-                fields,
-                note,
-                missing_message_reason(&other, unit.offset),
-            ));
+    let tags_code = extension::resolve_tags_code(log.store, queue, entry.tags_code)?;
+    if let ResolvedTagsCode::Unit { unit, place } = &tags_code {
+        let facts = facts! {
+            path = &place.file,
+            position = place.offset,
+            code = Fact::content(unit.tags_code),
+        };
+        row.note = Some(Explanation::new("extension", facts));
+    }
+    match log.read_at(entry.offset, recovered)? {
+        MessageLookup::Message(message) => {
+            row.wrong = entry_mismatch(&entry, queue_offset, queue, &message)
+                .or_else(|| tags_code_mismatch(&entry, &tags_code, &message))
+                .or_else(|| truncated_reason(&message));
+            row.target = Some(target_message_in_snapshot(&message, location));
         }
-    };
-    let wrong = entry_mismatch(&unit, &extended, number, queue, &message);
-    Ok(EntryRow {
-        wrong: wrong.or_else(|| truncated_reason(&message)),
-        target: Some(target_message_in_snapshot(&message, place)),
-        ..row(fields, note, None)
-    })
+        missing => row.wrong = missing_message_reason(&missing, entry.offset),
+    }
+    Ok(row)
+}
+
+/// Returns a row that has no fields, target or explanation yet.
+fn empty_row(title: &str, number: i64, location: &Location) -> EntryRow {
+    EntryRow {
+        number,
+        place: location.clone(),
+        fields: FieldTree::new(title, location.offset),
+        target: None,
+        note: None,
+        wrong: None,
+    }
 }
 
 fn target_message_in_snapshot(
@@ -256,109 +255,105 @@ fn truncated_reason(message: &LocatedMessage<'_>) -> Option<Explanation> {
         .then(|| Explanation::new("cut", facts! { offset = message.target.log_offset }))
 }
 
-/// Returns the first mismatch between a queue entry and its message.
+/// Returns the first reason why `message` does not belong to the entry at `queue_offset` of
+/// `queue`.
 fn entry_mismatch(
-    unit: &consume_queue::Unit,
-    extended: &ResolvedTagsCode,
-    number: i64,
+    entry: &consume_queue::Unit,
+    queue_offset: i64,
     queue: &str,
     message: &LocatedMessage<'_>,
 ) -> Option<Explanation> {
-    let owner = format!("{}/{}", message.topic(), message.queue_id);
-    if owner != queue {
-        return Some(Explanation::new(
-            "other-queue",
-            facts! { message = Fact::queue(message.target.label.as_str()), queue = Fact::queue(queue) },
-        ));
+    let label = || Fact::queue(message.target.label.as_str());
+    if format!("{}/{}", message.topic(), message.queue_id) != queue {
+        let facts = facts! { message = label(), queue = Fact::queue(queue) };
+        return Some(Explanation::new("other-queue", facts));
     }
     // Prepared and rolled-back transactions are never dispatched, so their queue offset does not
     // refer to this queue.
-    let dispatched = matches!(
+    let is_dispatched = matches!(
         message::transaction(message.sys_flag),
         Transaction::None | Transaction::Commit
     );
-    if !dispatched {
-        return Some(Explanation::new(
-            "transaction",
-            facts! { message = Fact::queue(message.target.label.as_str()) },
-        ));
+    if !is_dispatched {
+        let facts = facts! { message = label() };
+        return Some(Explanation::new("transaction", facts));
     }
-    if message.queue_offset != number {
-        return Some(Explanation::new(
-            "queue-offset",
-            facts! { says = message.queue_offset, stands = number },
-        ));
+    if message.queue_offset != queue_offset {
+        let facts = facts! { says = message.queue_offset, stands = queue_offset };
+        return Some(Explanation::new("queue-offset", facts));
     }
-    if message.size != unit.size {
-        return Some(Explanation::new(
-            "size",
-            facts! { unit = unit.size, message = message.size },
-        ));
-    }
-    let tag = message.property(b"TAGS");
-    let code = tag.as_deref().map_or(0, |tag| i64::from(java::hash(tag)));
-    let delayed =
-        message.topic() == crate::rocketmq::startup::record::check_message::SCHEDULE_TOPIC;
-    let Some(written) = extended.tags_code(unit.tags_code) else {
-        let offset = queue_ext::extension_offset_from_tags_code(unit.tags_code).unwrap_or(0);
-        return Some(Explanation::new("no-extension", facts! { offset = offset }));
-    };
-    if !delayed && code != written {
-        return Some(Explanation::new(
-            "tags-code",
-            facts! { unit = Fact::content(written), message = Fact::content(code), tag = Fact::text(tag.unwrap_or_default()) },
-        ));
+    if message.size != entry.size {
+        let facts = facts! { unit = entry.size, message = message.size };
+        return Some(Explanation::new("size", facts));
     }
     None
+}
+
+/// Returns why an entry's tags code does not fit the tag of its message, if it does not.
+fn tags_code_mismatch(
+    entry: &consume_queue::Unit,
+    resolved: &ResolvedTagsCode,
+    message: &LocatedMessage<'_>,
+) -> Option<Explanation> {
+    let Some(stored_code) = resolved.tags_code(entry.tags_code) else {
+        let offset = queue_ext::extension_offset_from_tags_code(entry.tags_code).unwrap_or(0);
+        return Some(Explanation::new("no-extension", facts! { offset = offset }));
+    };
+    let tag = message.property(b"TAGS");
+    let tag_hash = tag.as_deref().map_or(0, |tag| i64::from(java::hash(tag)));
+    // The tags code of a delayed message is its delivery time.
+    if message.topic() == SCHEDULE_TOPIC || tag_hash == stored_code {
+        return None;
+    }
+    let facts = facts! {
+        unit = Fact::content(stored_code),
+        message = Fact::content(tag_hash),
+        tag = Fact::text(tag.unwrap_or_default()),
+    };
+    Some(Explanation::new("tags-code", facts))
 }
 
 /// Builds the row for an index entry, including the message that it points to.
 pub(crate) fn index_row(
     cursor: &mut Cursor<'_>,
     number: i64,
-    place: &Location,
+    location: &Location,
     log: &mut MessageReader<'_>,
     recovered: &RecoveredLogState,
 ) -> Result<EntryRow, ReadError> {
-    let mut fields = FieldTree::new("index entry", place.offset);
-    let row = |fields, wrong| EntryRow {
-        number,
-        place: place.clone(),
-        fields,
-        target: None,
-        note: None,
-        wrong,
+    let mut row = empty_row("index entry", number, location);
+    let Ok(entry) = index_file::parse_entry(cursor, &mut row.fields) else {
+        row.wrong = Some(Explanation::new("short", facts! {}));
+        return Ok(row);
     };
-    let Ok(entry) = index_file::parse_entry(cursor, &mut fields) else {
-        return Ok(row(fields, Some(Explanation::new("short", facts! {}))));
-    };
-    let message = match log.read_at(entry.phy_offset, recovered)? {
-        MessageLookup::Message(message) => message,
-        other => {
-            return Ok(row(
-                fields,
-                missing_message_reason(&other, entry.phy_offset),
-            ));
+    match log.read_at(entry.phy_offset, recovered)? {
+        MessageLookup::Message(message) => {
+            row.wrong = key_hash_mismatch(&entry, &message).or_else(|| truncated_reason(&message));
+            row.target = Some(target_message_in_snapshot(&message, location));
         }
-    };
+        missing => row.wrong = missing_message_reason(&missing, entry.phy_offset),
+    }
+    Ok(row)
+}
+
+/// Reports an index entry whose hash is not that of any key of its message.
+fn key_hash_mismatch(
+    entry: &index_file::IndexEntry,
+    message: &LocatedMessage<'_>,
+) -> Option<Explanation> {
     let topic = message.topic();
     // Since 5.4 the broker also indexes the tag.
-    let tag = message.property(b"TAGS").map(|tag| format!("T#{tag}"));
-    let has_hash =
-        message.keys().iter().chain(&tag).any(|key| {
-            index_file::key_hash(java::hash(&format!("{topic}#{key}"))) == entry.key_hash
-        });
-    let wrong = (!has_hash).then(|| {
-        Explanation::new(
-            "key-hash",
-            facts! { hash = Fact::content(entry.key_hash), message = Fact::queue(message.target.label.as_str()) },
-        )
-    });
-    Ok(EntryRow {
-        wrong: wrong.or_else(|| truncated_reason(&message)),
-        target: Some(target_message_in_snapshot(&message, place)),
-        ..row(fields, None)
-    })
+    let tag_key = message.property(b"TAGS").map(|tag| format!("T#{tag}"));
+    let hash_of = |key| index_file::key_hash(java::hash(&format!("{topic}#{key}")));
+    let mut keys = message.keys().into_iter().chain(tag_key);
+    if keys.any(|key| hash_of(key) == entry.key_hash) {
+        return None;
+    }
+    let facts = facts! {
+        hash = Fact::content(entry.key_hash),
+        message = Fact::queue(message.target.label.as_str()),
+    };
+    Some(Explanation::new("key-hash", facts))
 }
 
 /// Returns the index files in name order, which is how the broker loads them.

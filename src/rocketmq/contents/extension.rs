@@ -9,6 +9,9 @@ use crate::rocketmq::format::layout;
 use crate::rocketmq::format::queue_ext::{self, ExtUnit};
 use crate::store::{ReadError, ReadWindow, Store};
 
+/// The size of the one read that fetches an entry's header.
+const HEADER_READ_BYTES: usize = 64;
+
 /// The result of resolving a queue entry's tags code.
 #[derive(Clone, Debug, PartialEq)]
 pub enum ResolvedTagsCode {
@@ -46,26 +49,27 @@ pub fn resolve_tags_code(
         return Ok(ResolvedTagsCode::Plain);
     };
     let dir = layout::extension_dir().join(queue);
-    let listed = store.list(&dir).unwrap_or_default();
-    let holding = listed.iter().find_map(|entry| {
+    let entries = store.list(&dir).unwrap_or_default();
+    let containing_file = entries.iter().find_map(|entry| {
         let path = dir.join(&entry.name);
         let file = store.get(&path)?;
-        let at = offset.checked_sub(java::parse_long(&entry.name)?)?;
-        (at >= 0 && at < long_of(file.size())).then_some((path, file, pos_of(at)))
+        let position = offset.checked_sub(java::parse_long(&entry.name)?)?;
+        let is_in_file = (0..long_of(file.size())).contains(&position);
+        is_in_file.then_some((path, file, pos_of(position)))
     });
-    let Some((path, file, at)) = holding else {
+    let Some((path, file, position)) = containing_file else {
         return Ok(ResolvedTagsCode::Missing { offset });
     };
-    let mut window = ReadWindow::with_block(&**file, 64);
+    let mut window = ReadWindow::with_block(&**file, HEADER_READ_BYTES);
     let bytes = window
-        .bytes_at(at, queue_ext::HEADER)
+        .bytes_at(position, queue_ext::HEADER)
         .map_err(|error| error.in_file(path.as_str()))?;
     let unit = queue_ext::parse_extension_entry(&mut Cursor::whole(bytes), &mut ()).ok();
     Ok(match unit.filter(|unit| unit.size > 0) {
         None => ResolvedTagsCode::Missing { offset },
         Some(unit) => ResolvedTagsCode::Unit {
             unit,
-            place: Location::before(&path, at, pos_of(i64::from(unit.size))),
+            place: Location::before(&path, position, pos_of(i64::from(unit.size))),
         },
     })
 }

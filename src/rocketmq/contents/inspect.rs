@@ -4,53 +4,60 @@
 use crate::broker::{LogRecordSpan, RecordKind};
 use crate::decode::crc::rocketmq_crc32;
 use crate::decode::num::{long_of, pos_of, u32_bits, u64_of, usize_of};
-use crate::decode::{Cursor, FieldTree, Value, java};
+use crate::decode::{Cursor, CursorError, FieldTree, Fields, Value, java};
 use crate::recovery::Location;
 use crate::recovery::result::outcome::Outcome;
 use crate::rocketmq::format::auxiliary::AuxiliaryStore;
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
-use crate::rocketmq::format::message;
+use crate::rocketmq::format::message::{self, RecordParseError};
 use crate::rocketmq::format::{batch_queue, dledger, queue_ext, timer};
 use crate::rocketmq::format::{checkpoint, consume_queue, index_file};
 use crate::rocketmq::options::{self, Settings};
 use crate::rocketmq::startup::record::check_message::{NeedMore, RecordCheckResult, check_message};
 use crate::rocketmq::startup::record::summary::integrity_options;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use std::rc::Rc;
 
 /// The maximum number of bytes of one record that are decoded for display.
 const MAX_DECODED_BYTES: usize = 32 << 20;
 
+/// The number of bytes that are read first for a record. More are read if it needs them.
+const FIRST_READ_BYTES: usize = 4096;
+/// The bytes of a checkpoint that hold fields in the newest release.
+const CHECKPOINT_BYTES: usize = 48;
+/// The bytes of a timer checkpoint that hold fields.
+const TIMER_CHECKPOINT_BYTES: usize = 32;
+
 /// Decodes the fields of the record, entry or header at a location.
 pub fn fields(
     store: &Store,
-    place: &Location,
+    location: &Location,
     settings: &Settings,
 ) -> Result<FieldTree, ReadError> {
-    let Some(file) = store.get(&place.file) else {
-        let mut tree = FieldTree::new("", place.offset);
+    let path = &location.file;
+    let position = location.offset;
+    let Some(file) = store.get(path).map(Rc::as_ref) else {
+        let mut tree = FieldTree::new("", position);
         tree.stopped = Some("there is no such file".to_owned());
         return Ok(tree);
     };
-    let layout = Layout::of(store);
-    match layout.role(&place.file) {
-        FileRole::CommitLog { .. } if place.file.parent() != layout::commit_log_dir() => {
-            decode_auxiliary_file_record(
-                &**file,
-                AuxiliaryStore::DLedger,
-                &place.file,
-                place.offset,
-            )
+    match Layout::of(store).role(path) {
+        // Only DLedger keeps the commit log in another folder.
+        FileRole::CommitLog { .. } if path.parent() != layout::commit_log_dir() => {
+            decode_auxiliary_file_record(file, AuxiliaryStore::DLedger, path, position)
         }
-        FileRole::CommitLog { start } => message_fields(&**file, start.unwrap_or(0), place.offset),
-        FileRole::Queue { .. } => queue_entry_fields(&**file, place.offset),
-        FileRole::Index => index_fields(&**file, place.offset, settings),
-        FileRole::Checkpoint => decode_fields(&**file, 0, 48, "checkpoint", |cursor, tree| {
-            checkpoint::parse_checkpoint(cursor, tree).is_ok()
-        }),
-        FileRole::Beside(kind) => {
-            decode_auxiliary_file_record(&**file, kind, &place.file, place.offset)
-        }
-        _ => Ok(FieldTree::new("", place.offset)),
+        FileRole::CommitLog { start } => message_fields(file, start.unwrap_or(0), position),
+        FileRole::Queue { .. } => queue_entry_fields(file, position),
+        FileRole::Index => index_fields(file, position, settings),
+        FileRole::Checkpoint => decode_fields(
+            file,
+            0,
+            CHECKPOINT_BYTES,
+            "checkpoint",
+            checkpoint::parse_checkpoint,
+        ),
+        FileRole::Beside(kind) => decode_auxiliary_file_record(file, kind, path, position),
+        _ => Ok(FieldTree::new("", position)),
     }
 }
 
@@ -59,72 +66,74 @@ fn decode_auxiliary_file_record(
     file: &dyn ReadAt,
     kind: AuxiliaryStore,
     path: &StorePath,
-    at: u64,
+    position: u64,
 ) -> Result<FieldTree, ReadError> {
-    let in_rows_of = |len: u64| at.saturating_sub(at.checked_rem(len).unwrap_or(0));
     match kind {
-        AuxiliaryStore::BatchQueue => {
-            let start = in_rows_of(u64_of(batch_queue::UNIT));
-            decode_fields(
-                file,
-                start,
-                batch_queue::UNIT,
-                "batch unit",
-                |cursor, tree| batch_queue::parse_batch_queue_entry(cursor, tree).is_ok(),
-            )
-        }
-        AuxiliaryStore::QueueExtension => {
-            let size = |cursor: &mut Cursor<'_>| {
-                let unit = queue_ext::parse_extension_entry(cursor, &mut ()).ok()?;
-                u64::try_from(unit.size).ok().filter(|size| *size > 0)
-            };
-            let start = find_record_start(file, at, queue_ext::HEADER, size)?;
-            decode_fields(
-                file,
-                start,
-                queue_ext::HEADER,
-                "extension unit",
-                |cursor, tree| queue_ext::parse_extension_entry(cursor, tree).is_ok(),
-            )
-        }
+        AuxiliaryStore::BatchQueue => decode_fixed_size_entry(
+            file,
+            position,
+            u64_of(batch_queue::UNIT),
+            "batch unit",
+            batch_queue::parse_batch_queue_entry,
+        ),
+        AuxiliaryStore::QueueExtension => extension_entry_fields(file, position),
         AuxiliaryStore::DLedger if path.as_str().contains("/data/") => {
-            let size = |cursor: &mut Cursor<'_>| {
-                let entry = dledger::parse_entry_header(cursor, &mut ()).ok()?;
-                entry.total_size()
-            };
-            let start = find_record_start(file, at, dledger::HEADER, size)?;
+            let start = find_record_start(file, position, dledger::HEADER, |cursor| {
+                dledger::parse_entry_header(cursor, &mut ())
+                    .ok()?
+                    .total_size()
+            })?;
             dledger_fields(file, start)
         }
         AuxiliaryStore::TimerWheel => {
-            let start = in_rows_of(timer::SLOT);
-            decode_fields(
-                file,
-                start,
-                usize_of(timer::SLOT),
-                "timer slot",
-                |cursor, tree| timer::parse_slot(cursor, tree).is_ok(),
-            )
+            decode_fixed_size_entry(file, position, timer::SLOT, "timer slot", timer::parse_slot)
         }
-        AuxiliaryStore::TimerLog => {
-            let start = in_rows_of(timer::LOG_RECORD);
-            decode_fields(
-                file,
-                start,
-                usize_of(timer::LOG_RECORD),
-                "timer record",
-                |cursor, tree| timer::parse_log_record(cursor, tree).is_ok(),
-            )
-        }
-        AuxiliaryStore::TimerCheckpoint => {
-            decode_fields(file, 0, 32, "timer checkpoint", |cursor, tree| {
-                timer::parse_checkpoint(cursor, tree).is_ok()
-            })
-        }
+        AuxiliaryStore::TimerLog => decode_fixed_size_entry(
+            file,
+            position,
+            timer::LOG_RECORD,
+            "timer record",
+            timer::parse_log_record,
+        ),
+        AuxiliaryStore::TimerCheckpoint => decode_fields(
+            file,
+            0,
+            TIMER_CHECKPOINT_BYTES,
+            "timer checkpoint",
+            timer::parse_checkpoint,
+        ),
         AuxiliaryStore::LogElsewhere => {
-            message_fields(file, java::parse_long(path.name()).unwrap_or(0), at)
+            message_fields(file, java::parse_long(path.name()).unwrap_or(0), position)
         }
-        _ => Ok(FieldTree::new("", at)),
+        _ => Ok(FieldTree::new("", position)),
     }
+}
+
+/// Decodes the queue extension entry that contains `position`.
+fn extension_entry_fields(file: &dyn ReadAt, position: u64) -> Result<FieldTree, ReadError> {
+    let start = find_record_start(file, position, queue_ext::HEADER, |cursor| {
+        let entry = queue_ext::parse_extension_entry(cursor, &mut ()).ok()?;
+        u64::try_from(entry.size).ok().filter(|size| *size > 0)
+    })?;
+    decode_fields(
+        file,
+        start,
+        queue_ext::HEADER,
+        "extension unit",
+        queue_ext::parse_extension_entry,
+    )
+}
+
+/// Decodes the entry that contains `position`, in a file of entries of `size` bytes.
+fn decode_fixed_size_entry<T, E>(
+    file: &dyn ReadAt,
+    position: u64,
+    size: u64,
+    title: &str,
+    parse: impl FnOnce(&mut Cursor<'_>, &mut FieldTree) -> Result<T, E>,
+) -> Result<FieldTree, ReadError> {
+    let start = position.saturating_sub(position.checked_rem(size).unwrap_or(0));
+    decode_fields(file, start, usize_of(size), title, parse)
 }
 
 /// Decodes a DLedger entry and the message in its body.
@@ -137,12 +146,12 @@ fn dledger_fields(file: &dyn ReadAt, start: u64) -> Result<FieldTree, ReadError>
         .map_or(dledger::HEADER, usize_of)
         .min(MAX_DECODED_BYTES);
     decode_fields(file, start, size, "DLedger entry", |cursor, tree| {
-        let is_complete = dledger::parse_entry_header(cursor, tree).is_ok();
+        let header = dledger::parse_entry_header(cursor, tree);
         // Ignore a failure to decode the message, because the leader's control entries hold none.
         let title = tree.title.clone();
         let _ = read_message(cursor, tree);
         tree.title = title;
-        is_complete
+        header
     })
 }
 
@@ -170,67 +179,62 @@ fn find_record_start(
     Ok(start)
 }
 
-fn decode_fields(
+/// Decodes the `len` bytes at `start` with `parse`, which fails only if the file ends early.
+fn decode_fields<T, E>(
     file: &dyn ReadAt,
     start: u64,
     len: usize,
     title: &str,
-    read: impl FnOnce(&mut Cursor<'_>, &mut FieldTree) -> bool,
+    parse: impl FnOnce(&mut Cursor<'_>, &mut FieldTree) -> Result<T, E>,
 ) -> Result<FieldTree, ReadError> {
     let mut window = ReadWindow::for_point_reads(file);
     let left = file.size().saturating_sub(start);
     let bytes = window.bytes_at(start, len)?;
     let mut tree = FieldTree::new(title, start);
-    let is_complete = read(&mut Cursor::new(bytes, left), &mut tree);
-    if !is_complete {
+    let parsed = parse(&mut Cursor::new(bytes, left), &mut tree);
+    if parsed.is_err() {
         tree.stopped = Some(format!("the file ends at {}", file.size()));
     }
     Ok(tree)
 }
 
-/// Decodes the message that contains the position `at`, which may be inside one of its fields.
-fn message_fields(file: &dyn ReadAt, base: i64, at: u64) -> Result<FieldTree, ReadError> {
-    let start = find_message_start(file, base, at)?;
-    let size = file.size();
-    let left = size.saturating_sub(start);
-    let mut want = 4096;
+/// Decodes the message that contains `position`, which may be inside one of its fields.
+fn message_fields(file: &dyn ReadAt, base: i64, position: u64) -> Result<FieldTree, ReadError> {
+    let start = find_message_start(file, base, position)?;
+    let remaining = file.size().saturating_sub(start);
+    let mut read_len = FIRST_READ_BYTES;
     loop {
         let mut window = ReadWindow::for_point_reads(file);
-        let bytes = window.bytes_at(start, want)?;
-        let mut cursor = Cursor::new(bytes, left);
+        let mut cursor = Cursor::new(window.bytes_at(start, read_len)?, remaining);
         let mut tree = FieldTree::new("message", start);
         match read_message(&mut cursor, &mut tree) {
+            Err(RecordParseError::Stop(CursorError::NeedMore { bytes }))
+                if bytes <= MAX_DECODED_BYTES =>
+            {
+                read_len = bytes
+            }
             Ok(()) => return Ok(tree),
-            Err(message::RecordParseError::Stop(crate::decode::CursorError::NeedMore {
-                bytes,
-            })) if bytes <= MAX_DECODED_BYTES => want = bytes,
-            Err(broken) => {
-                tree.stopped = Some(match broken {
-                    message::RecordParseError::Stop(crate::decode::CursorError::NeedMore {
-                        bytes,
-                    }) => {
-                        format!("the record needs {bytes} bytes, which is too many to show")
-                    }
-                    message::RecordParseError::Stop(crate::decode::CursorError::Underflow {
-                        need,
-                        left,
-                    }) => {
-                        format!("{need} bytes needed, {left} left in the file")
-                    }
-                    message::RecordParseError::Part { name, len, .. } => {
-                        format!("{name} of length {len}")
-                    }
-                });
+            Err(error) => {
+                tree.stopped = Some(describe_parse_error(error));
                 return Ok(tree);
             }
         }
     }
 }
 
-fn read_message(
-    cursor: &mut Cursor<'_>,
-    tree: &mut FieldTree,
-) -> Result<(), message::RecordParseError> {
+fn describe_parse_error(error: RecordParseError) -> String {
+    match error {
+        RecordParseError::Stop(CursorError::NeedMore { bytes }) => {
+            format!("the record needs {bytes} bytes, which is too many to show")
+        }
+        RecordParseError::Stop(CursorError::Underflow { need, left }) => {
+            format!("{need} bytes needed, {left} left in the file")
+        }
+        RecordParseError::Part { name, len, .. } => format!("{name} of length {len}"),
+    }
+}
+
+fn read_message(cursor: &mut Cursor<'_>, tree: &mut FieldTree) -> Result<(), RecordParseError> {
     let frame = message::parse_size_and_magic(cursor, tree)?;
     if frame.magic == message::BLANK_MAGIC {
         "blank".clone_into(&mut tree.title);
@@ -250,11 +254,11 @@ fn read_message(
     Ok(())
 }
 
-/// Returns the start of the record that contains the position `at`, or `at` itself if the scan
+/// Returns the start of the record that contains `position`, or `position` itself if the scan
 /// fails earlier. The scan begins at a nearby message if possible, and otherwise at the front of
 /// the file. `base` is the log offset of the file.
-fn find_message_start(file: &dyn ReadAt, base: i64, at: u64) -> Result<u64, ReadError> {
-    let mut start = nearest_message_start(file, base, at)?.unwrap_or(0);
+fn find_message_start(file: &dyn ReadAt, base: i64, position: u64) -> Result<u64, ReadError> {
+    let mut start = nearest_message_start(file, base, position)?.unwrap_or(0);
     let mut window = if start == 0 {
         ReadWindow::scan(file)
     } else {
@@ -267,58 +271,52 @@ fn find_message_start(file: &dyn ReadAt, base: i64, at: u64) -> Result<u64, Read
             continue;
         }
         let Ok(frame) = message::parse_size_and_magic(&mut Cursor::whole(bytes), &mut ()) else {
-            return Ok(at);
+            return Ok(position);
         };
-        let size = match u64::try_from(frame.total_size) {
-            Ok(size) if message::MessageVersion::is_message(frame.magic) && size > 0 => size,
-            _ => {
-                return Ok(if at < start.saturating_add(8) {
-                    start
-                } else {
-                    at
-                });
-            }
-        };
+        if !message::MessageVersion::is_message(frame.magic) || frame.total_size <= 0 {
+            // Only the size and the magic of these bytes are known to belong together.
+            let is_in_frame = position < start.saturating_add(message::FRAME_LEN);
+            return Ok(if is_in_frame { start } else { position });
+        }
+        let size = pos_of(frame.total_size.into());
         let end = start.saturating_add(size);
-        if at < end {
+        if position < end {
             return Ok(start);
         }
         start = end;
     }
 }
 
-/// Searches backwards from `at` for the nearest message with a correct `physicalOffset` field. A
-/// scan can safely begin at that message, instead of reading up to a gigabyte from the front of the
-/// file.
+/// Searches backwards from `position` for the nearest message with a correct `physicalOffset`
+/// field. A scan can safely begin at that message, instead of reading up to a gigabyte from the
+/// front of the file. `base` is the log offset of the file.
 pub(super) fn nearest_message_start(
     file: &dyn ReadAt,
     base: i64,
-    at: u64,
+    position: u64,
 ) -> Result<Option<u64>, ReadError> {
-    const BLOCK: u64 = 64 << 10;
+    const BLOCK_BYTES: u64 = 64 << 10;
     const MAX_SEARCH_BYTES: u64 = 16 << 20;
     /// The number of bytes from the start of a message to the end of its `physicalOffset` field.
-    const HEADER_PREFIX_LEN: usize = 36;
-    let size = file.size();
-    let floor = at.saturating_sub(MAX_SEARCH_BYTES);
-    let mut end = at.saturating_add(1).min(size);
-    while end > floor {
-        let start = end.saturating_sub(BLOCK).max(floor);
-        let stop = end.saturating_add(u64_of(HEADER_PREFIX_LEN)).min(size);
-        let mut bytes = vec![0; usize_of(stop.saturating_sub(start))];
-        file.read_exact_at(start, &mut bytes)?;
-        let here = |pos: usize| base.wrapping_add(long_of(start.saturating_add(u64_of(pos))));
-        let candidates = bytes
-            .windows(HEADER_PREFIX_LEN)
-            .take(usize_of(end.saturating_sub(start)));
-        let found = candidates
-            .enumerate()
-            .rev()
-            .find(|(pos, head)| is_message_at(head, here(*pos)));
-        if let Some((pos, _)) = found {
-            return Ok(Some(start.saturating_add(u64_of(pos))));
+    const PREFIX_BYTES: u64 = message::PHYSICAL_OFFSET_AT + message::LONG_LEN;
+    let search_start = position.saturating_sub(MAX_SEARCH_BYTES);
+    let mut block_end = position.saturating_add(1).min(file.size());
+    while block_end > search_start {
+        let block_start = block_end.saturating_sub(BLOCK_BYTES).max(search_start);
+        // A message that begins in the block can have its header in the next one.
+        let read_end = block_end.saturating_add(PREFIX_BYTES).min(file.size());
+        let mut bytes = vec![0; usize_of(read_end.saturating_sub(block_start))];
+        file.read_exact_at(block_start, &mut bytes)?;
+        let prefixes = bytes
+            .windows(usize_of(PREFIX_BYTES))
+            .take(usize_of(block_end.saturating_sub(block_start)));
+        for (index, prefix) in prefixes.enumerate().rev() {
+            let candidate = block_start.saturating_add(u64_of(index));
+            if is_message_at(prefix, base.wrapping_add(long_of(candidate))) {
+                return Ok(Some(candidate));
+            }
         }
-        end = start;
+        block_end = block_start;
     }
     Ok(None)
 }
@@ -329,40 +327,42 @@ fn is_message_at(head: &[u8], log_offset: i64) -> bool {
         && head.get(28..36) == Some(log_offset.to_be_bytes().as_slice())
 }
 
-fn queue_entry_fields(file: &dyn ReadAt, at: u64) -> Result<FieldTree, ReadError> {
-    let start = at.saturating_sub(at % consume_queue::UNIT_U64);
-    decode_fields(file, start, 20, "unit", |cursor, tree| {
-        consume_queue::parse_queue_entry(cursor, tree).is_ok()
-    })
+fn queue_entry_fields(file: &dyn ReadAt, position: u64) -> Result<FieldTree, ReadError> {
+    decode_fixed_size_entry(
+        file,
+        position,
+        consume_queue::UNIT_U64,
+        "unit",
+        consume_queue::parse_queue_entry,
+    )
 }
 
-fn index_fields(file: &dyn ReadAt, at: u64, settings: &Settings) -> Result<FieldTree, ReadError> {
-    let entries_at = pos_of(i64::from(settings.max_hash_slot_num))
+/// Decodes the header, hash slot or entry of an index file that contains `position`.
+fn index_fields(
+    file: &dyn ReadAt,
+    position: u64,
+    settings: &Settings,
+) -> Result<FieldTree, ReadError> {
+    if position < index_file::HEADER {
+        let len = usize_of(index_file::HEADER);
+        return decode_fields(file, 0, len, "index header", index_file::parse_header);
+    }
+    let entries_start = pos_of(i64::from(settings.max_hash_slot_num))
         .saturating_mul(index_file::SLOT)
         .saturating_add(index_file::HEADER);
-    if at < index_file::HEADER {
-        return decode_fields(file, 0, 40, "index header", |cursor, tree| {
-            index_file::parse_header(cursor, tree).is_ok()
-        });
+    if position < entries_start {
+        return decode_fixed_size_entry(file, position, index_file::SLOT, "slot", parse_hash_slot);
     }
-    if at < entries_at {
-        let start = at.saturating_sub(at % index_file::SLOT);
-        return decode_fields(file, start, 4, "slot", |cursor, tree| {
-            let Ok(value) = cursor.i32() else {
-                return false;
-            };
-            crate::decode::Fields::field(tree, "slot", 0, 4, || Value::Int(i64::from(value)));
-            true
-        });
-    }
-    let into = at.saturating_sub(entries_at) % index_file::ENTRY;
-    decode_fields(
-        file,
-        at.saturating_sub(into),
-        20,
-        "index entry",
-        |cursor, tree| index_file::parse_entry(cursor, tree).is_ok(),
-    )
+    let within_entry = position.saturating_sub(entries_start) % index_file::ENTRY;
+    let start = position.saturating_sub(within_entry);
+    let len = usize_of(index_file::ENTRY);
+    decode_fields(file, start, len, "index entry", index_file::parse_entry)
+}
+
+fn parse_hash_slot(cursor: &mut Cursor<'_>, tree: &mut FieldTree) -> Result<(), CursorError> {
+    let value = i64::from(cursor.i32()?);
+    tree.field("slot", 0, usize_of(index_file::SLOT), || Value::Int(value));
+    Ok(())
 }
 
 /// Returns the records within `bytes` on either side of a log offset, limited to the file that
@@ -373,91 +373,105 @@ pub fn records(
     around: i64,
     bytes: u64,
 ) -> Result<Vec<LogRecordSpan>, ReadError> {
-    let mut records = Vec::new();
-    let Some(file) = outcome.map.files.iter().find(|file| {
-        file.lane == 0
-            && around >= file.start
-            && around <= file.start.saturating_add(long_of(file.size))
+    const LOG_LANE: usize = 0;
+    const READ_BLOCK_BYTES: usize = 1 << 20;
+    let mut spans = Vec::new();
+    let Some(log_file) = outcome.map.files.iter().find(|file| {
+        let end = file.start.saturating_add(long_of(file.size));
+        file.lane == LOG_LANE && (file.start..=end).contains(&around)
     }) else {
-        return Ok(records);
+        return Ok(spans);
     };
-    let Some(data) = store.get(&file.path) else {
-        return Ok(records);
+    let Some(file) = store.get(&log_file.path) else {
+        return Ok(spans);
     };
-    let at = pos_of(around.saturating_sub(file.start));
-    let from = at.saturating_sub(bytes);
-    let to = at.saturating_add(bytes).min(data.size());
-    let mut start = find_message_start(&**data, file.start, from)?;
-    let mut window = ReadWindow::with_block(&**data, 1 << 20);
-    while start < to {
-        if dledger::parse_valid_entry_header(window.bytes_at(start, dledger::HEADER)?).is_some() {
-            start = start.saturating_add(dledger::BODY_AT);
+    let center = pos_of(around.saturating_sub(log_file.start));
+    let end = center.saturating_add(bytes).min(file.size());
+    let mut position = find_message_start(&**file, log_file.start, center.saturating_sub(bytes))?;
+    let mut window = ReadWindow::with_block(&**file, READ_BLOCK_BYTES);
+    while position < end {
+        let header = window.bytes_at(position, dledger::HEADER)?;
+        if dledger::parse_valid_entry_header(header).is_some() {
+            position = position.saturating_add(dledger::BODY_AT);
         }
-        let (kind, len, label) = record_at(&mut window, start, data.size())?;
-        records.push(LogRecordSpan {
-            place: Location::before(&file.path, start, len),
-            log_offset: file.start.saturating_add(long_of(start)),
+        let ClassifiedBytes { kind, len, label } = record_at(&mut window, position, file.size())?;
+        spans.push(LogRecordSpan {
+            place: Location::before(&log_file.path, position, len),
+            log_offset: log_file.start.saturating_add(long_of(position)),
             kind,
             label,
         });
-        start = start.saturating_add(len.max(1));
+        position = position.saturating_add(len.max(1));
     }
-    Ok(records)
+    Ok(spans)
 }
 
+/// A record, or a run of bytes that is not one.
+struct ClassifiedBytes {
+    kind: RecordKind,
+    len: u64,
+    /// The queue and offset of a message, and empty for anything else.
+    label: String,
+}
+
+impl ClassifiedBytes {
+    fn unlabelled(kind: RecordKind, len: u64) -> Self {
+        Self {
+            kind,
+            len,
+            label: String::new(),
+        }
+    }
+}
+
+/// Classifies the bytes at `position` with the broker's own record check.
 fn record_at(
     window: &mut ReadWindow<'_>,
-    at: u64,
-    size: u64,
-) -> Result<(RecordKind, u64, String), ReadError> {
-    let check = integrity_options();
-    let left = size.saturating_sub(at);
-    let mut want = 4096;
+    position: u64,
+    file_size: u64,
+) -> Result<ClassifiedBytes, ReadError> {
+    let options = integrity_options();
+    let remaining = file_size.saturating_sub(position);
+    let mut read_len = FIRST_READ_BYTES;
     loop {
-        let bytes = window.bytes_at(at, want)?;
-        match check_message(&mut Cursor::new(bytes, left), check) {
-            Err(NeedMore(more)) => want = more,
-            Ok(RecordCheckResult::Message(request)) => {
-                let label = format!(
-                    "{}/{} #{}",
-                    request.topic(bytes),
-                    request.queue_id,
-                    request.queue_offset
-                );
-                return Ok((
-                    RecordKind::Message,
-                    pos_of(i64::from(request.msg_size)),
-                    label,
-                ));
+        let bytes = window.bytes_at(position, read_len)?;
+        match check_message(&mut Cursor::new(bytes, remaining), options) {
+            Err(NeedMore(needed)) => read_len = needed,
+            Ok(RecordCheckResult::Message(message)) => {
+                let topic = message.topic(bytes);
+                return Ok(ClassifiedBytes {
+                    kind: RecordKind::Message,
+                    len: pos_of(i64::from(message.msg_size)),
+                    label: format!("{topic}/{} #{}", message.queue_id, message.queue_offset),
+                });
             }
-            Ok(RecordCheckResult::Blank) => return Ok((RecordKind::Blank, left, String::new())),
-            Ok(RecordCheckResult::Bad(_)) if dledger::is_filler(bytes, left) => {
-                return Ok((RecordKind::Blank, left, String::new()));
+            Ok(RecordCheckResult::Blank) => {
+                return Ok(ClassifiedBytes::unlabelled(RecordKind::Blank, remaining));
             }
             Ok(RecordCheckResult::Bad(bad)) => {
-                let frame = message::parse_size_and_magic(&mut Cursor::whole(bytes), &mut ()).ok();
-                let claimed = pos_of(i64::from(bad.claimed));
-                if frame.is_some_and(|frame| message::MessageVersion::is_message(frame.magic)) {
-                    let len = if claimed > 0 && claimed <= left {
-                        claimed
-                    } else {
-                        left
-                    };
-                    return Ok((RecordKind::Bad, len, String::new()));
-                }
-                return Ok(classify_non_record(bytes, left));
+                let claimed_size = pos_of(i64::from(bad.claimed));
+                return Ok(classify_rejected(bytes, claimed_size, remaining));
             }
         }
     }
 }
 
-/// Classifies bytes that are not a record: a run of zeros, or else unknown data up to the end of
-/// the file.
-fn classify_non_record(bytes: &[u8], left: u64) -> (RecordKind, u64, String) {
+/// Classifies bytes that the record check rejects: DLedger's padding, a damaged message, a run of
+/// zeros, or else unknown data up to the end of the file.
+fn classify_rejected(bytes: &[u8], claimed_size: u64, remaining: u64) -> ClassifiedBytes {
+    if dledger::is_filler(bytes, remaining) {
+        return ClassifiedBytes::unlabelled(RecordKind::Blank, remaining);
+    }
+    let frame = message::parse_size_and_magic(&mut Cursor::whole(bytes), &mut ());
+    if frame.is_ok_and(|frame| message::MessageVersion::is_message(frame.magic)) {
+        let fits = (1..=remaining).contains(&claimed_size);
+        let len = if fits { claimed_size } else { remaining };
+        return ClassifiedBytes::unlabelled(RecordKind::Bad, len);
+    }
     match bytes.iter().position(|byte| *byte != 0) {
-        None => (RecordKind::Zeros, left, String::new()),
-        Some(0) => (RecordKind::Unknown, left, String::new()),
-        Some(zeros) => (RecordKind::Zeros, u64_of(zeros), String::new()),
+        None => ClassifiedBytes::unlabelled(RecordKind::Zeros, remaining),
+        Some(0) => ClassifiedBytes::unlabelled(RecordKind::Unknown, remaining),
+        Some(zeros) => ClassifiedBytes::unlabelled(RecordKind::Zeros, u64_of(zeros)),
     }
 }
 

@@ -20,7 +20,7 @@ use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::rocketmq::format::{consume_queue, index_file};
 use crate::rocketmq::options::Settings;
 use crate::rocketmq::release::Release;
-use crate::store::{ReadError, ReadWindow, Store};
+use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 
 /// The maximum number of results of a query (`maxMsgsNumBatch`).
 const MAX_QUERY_RESULTS: u32 = 64;
@@ -39,56 +39,30 @@ pub fn look_up(
         hash,
         ..KeyQueryResult::default()
     };
-    let limit = usize_of(u64::from(query.most.min(MAX_QUERY_RESULTS)));
-    let mut log = MessageReader::new(store, settings);
-    let mut offsets: Vec<i64> = Vec::new();
-    let mut over = false;
+    let mut search = KeySearch {
+        recovered,
+        settings,
+        query,
+        hash,
+        image,
+        log: MessageReader::new(store, settings),
+        offsets: Vec::new(),
+        is_finished: false,
+    };
     for path in entries::index_files(store).into_iter().rev() {
-        let Some(file) = store.get(&path) else {
-            continue;
-        };
-        let head = entries::index_header_fields(&**file, &path)?;
-        let mut file_result = IndexFileSearch {
-            file: path.clone(),
-            head,
-            why: Explanation::new("read", facts! {}),
-            slot: None,
-            chain: Vec::new(),
-            ended: None,
-        };
-        match index_file::read_header(&path, &**file)? {
-            _ if over => file_result.why = Explanation::new("not-reached", facts! {}),
-            None => file_result.why = Explanation::new("no-head", facts! {}),
-            Some(header) => {
-                if overlaps_time_range(&header, query) {
-                    let taken = follow_hash_chain(
-                        &mut file_result,
-                        &header,
-                        ReadWindow::for_point_reads(&**file),
-                        &mut log,
-                        &ChainQuery {
-                            recovered,
-                            settings,
-                            query,
-                            hash,
-                            image,
-                            remaining: limit.saturating_sub(offsets.len()),
-                        },
-                    )?;
-                    offsets.extend(taken);
-                } else {
-                    file_result.why = Explanation::new("other-time", facts! {});
-                }
-                over = header.begin_timestamp < query.from_ms || offsets.len() >= limit;
-            }
+        if let Some(file) = store.get(&path) {
+            result.files.push(search.search_file(&path, &**file)?);
         }
-        result.files.push(file_result);
     }
+    let KeySearch {
+        mut offsets,
+        mut log,
+        ..
+    } = search;
     offsets.sort_unstable();
     for offset in offsets {
-        result.found.push(read_query_result(
-            offset, query, &mut log, recovered, image,
-        )?);
+        let key_match = read_query_result(offset, query, &mut log, recovered, image)?;
+        result.found.push(key_match);
     }
     Ok(result)
 }
@@ -101,18 +75,149 @@ fn overlaps_time_range(header: &index_file::IndexHeader, query: &KeyQuery) -> bo
         || (begin..=end).contains(&query.to_ms)
 }
 
-/// The parameters for following one hash chain.
-struct ChainQuery<'c> {
-    recovered: &'c RecoveredLogState,
-    settings: &'c Settings,
-    query: &'c KeyQuery,
+/// The state of a query by key as it moves through the index files.
+struct KeySearch<'s> {
+    recovered: &'s RecoveredLogState,
+    settings: &'s Settings,
+    query: &'s KeyQuery,
     hash: i64,
     image: StoreSnapshotPoint,
-    /// The number of results that are still needed.
-    remaining: usize,
+    log: MessageReader<'s>,
+    /// The log offsets of the matching entries.
+    offsets: Vec<i64>,
+    /// True once the broker would not read any older file.
+    is_finished: bool,
 }
 
-impl ChainQuery<'_> {
+impl KeySearch<'_> {
+    /// Searches the next older index file, and returns what the broker does with it.
+    fn search_file(
+        &mut self,
+        path: &StorePath,
+        file: &dyn ReadAt,
+    ) -> Result<IndexFileSearch, ReadError> {
+        let mut trace = IndexFileSearch {
+            file: path.clone(),
+            head: entries::index_header_fields(file, path)?,
+            why: Explanation::new("read", facts! {}),
+            slot: None,
+            chain: Vec::new(),
+            ended: None,
+        };
+        match index_file::read_header(path, file)? {
+            _ if self.is_finished => trace.why = Explanation::new("not-reached", facts! {}),
+            None => trace.why = Explanation::new("no-head", facts! {}),
+            Some(header) => {
+                if overlaps_time_range(&header, self.query) {
+                    let mut window = ReadWindow::for_point_reads(file);
+                    if let Some(newest) = self.read_hash_slot(&mut trace, &header, &mut window)? {
+                        let reason =
+                            self.follow_hash_chain(&mut trace, &header, &mut window, newest)?;
+                        trace.ended = Some(Explanation::new(reason, facts! {}));
+                    }
+                } else {
+                    trace.why = Explanation::new("other-time", facts! {});
+                }
+                self.is_finished = header.begin_timestamp < self.query.from_ms || self.has_enough();
+            }
+        }
+        Ok(trace)
+    }
+
+    fn has_enough(&self) -> bool {
+        self.offsets.len() >= usize_of(self.query.most.min(MAX_QUERY_RESULTS).into())
+    }
+
+    /// Reads the key's hash slot into `trace`, and returns the number of the newest entry in its
+    /// chain. If there is no chain to follow, `trace` says why.
+    fn read_hash_slot(
+        &self,
+        trace: &mut IndexFileSearch,
+        header: &index_file::IndexHeader,
+        window: &mut ReadWindow<'_>,
+    ) -> Result<Option<i32>, ReadError> {
+        let number = java_rem(self.hash, i64::from(self.settings.max_hash_slot_num));
+        let position = pos_of(number)
+            .saturating_mul(index_file::SLOT)
+            .saturating_add(index_file::HEADER);
+        let bytes = window
+            .bytes_at(position, usize_of(index_file::SLOT))
+            .map_err(|error| error.in_file(trace.file.as_str()))?;
+        let Ok(newest) = Cursor::whole(bytes).i32() else {
+            trace.ended = Some(Explanation::new("short", facts! {}));
+            return Ok(None);
+        };
+        trace.slot = Some(HashSlot {
+            number,
+            place: Location::before(&trace.file, position, index_file::SLOT)
+                .in_snapshot(self.image),
+            value: i64::from(newest),
+        });
+        // Entry 0 is never used, so an empty file has a count of 1.
+        if newest <= 0 || header.index_count <= 1 {
+            trace.ended = Some(Explanation::new("slot-empty", facts! {}));
+            return Ok(None);
+        }
+        if newest > header.index_count {
+            let facts = facts! { entry = newest, count = header.index_count };
+            trace.ended = Some(Explanation::new("slot-beyond", facts));
+            return Ok(None);
+        }
+        Ok(Some(newest))
+    }
+
+    /// Follows a hash chain from the entry `number` to older ones, and collects the matching log
+    /// offsets (`selectPhyOffset`). Returns the id of the reason why it stops.
+    fn follow_hash_chain(
+        &mut self,
+        trace: &mut IndexFileSearch,
+        header: &index_file::IndexHeader,
+        window: &mut ReadWindow<'_>,
+        mut number: i32,
+    ) -> Result<&'static str, ReadError> {
+        const SECOND_MS: i64 = 1000;
+        // A cyclic chain would make the broker loop forever. Here the loop is limited to the number
+        // of entries.
+        for _ in 0..header.index_count {
+            if self.has_enough() {
+                return Ok("enough");
+            }
+            let position = index_file::entry_at(self.settings.max_hash_slot_num, number.into());
+            let bytes = window
+                .bytes_at(position, usize_of(index_file::ENTRY))
+                .map_err(|error| error.in_file(trace.file.as_str()))?;
+            let Ok(entry) = index_file::parse_entry(&mut Cursor::whole(bytes), &mut ()) else {
+                return Ok("short");
+            };
+            let location =
+                Location::before(&trace.file, position, index_file::ENTRY).in_snapshot(self.image);
+            let row = entries::index_row(
+                &mut Cursor::whole(bytes),
+                number.into(),
+                &location,
+                &mut self.log,
+                self.recovered,
+            )?;
+            let elapsed_ms = i64::from(entry.time_diff).wrapping_mul(SECOND_MS);
+            let time_ms = header.begin_timestamp.wrapping_add(elapsed_ms);
+            let rejection = self.reason_to_reject(&entry, time_ms);
+            if rejection.is_none() {
+                self.offsets.push(entry.phy_offset);
+            }
+            trace.chain.push(HashChainEntry {
+                entry: row,
+                time_ms,
+                taken: rejection.is_none(),
+                why: Explanation::new(rejection.unwrap_or("taken"), facts! {}),
+            });
+            if let Some(reason) = self.reason_to_stop(header, number, &entry, time_ms) {
+                return Ok(reason);
+            }
+            number = entry.prev_index;
+        }
+        Ok("circle")
+    }
+
     /// Returns why an entry with the store time `time_ms` does not match the query, or `None` if it
     /// matches.
     fn reason_to_reject(
@@ -156,100 +261,6 @@ impl ChainQuery<'_> {
     }
 }
 
-/// Follows a hash chain from its slot to older entries, and returns the matching log offsets
-/// (`selectPhyOffset`).
-fn follow_hash_chain(
-    search: &mut IndexFileSearch,
-    header: &index_file::IndexHeader,
-    mut window: ReadWindow<'_>,
-    log: &mut MessageReader<'_>,
-    chain: &ChainQuery<'_>,
-) -> Result<Vec<i64>, ReadError> {
-    let mut offsets = Vec::new();
-    let Some(mut number) = read_hash_slot(search, header, &mut window, chain)? else {
-        return Ok(offsets);
-    };
-    // A cyclic chain would make the broker loop forever. Here the loop is limited to the number of
-    // entries.
-    let mut end = "circle";
-    for _ in 0..header.index_count {
-        if offsets.len() >= chain.remaining {
-            end = "enough";
-            break;
-        }
-        let at = index_file::entry_at(chain.settings.max_hash_slot_num, i64::from(number));
-        let bytes = window
-            .bytes_at(at, usize_of(index_file::ENTRY))
-            .map_err(|error| error.in_file(search.file.as_str()))?;
-        let Ok(entry) = index_file::parse_entry(&mut Cursor::whole(bytes), &mut ()) else {
-            end = "short";
-            break;
-        };
-        let place = Location::before(&search.file, at, index_file::ENTRY).in_snapshot(chain.image);
-        let row = entries::index_row(
-            &mut Cursor::whole(bytes),
-            i64::from(number),
-            &place,
-            log,
-            chain.recovered,
-        )?;
-        let time_ms = header
-            .begin_timestamp
-            .wrapping_add(i64::from(entry.time_diff).wrapping_mul(1000));
-        let rejection = chain.reason_to_reject(&entry, time_ms);
-        if rejection.is_none() {
-            offsets.push(entry.phy_offset);
-        }
-        search.chain.push(HashChainEntry {
-            entry: row,
-            time_ms,
-            taken: rejection.is_none(),
-            why: Explanation::new(rejection.unwrap_or("taken"), facts! {}),
-        });
-        if let Some(reason) = chain.reason_to_stop(header, number, &entry, time_ms) {
-            end = reason;
-            break;
-        }
-        number = entry.prev_index;
-    }
-    search.ended = Some(Explanation::new(end, facts! {}));
-    Ok(offsets)
-}
-
-/// Reads the key's hash slot into `search`, and returns the number of the newest entry in its
-/// chain. If there is no chain to follow, `search` says why.
-fn read_hash_slot(
-    search: &mut IndexFileSearch,
-    header: &index_file::IndexHeader,
-    window: &mut ReadWindow<'_>,
-    chain: &ChainQuery<'_>,
-) -> Result<Option<i32>, ReadError> {
-    let number = java_rem(chain.hash, i64::from(chain.settings.max_hash_slot_num));
-    let at = index_file::HEADER.saturating_add(pos_of(number).saturating_mul(index_file::SLOT));
-    let bytes = window
-        .bytes_at(at, usize_of(index_file::SLOT))
-        .map_err(|error| error.in_file(search.file.as_str()))?;
-    let Ok(newest) = Cursor::whole(bytes).i32() else {
-        search.ended = Some(Explanation::new("short", facts! {}));
-        return Ok(None);
-    };
-    search.slot = Some(HashSlot {
-        number,
-        place: Location::before(&search.file, at, index_file::SLOT).in_snapshot(chain.image),
-        value: i64::from(newest),
-    });
-    if newest <= 0 || header.index_count <= 1 {
-        search.ended = Some(Explanation::new("slot-empty", facts! {}));
-        return Ok(None);
-    }
-    if newest > header.index_count {
-        let facts = facts! { entry = newest, count = header.index_count };
-        search.ended = Some(Explanation::new("slot-beyond", facts));
-        return Ok(None);
-    }
-    Ok(Some(newest))
-}
-
 /// Reads the message that the broker returns for an offset, and checks its key. The broker compares
 /// only key hashes, and leaves it to the client to compare the keys.
 fn read_query_result(
@@ -259,15 +270,15 @@ fn read_query_result(
     recovered: &RecoveredLogState,
     image: StoreSnapshotPoint,
 ) -> Result<KeyMatch, ReadError> {
-    let none = |why| KeyMatch {
+    let without_message = |why| KeyMatch {
         log_offset: offset,
         target: None,
         has_key: false,
         why: Explanation::new(why, facts! {}),
     };
     let message = match log.read_at(offset, recovered)? {
-        MessageLookup::NoFile => return Ok(none("no-file")),
-        MessageLookup::NoMessage => return Ok(none("no-message")),
+        MessageLookup::NoFile => return Ok(without_message("no-file")),
+        MessageLookup::NoMessage => return Ok(without_message("no-message")),
         MessageLookup::Message(message) => message,
     };
     let has_key = message.topic() == query.topic && message.keys().contains(&query.key);
@@ -293,75 +304,85 @@ pub fn pull(
     recovered: &RecoveredLogState,
     settings: &Settings,
     release: &Release,
-    query: &PullRequest,
+    request: &PullRequest,
     image: StoreSnapshotPoint,
 ) -> Result<PullResponse, ReadError> {
-    let mut pull = PullResponse {
-        codes: subscription_tag_codes(&query.tags),
-        next_offset: query.offset,
+    let mut log = MessageReader::new(store, settings);
+    let queue = QueueReader::new(store, recovered, &request.queue, image)?;
+    let (min_offset, max_offset) = queue.offset_range(log.min_offset())?;
+    let mut response = PullResponse {
+        codes: subscription_tag_codes(&request.tags),
+        min_offset,
+        max_offset,
         ..PullResponse::default()
     };
-    let mut log = MessageReader::new(store, settings);
-    let units = QueueReader::new(store, recovered, &query.queue, image)?;
-    (pull.min_offset, pull.max_offset) = units.offset_range(log.min_offset())?;
-    let status = if units.list.is_empty() {
-        Some("NO_MATCHED_LOGIC_QUEUE")
-    } else if pull.max_offset == 0 {
-        pull.next_offset = 0;
-        Some("NO_MESSAGE_IN_QUEUE")
-    } else if query.offset < pull.min_offset {
-        pull.next_offset = pull.min_offset;
-        Some("OFFSET_TOO_SMALL")
-    } else if query.offset == pull.max_offset {
-        Some("OFFSET_OVERFLOW_ONE")
-    } else if query.offset > pull.max_offset {
+    let offset = request.offset;
+    let (status, next_offset) = if queue.list.is_empty() {
+        ("NO_MATCHED_LOGIC_QUEUE", offset)
+    } else if max_offset == 0 {
+        ("NO_MESSAGE_IN_QUEUE", 0)
+    } else if offset < min_offset {
+        ("OFFSET_TOO_SMALL", min_offset)
+    } else if offset == max_offset {
+        ("OFFSET_OVERFLOW_ONE", offset)
+    } else if offset > max_offset {
         // Up to 4.9.3 the broker resets such a consumer to 0 if the queue still begins there.
-        pull.next_offset = if pull.min_offset == 0 && !release.is_since("4.9.4") {
-            0
-        } else {
-            pull.max_offset
-        };
-        Some("OFFSET_OVERFLOW_BADLY")
+        let resets_to_zero = min_offset == 0 && !release.is_since("4.9.4");
+        let next_offset = if resets_to_zero { 0 } else { max_offset };
+        ("OFFSET_OVERFLOW_BADLY", next_offset)
     } else {
-        None
-    };
-    if let Some(status) = status {
-        status.clone_into(&mut pull.status);
-        return Ok(pull);
-    }
-    pull.status = "NO_MATCHED_MESSAGE".to_owned();
-    let mut taken = 0u32;
-    let mut roll_to = None;
-    let mut at = query.offset;
-    while at < pull.max_offset
-        && pull.units.len() < MAX_ENTRIES_PER_PULL
-        && taken < query.most.max(1)
-    {
-        let Some(row) = units.read_entry_row(at, &mut log, recovered)? else {
-            "OFFSET_FOUND_NULL".clone_into(&mut pull.status);
-            break;
+        let selector = EntrySelector {
+            recovered,
+            codes: response.codes.iter().map(|(_, code)| *code).collect(),
+            log_file_size: i64::from(settings.mapped_file_size_commit_log),
+            skip_below: None,
         };
-        let code = extension::resolve_tags_code(store, &query.queue, int_field(&row, "tagsCode"))?
-            .tags_code(int_field(&row, "tagsCode"));
-        let why =
-            pull_outcome_for_entry(&row, code, &pull.codes, &mut roll_to, settings, recovered);
-        if why == "taken" {
-            taken = taken.saturating_add(1);
-            "FOUND".clone_into(&mut pull.status);
-        } else if why == "removed" && taken == 0 {
-            "MESSAGE_WAS_REMOVING".clone_into(&mut pull.status);
-        } else if why == "other-tag" && taken == 0 {
-            "NO_MATCHED_MESSAGE".clone_into(&mut pull.status);
+        pull_entries(&mut response, request, &queue, &mut log, selector)?
+    };
+    response.status = status.to_owned();
+    response.next_offset = next_offset;
+    Ok(response)
+}
+
+/// Appends the entries that a pull within the queue examines to `response`. Returns the status and
+/// the offset of the next pull.
+fn pull_entries(
+    response: &mut PullResponse,
+    request: &PullRequest,
+    queue: &QueueReader<'_>,
+    log: &mut MessageReader<'_>,
+    mut selector: EntrySelector<'_>,
+) -> Result<(&'static str, i64), ReadError> {
+    let mut status = "NO_MATCHED_MESSAGE";
+    let mut taken = 0u32;
+    let mut offset = request.offset;
+    while offset < response.max_offset
+        && response.units.len() < MAX_ENTRIES_PER_PULL
+        && taken < request.most.max(1)
+    {
+        let Some(row) = queue.read_entry_row(offset, log, selector.recovered)? else {
+            return Ok(("OFFSET_FOUND_NULL", offset));
+        };
+        let stored_code = int_field(&row, "tagsCode");
+        let resolved = extension::resolve_tags_code(queue.store, queue.queue, stored_code)?;
+        let outcome = selector.select(&row, resolved.tags_code(stored_code));
+        match outcome {
+            EntryOutcome::Taken => {
+                taken = taken.saturating_add(1);
+                status = "FOUND";
+            }
+            EntryOutcome::Removed if taken == 0 => status = "MESSAGE_WAS_REMOVING",
+            EntryOutcome::OtherTag if taken == 0 => status = "NO_MATCHED_MESSAGE",
+            _ => {}
         }
-        pull.units.push(PulledEntry {
+        response.units.push(PulledEntry {
             entry: row,
-            taken: why == "taken",
-            why: Explanation::new(why, facts! {}),
+            taken: outcome == EntryOutcome::Taken,
+            why: Explanation::new(outcome.id(), facts! {}),
         });
-        at = at.saturating_add(1);
+        offset = offset.saturating_add(1);
     }
-    pull.next_offset = at;
-    Ok(pull)
+    Ok((status, offset))
 }
 
 /// Returns the minimum and maximum offsets of a queue according to its files, or `None` if it has
@@ -405,40 +426,63 @@ fn int_field(row: &EntryRow, name: &str) -> i64 {
     }
 }
 
-/// Returns the id of what a pull does with one queue entry. `code` is its tags code, and
-/// `codes` are the subscribed ones. After a missing message, `roll_to` holds the log offset up
-/// to which entries are skipped.
-fn pull_outcome_for_entry(
-    row: &EntryRow,
-    code: Option<i64>,
-    codes: &[(String, i64)],
-    roll_to: &mut Option<i64>,
-    settings: &Settings,
-    recovered: &RecoveredLogState,
-) -> &'static str {
-    let offset = int_field(row, "offset");
-    if roll_to.is_some_and(|to| offset < to) {
-        return "rolled";
+/// What a pull does with one queue entry.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum EntryOutcome {
+    Taken,
+    OtherTag,
+    /// The entry's message is missing.
+    Removed,
+    /// The entry points into the same log file as a missing message.
+    Skipped,
+}
+
+impl EntryOutcome {
+    /// Returns the id of the text that explains the outcome.
+    fn id(self) -> &'static str {
+        match self {
+            Self::Taken => "taken",
+            Self::OtherTag => "other-tag",
+            Self::Removed => "removed",
+            Self::Skipped => "rolled",
+        }
     }
-    // A message whose tags code is unknown passes the filter.
-    let passes = |code| codes.is_empty() || codes.iter().any(|(_, wanted)| *wanted == code);
-    if !code.is_none_or(passes) {
-        return "other-tag";
+}
+
+/// Decides which of a queue's consecutive entries a pull returns.
+struct EntrySelector<'r> {
+    recovered: &'r RecoveredLogState,
+    /// The subscribed tags codes. There are none for a subscription to all messages.
+    codes: Vec<i64>,
+    log_file_size: i64,
+    /// After a missing message, the log offset up to which entries are skipped.
+    skip_below: Option<i64>,
+}
+
+impl EntrySelector<'_> {
+    /// Returns what the pull does with the next entry. An entry whose `tags_code` is unknown passes
+    /// the filter.
+    fn select(&mut self, row: &EntryRow, tags_code: Option<i64>) -> EntryOutcome {
+        let offset = int_field(row, "offset");
+        if self.skip_below.is_some_and(|end| offset < end) {
+            return EntryOutcome::Skipped;
+        }
+        if !self.codes.is_empty() && tags_code.is_some_and(|code| !self.codes.contains(&code)) {
+            return EntryOutcome::OtherTag;
+        }
+        let is_truncated =
+            row.place.image != StoreSnapshotPoint::Before && self.recovered.is_cut(offset);
+        if row.target.is_none() || is_truncated {
+            // The message is missing, so the broker skips all entries up to the next log file.
+            let next_file = offset
+                .saturating_add(self.log_file_size)
+                .saturating_sub(java_rem(offset, self.log_file_size));
+            self.skip_below = Some(next_file);
+            return EntryOutcome::Removed;
+        }
+        self.skip_below = None;
+        EntryOutcome::Taken
     }
-    if row.target.is_none()
-        || (row.place.image != StoreSnapshotPoint::Before && recovered.is_cut(offset))
-    {
-        // The message is missing, so the broker skips all entries up to the next log file.
-        let size = i64::from(settings.mapped_file_size_commit_log);
-        *roll_to = Some(
-            offset
-                .saturating_add(size)
-                .saturating_sub(java_rem(offset, size)),
-        );
-        return "removed";
-    }
-    *roll_to = None;
-    "taken"
 }
 
 /// Reads the entries of a queue by number.

@@ -12,7 +12,7 @@ use crate::contents::rows::{
     RecoveredLogState, RowContent, ScanPosition, TargetMessage,
 };
 use crate::decode::crc::rocketmq_crc32;
-use crate::decode::num::{long_of, pos_of, u64_of, usize_of};
+use crate::decode::num::{java_int, java_rem, long_of, pos_of, u64_of, usize_of};
 use crate::decode::{Cursor, FieldTree, Value, java};
 use crate::facts;
 use crate::recovery::versions::release::ActiveRules;
@@ -33,8 +33,14 @@ use crate::store::find::{self, end_of_data};
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 use serde_json::{Map, Value as Json, json};
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 use std::rc::Rc;
+
+/// The size of one read in a search of the entire log, and in reads by log offset.
+const READ_BLOCK_BYTES: usize = 256 << 10;
+/// The maximum number of body bytes that are shown.
+const MAX_BODY_BYTES: u64 = 1 << 20;
 
 /// One item that the scan of a file yields.
 enum DumpItem<'w> {
@@ -88,42 +94,38 @@ fn scan_file(
 ) -> Result<Option<u64>, ReadError> {
     let mut window = ReadWindow::with_block(file, block);
     let size = file.size();
-    let mut at = from;
-    loop {
-        let left = size.saturating_sub(at);
-        let head = window.bytes_at(at, dledger::HEADER)?;
-        let end = match message::parse_size_and_magic(&mut Cursor::new(head, left), &mut ()) {
-            Err(_) => DumpItem::End("endOfFile", Vec::new()),
-            Ok(frame) => match scan_end_for_invalid_frame(frame, left) {
-                Some(_) if dledger::parse_valid_entry_header(head).is_some() => {
-                    at = at.saturating_add(dledger::BODY_AT);
-                    continue;
-                }
-                Some(_) if dledger::is_filler(head, left) => {
-                    DumpItem::End("blank", vec![("totalSize", long_of(left))])
-                }
-                Some(end) => end,
-                None => {
-                    let total = pos_of(i64::from(frame.total_size));
-                    let bytes = window.bytes_at(at, usize_of(total))?;
-                    match decode(bytes, frame, v6_hosts) {
-                        Some(decoded) => {
-                            let next = at.saturating_add(total);
-                            if visit(at, DumpItem::Message(decoded)).is_break() {
-                                return Ok(Some(next));
-                            }
-                            at = next;
-                            continue;
-                        }
-                        None => DumpItem::End("undecodable", size_and_magic_fields(frame)),
-                    }
-                }
-            },
+    let mut position = from;
+    let end_item = loop {
+        let remaining = size.saturating_sub(position);
+        let header = window.bytes_at(position, dledger::HEADER)?;
+        let Ok(frame) = message::parse_size_and_magic(&mut Cursor::new(header, remaining), &mut ())
+        else {
+            break DumpItem::End("endOfFile", Vec::new());
         };
-        // The scan of this file ends here, so the visitor's result is ignored.
-        let _ = visit(at, end);
-        return Ok(None);
-    }
+        if let Some(end_item) = scan_end_for_invalid_frame(frame, remaining) {
+            if dledger::parse_valid_entry_header(header).is_some() {
+                position = position.saturating_add(dledger::BODY_AT);
+                continue;
+            }
+            if dledger::is_filler(header, remaining) {
+                break DumpItem::End("blank", vec![("totalSize", long_of(remaining))]);
+            }
+            break end_item;
+        }
+        let total_size = pos_of(i64::from(frame.total_size));
+        let bytes = window.bytes_at(position, usize_of(total_size))?;
+        let Some(decoded) = decode(bytes, frame, v6_hosts) else {
+            break DumpItem::End("undecodable", size_and_magic_fields(frame));
+        };
+        let flow = visit(position, DumpItem::Message(decoded));
+        position = position.saturating_add(total_size);
+        if flow.is_break() {
+            return Ok(Some(position));
+        }
+    };
+    // The scan of this file ends here, so the visitor's result is ignored.
+    let _ = visit(position, end_item);
+    Ok(None)
 }
 
 fn size_and_magic_fields(frame: Frame) -> Vec<(&'static str, i64)> {
@@ -171,6 +173,22 @@ fn decode(bytes: &[u8], frame: Frame, v6_hosts: bool) -> Option<DecodedMessage<'
         tail,
         fields_size: u64_of(cursor.pos()),
     })
+}
+
+/// Reads and decodes the message that begins at `position`, if there is one.
+fn decode_at<'w>(
+    window: &'w mut ReadWindow<'_>,
+    position: u64,
+    v6_hosts: bool,
+) -> Result<Option<DecodedMessage<'w>>, ReadError> {
+    let remaining = window.file_size().saturating_sub(position);
+    let bytes = window.bytes_at(position, usize_of(message::FRAME_LEN))?;
+    let frame = match message::parse_size_and_magic(&mut Cursor::new(bytes, remaining), &mut ()) {
+        Ok(frame) if scan_end_for_invalid_frame(frame, remaining).is_none() => frame,
+        _ => return Ok(None),
+    };
+    let bytes = window.bytes_at(position, usize_of(pos_of(i64::from(frame.total_size))))?;
+    Ok(decode(bytes, frame, v6_hosts))
 }
 
 impl<'w> DecodedMessage<'w> {
@@ -240,8 +258,8 @@ fn end_of_file_json(why: &str, more: &[(&str, i64)], name: &str, at: u64) -> Jso
     Json::Object(object)
 }
 
-/// Returns every field of the message at the position `at` of the file `name`, for a dump.
-fn message_json(decoded: &DecodedMessage<'_>, name: &str, at: u64) -> Json {
+/// Returns every field of the message at `position` in the named file, for a dump.
+fn message_json(decoded: &DecodedMessage<'_>, file_name: &str, position: u64) -> Json {
     let DecodedMessage {
         frame, head, tail, ..
     } = decoded;
@@ -249,11 +267,11 @@ fn message_json(decoded: &DecodedMessage<'_>, name: &str, at: u64) -> Json {
     let properties = (tail.properties_len > 0).then(|| {
         message::properties(tail.properties)
             .map(|(name, value)| (message::decode_text(name), message::decode_text(value)))
-            .collect::<std::collections::BTreeMap<_, _>>()
+            .collect::<BTreeMap<_, _>>()
     });
     json!({
-        "file": name,
-        "pos": at,
+        "file": file_name,
+        "pos": position,
         "totalSize": frame.total_size,
         "magic": frame.magic,
         "bodyCrc": head.body_crc,
@@ -284,80 +302,120 @@ fn message_id(host: Host<'_>, physical_offset: i64) -> String {
 }
 
 /// Searches the log from the position `from` for messages that match `filter`. The search stops
-/// after about `budget` bytes, or when `hit` returns false. `hit` receives each match's position,
-/// the number of log bytes before it, and its table row.
+/// after about `budget` bytes, or when `on_match` returns false. `on_match` receives each match's
+/// position, the number of log bytes before it, and its table row.
 pub fn search(
-    BrowseContext {
-        store,
-        asked: options,
-        known: recovered,
-    }: BrowseContext<'_>,
+    context: BrowseContext<'_>,
     filter: &Filter,
     from: ScanPosition,
     budget: u64,
-    hit: &mut dyn FnMut(ScanPosition, u64, &MessageRow) -> bool,
+    on_match: &mut dyn FnMut(ScanPosition, u64, &MessageRow) -> bool,
 ) -> Result<LogScanProgress, ReadError> {
-    let (files, v6_hosts) = (log_files(store), supports_ipv6_hosts(options));
+    let files = log_files(context.store);
+    let v6_hosts = supports_ipv6_hosts(context.asked);
     let sizes = files.iter().map(|(_, file)| file.size());
-    let of = sizes.clone().fold(0u64, u64::saturating_add);
-    let mut before = sizes.take(from.file).fold(0u64, u64::saturating_add);
-    let mut left = budget;
-    let search_block = (budget == u64::MAX).then_some(256 << 10);
-    for (number, (path, file)) in files.iter().enumerate().skip(from.file) {
+    let total_bytes = sizes.clone().fold(0, u64::saturating_add);
+    let mut bytes_before = sizes.take(from.file).fold(0, u64::saturating_add);
+    let mut search = MessageSearch {
+        recovered: context.known,
+        filter,
+        budget_left: budget,
+        has_enough: false,
+    };
+    let is_unlimited = budget == u64::MAX;
+    let mut next = None;
+    for (index, (path, file)) in files.iter().enumerate().skip(from.file) {
         let log_file = LogFile {
             path,
             file: &**file,
             base: java::parse_long(path.name()),
-            block: search_block.unwrap_or_else(|| file.block()),
+            block: if is_unlimited {
+                READ_BLOCK_BYTES
+            } else {
+                file.block()
+            },
             v6_hosts,
         };
-        let Some(wanted) = filter.positions_in_file(log_file.base, file.size()) else {
-            before = before.saturating_add(file.size());
-            continue;
+        let scan_position = |pos| ScanPosition { file: index, pos };
+        let start = if index == from.file { from.pos } else { 0 };
+        let emit_row = |row: &MessageRow| {
+            let pos = row.place.offset;
+            on_match(scan_position(pos), bytes_before.saturating_add(pos), row)
         };
-        let (mut enough, mut is_past) = (false, false);
-        let visit = |row: &MessageRow, decoded: Option<&DecodedMessage<'_>>| {
-            let at = row.place.offset;
-            let here = ScanPosition {
-                file: number,
-                pos: at,
-            };
-            if filter.matches_row(row, |name| decoded?.property(name)) {
-                enough = !hit(here, before.saturating_add(at), row);
-            }
-            left = left.saturating_sub(row.place.length);
-            is_past = at.saturating_add(row.place.length) > *wanted.end();
-            if enough || is_past || left == 0 {
-                ControlFlow::Break(())
-            } else {
-                ControlFlow::Continue(())
-            }
-        };
-        let start = match number == from.file && from.pos > 0 {
-            true => Ok(from.pos),
-            false => log_file.scan_start(*wanted.start(), recovered),
-        };
-        let next = start
-            .and_then(|start| log_file.visit_rows(start, recovered, visit))
-            .map_err(|error| error.in_file(path.as_str()))?
-            .filter(|_| !is_past);
-        if let Some(pos) = next {
-            return Ok(LogScanProgress {
-                next: Some(ScanPosition { file: number, pos }),
-                bytes: before.saturating_add(pos),
-                of,
-            });
-        }
-        before = before.saturating_add(file.size());
-        if enough {
+        let resume_at = search
+            .search_file(&log_file, start, emit_row)
+            .map_err(|error| error.in_file(path.as_str()))?;
+        next = resume_at.map(scan_position);
+        bytes_before = bytes_before.saturating_add(resume_at.unwrap_or(file.size()));
+        if next.is_some() || search.has_enough {
             break;
         }
     }
     Ok(LogScanProgress {
-        next: None,
-        bytes: before,
-        of,
+        next,
+        bytes: bytes_before,
+        of: total_bytes,
     })
+}
+
+/// The state of a search that lasts from one log file to the next.
+struct MessageSearch<'s> {
+    recovered: &'s RecoveredLogState,
+    filter: &'s Filter,
+    budget_left: u64,
+    /// True once the caller wants no more rows.
+    has_enough: bool,
+}
+
+impl MessageSearch<'_> {
+    /// Passes the matching rows of a file to `emit_row`, from position `from` on. Returns the
+    /// position at which to resume if the search stops before the file has no more matches.
+    fn search_file(
+        &mut self,
+        log_file: &LogFile<'_>,
+        from: u64,
+        mut emit_row: impl FnMut(&MessageRow) -> bool,
+    ) -> Result<Option<u64>, ReadError> {
+        let Some(range) = self
+            .filter
+            .positions_in_file(log_file.base, log_file.file.size())
+        else {
+            return Ok(None);
+        };
+        let start = if from > 0 {
+            from
+        } else {
+            log_file.scan_start(*range.start(), self.recovered)?
+        };
+        let mut is_past_range = false;
+        let resume_at = log_file.visit_rows(start, self.recovered, |row, decoded| {
+            if self.filter.matches_row(row, |name| decoded?.property(name)) {
+                self.has_enough = !emit_row(row);
+            }
+            self.budget_left = self.budget_left.saturating_sub(row.place.length);
+            is_past_range = row.place.offset.saturating_add(row.place.length) > *range.end();
+            if self.has_enough || is_past_range || self.budget_left == 0 {
+                ControlFlow::Break(())
+            } else {
+                ControlFlow::Continue(())
+            }
+        })?;
+        Ok(if is_past_range { None } else { resume_at })
+    }
+}
+
+/// The reason why a run of consecutive messages has ended.
+enum RunEnd {
+    /// The visitor has stopped the scan, which can resume at this position.
+    Stopped(Option<u64>),
+    /// The size field of the last message covers another message at `position`. `flow` is the
+    /// visitor's answer to the last message.
+    HiddenMessage {
+        position: u64,
+        flow: ControlFlow<()>,
+    },
+    /// No message follows. The row for these bytes has not been visited.
+    NoMessage(MessageRow),
 }
 
 /// A commit log file, as the message table reads it.
@@ -401,48 +459,56 @@ impl LogFile<'_> {
         recovered: &RecoveredLogState,
         mut visit: impl FnMut(&MessageRow, Option<&DecodedMessage<'_>>) -> ControlFlow<()>,
     ) -> Result<Option<u64>, ReadError> {
-        let continues = recovered.reads_past_damage;
         loop {
-            let (mut end, mut inner, mut flow) = (None, Ok(None), ControlFlow::Continue(()));
-            let next = scan_file(self.file, from, self.block, self.v6_hosts, |at, item| {
-                let mut row = message_row(self.path, self.base, at, &item, recovered);
-                let DumpItem::Message(decoded) = &item else {
-                    end = Some(row);
-                    return ControlFlow::Break(());
-                };
-                // A size field that is too large would hide the messages that follow.
-                if continues && decoded.fields_size < row.place.length {
-                    inner = self
-                        .next_message(at.saturating_add(1), at.saturating_add(row.place.length));
+            let (next, flow) = match self.visit_consecutive_messages(from, recovered, &mut visit)? {
+                RunEnd::Stopped(resume_at) => return Ok(resume_at),
+                RunEnd::HiddenMessage { position, flow } => (Some(position), flow),
+                RunEnd::NoMessage(mut row) if recovered.reads_past_damage => {
+                    let next = self.extend_to_next_message(&mut row)?;
+                    (next, visit(&row, None))
                 }
-                if let Ok(Some(inner)) = inner {
-                    row.place.length = inner.saturating_sub(at);
-                }
-                flow = visit(&row, Some(decoded));
-                match inner {
-                    Ok(None) => flow,
-                    _ => ControlFlow::Break(()),
-                }
-            })?;
-            from = match (inner?, end) {
-                (Some(inner), _) => inner,
-                (None, None) => return Ok(next),
-                (None, Some(mut row)) => {
-                    let next = match continues {
-                        true => self.extend_to_next_message(&mut row)?,
-                        false => None,
-                    };
-                    flow = visit(&row, None);
-                    let Some(next) = next else {
-                        return Ok(None);
-                    };
-                    next
-                }
+                RunEnd::NoMessage(row) => (None, visit(&row, None)),
             };
-            if flow.is_break() {
-                return Ok(Some(from));
+            match next {
+                Some(position) if flow.is_continue() => from = position,
+                _ => return Ok(next),
             }
         }
+    }
+
+    /// Visits the messages from position `from` on, for as long as each leads to the next.
+    fn visit_consecutive_messages(
+        &self,
+        from: u64,
+        recovered: &RecoveredLogState,
+        visit: &mut impl FnMut(&MessageRow, Option<&DecodedMessage<'_>>) -> ControlFlow<()>,
+    ) -> Result<RunEnd, ReadError> {
+        let mut run_end = None;
+        let resume_at = scan_file(self.file, from, self.block, self.v6_hosts, |start, item| {
+            let mut row = message_row(self.path, self.base, start, &item, recovered);
+            let DumpItem::Message(decoded) = &item else {
+                run_end = Some(Ok(RunEnd::NoMessage(row)));
+                return ControlFlow::Break(());
+            };
+            // A size field that is too large would hide the messages that follow.
+            let hidden = if recovered.reads_past_damage && decoded.fields_size < row.place.length {
+                let claimed_end = start.saturating_add(row.place.length);
+                self.next_message(start.saturating_add(1), claimed_end)
+            } else {
+                Ok(None)
+            };
+            if let Ok(Some(position)) = hidden {
+                row.place.length = position.saturating_sub(start);
+            }
+            let flow = visit(&row, Some(decoded));
+            run_end = match hidden {
+                Ok(None) => return flow,
+                Ok(Some(position)) => Some(Ok(RunEnd::HiddenMessage { position, flow })),
+                Err(error) => Some(Err(error)),
+            };
+            ControlFlow::Break(())
+        })?;
+        run_end.unwrap_or(Ok(RunEnd::Stopped(resume_at)))
     }
 
     /// If a message follows the row at which the decoder stopped, turns that row into the damaged
@@ -473,26 +539,26 @@ impl LogFile<'_> {
     }
 }
 
-/// Returns the row for the message or end marker at the position `at`. `base` is the log offset
+/// Returns the row for the message or end marker at `position`. `base` is the log offset
 /// of the file, if its name gives one.
 fn message_row(
     path: &StorePath,
     base: Option<i64>,
-    at: u64,
+    position: u64,
     item: &DumpItem<'_>,
     recovered: &RecoveredLogState,
 ) -> MessageRow {
-    let log_offset = base.map(|base| base.saturating_add(long_of(at)));
+    let log_offset = base.map(|base| base.saturating_add(long_of(position)));
     match item {
         DumpItem::Message(decoded) => MessageRow {
-            place: Location::before(path, at, pos_of(i64::from(decoded.frame.total_size))),
+            place: Location::before(path, position, pos_of(i64::from(decoded.frame.total_size))),
             log_offset,
             fate: recovered.fate(log_offset),
             what: RowContent::Message(Box::new(message_of(decoded))),
             wrong: message_defects(decoded, log_offset, recovered),
         },
         DumpItem::End(why, _) => MessageRow {
-            place: Location::before(path, at, 8),
+            place: Location::before(path, position, message::FRAME_LEN),
             log_offset,
             fate: recovered.fate(log_offset),
             what: RowContent::End((*why).to_owned()),
@@ -525,14 +591,15 @@ fn message_defects(
     log_offset: Option<i64>,
     recovered: &RecoveredLogState,
 ) -> Vec<Explanation> {
-    let check = RecordCheckOptions {
+    let options = RecordCheckOptions {
         crc: recovered.sums,
         ..integrity_options()
     };
-    let mut found = Vec::new();
-    if let Ok(RecordCheckResult::Bad(bad)) = check_message(&mut Cursor::whole(decoded.bytes), check)
+    let mut defects = Vec::new();
+    if let Ok(RecordCheckResult::Bad(bad)) =
+        check_message(&mut Cursor::whole(decoded.bytes), options)
     {
-        found.push(match bad.reject {
+        defects.push(match bad.reject {
             RejectReason::BodyCrc { stored, computed } => Explanation::new(
                 "body-crc",
                 facts! { stored = Fact::content(stored), computed = Fact::content(computed) },
@@ -543,14 +610,14 @@ fn message_defects(
             other => Explanation::new("check", facts! { rule = other.rule().id }),
         });
     }
-    let own = decoded.head.physical_offset;
-    if log_offset.is_some_and(|offset| offset != own) {
-        found.push(Explanation::new(
-            "misplaced",
-            facts! { says = own, stands = log_offset.unwrap_or(-1) },
-        ));
+    let stored_offset = decoded.head.physical_offset;
+    if let Some(real_offset) = log_offset
+        && real_offset != stored_offset
+    {
+        let facts = facts! { says = stored_offset, stands = real_offset };
+        defects.push(Explanation::new("misplaced", facts));
     }
-    found
+    defects
 }
 
 /// Reads messages by log offset. Like the broker, it computes the file name from the offset and the
@@ -632,40 +699,36 @@ impl<'s> MessageReader<'s> {
         log_offset: i64,
         recovered: &RecoveredLogState,
     ) -> Result<MessageLookup<'_>, ReadError> {
-        let start =
-            log_offset.saturating_sub(crate::decode::num::java_rem(log_offset, self.file_size));
-        let path = self.dir.join(&layout::file_name(start));
-        let Some(file) = self.store.get(&path).filter(|_| log_offset >= 0) else {
+        if log_offset < 0 {
+            return Ok(MessageLookup::NoFile);
+        }
+        let file_start = log_offset.saturating_sub(java_rem(log_offset, self.file_size));
+        let path = self.dir.join(&layout::file_name(file_start));
+        let Some(file) = self.store.get(&path) else {
             return Ok(MessageLookup::NoFile);
         };
-        let pos = pos_of(log_offset.saturating_sub(start));
-        let cached = self.window.take().filter(|(cached, _)| *cached == path);
-        let (_, window) = self.window.insert(
-            cached.unwrap_or_else(|| (path.clone(), ReadWindow::with_block(&**file, 256 << 10))),
-        );
-        let left = file.size().saturating_sub(pos);
-        let error = |error: ReadError| error.in_file(path.as_str());
-        let bytes = window.bytes_at(pos, 8).map_err(error)?;
-        let frame = match message::parse_size_and_magic(&mut Cursor::new(bytes, left), &mut ()) {
-            Ok(frame) if scan_end_for_invalid_frame(frame, left).is_none() => frame,
-            _ => return Ok(MessageLookup::NoMessage),
-        };
-        let total = pos_of(i64::from(frame.total_size));
-        let bytes = window.bytes_at(pos, usize_of(total)).map_err(error)?;
-        let Some(decoded) = decode(bytes, frame, self.v6_hosts) else {
+        self.window.take_if(|(cached_path, _)| *cached_path != path);
+        let (_, window) = self.window.get_or_insert_with(|| {
+            (
+                path.clone(),
+                ReadWindow::with_block(&**file, READ_BLOCK_BYTES),
+            )
+        });
+        let position = pos_of(log_offset.saturating_sub(file_start));
+        let decoded = decode_at(window, position, self.v6_hosts)
+            .map_err(|error| error.in_file(path.as_str()))?;
+        let Some(DecodedMessage {
+            frame, head, tail, ..
+        }) = decoded
+        else {
             return Ok(MessageLookup::NoMessage);
         };
-        let (head, tail) = (decoded.head, decoded.tail);
+        let topic = message::decode_text(tail.topic);
         Ok(MessageLookup::Message(Box::new(LocatedMessage {
             target: TargetMessage {
-                place: Location::before(&path, pos, total),
+                place: Location::before(&path, position, pos_of(i64::from(frame.total_size))),
                 log_offset,
-                label: format!(
-                    "{}/{} #{}",
-                    message::decode_text(tail.topic),
-                    head.queue_id,
-                    head.queue_offset
-                ),
+                label: format!("{topic}/{} #{}", head.queue_id, head.queue_offset),
                 fate: recovered.fate(Some(log_offset)),
             },
             size: frame.total_size,
@@ -681,65 +744,65 @@ impl<'s> MessageReader<'s> {
 /// Reads the fields, the properties and the body of the message at a location.
 pub fn read_message_details(
     store: &Store,
-    place: &Location,
+    location: &Location,
     settings: &Settings,
 ) -> Result<MessageDetails, ReadError> {
-    /// The maximum number of body bytes that are shown.
-    const MAX_BODY_BYTES: u64 = 1 << 20;
     const MAX_COMPRESSED_BYTES: u64 = 64 << 20;
-    let fields = inspect::fields(store, place, settings)?;
-    let (mut open, mut sys_flag) = (MessageDetails::default(), 0);
-    let Some(file) = store.get(&place.file) else {
-        return Ok(MessageDetails { fields, ..open });
+    let mut details = MessageDetails {
+        fields: inspect::fields(store, location, settings)?,
+        ..MessageDetails::default()
     };
-    let read = |start: u64, len: u64| {
-        let len = len.min(file.size().saturating_sub(start));
-        let mut bytes = vec![0; usize_of(len)];
-        file.read_exact_at(start, &mut bytes)
-            .map_err(|error| error.in_file(place.file.as_str()))?;
-        Ok::<_, ReadError>(bytes)
+    let Some(file) = store.get(&location.file) else {
+        return Ok(details);
     };
-    for row in &fields.rows {
-        match row.name.as_str() {
-            "body" => {
-                open.parts = vec![PayloadPart {
+    let read = |start, len| {
+        read_at_most(&**file, start, len).map_err(|error| error.in_file(location.file.as_str()))
+    };
+    let mut sys_flag = 0;
+    for row in &details.fields.rows {
+        match (row.name.as_str(), &row.value) {
+            ("body", _) => {
+                details.parts = vec![PayloadPart {
                     name: "body".to_owned(),
                     bytes: Some(read(row.start, row.len.min(MAX_BODY_BYTES))?),
                     size: row.len,
                     at: Some(row.start),
                 }];
             }
-            "properties" => {
-                let bytes = read(row.start, row.len)?;
-                open.properties = message::properties(&bytes)
-                    .map(|(name, value)| {
-                        let text = |bytes| message::decode_text(bytes).into_owned();
-                        (text(name), text(value))
-                    })
-                    .collect();
-            }
-            "sysFlag" => {
-                if let Value::Int(flag) = row.value {
-                    sys_flag = crate::decode::num::java_int(flag);
-                    open.compressed = message::is_compressed(sys_flag);
-                }
-            }
+            ("properties", _) => details.properties = owned_properties(&read(row.start, row.len)?),
+            ("sysFlag", Value::Int(flag)) => sys_flag = java_int(*flag),
             _ => {}
         }
     }
-    if let Some(part) = open.parts.first_mut().filter(|_| open.compressed) {
+    details.compressed = message::is_compressed(sys_flag);
+    if details.compressed
+        && let Some(part) = details.parts.first_mut()
+    {
         let stored = read(part.at.unwrap_or(0), part.size.min(MAX_COMPRESSED_BYTES))?;
         if let Some(mut body) = body::decompress_body(&stored, sys_flag).map(Cow::into_owned) {
-            (part.size, part.at, open.compressed) = (u64_of(body.len()), None, false);
+            part.size = u64_of(body.len());
+            part.at = None;
             body.truncate(usize_of(MAX_BODY_BYTES));
             part.bytes = Some(body);
+            details.compressed = false;
         }
     }
-    Ok(MessageDetails {
-        heading: message_title(&fields),
-        fields,
-        ..open
-    })
+    details.heading = message_title(&details.fields);
+    Ok(details)
+}
+
+/// Reads `len` bytes at `start`, or fewer if the file ends earlier.
+fn read_at_most(file: &dyn ReadAt, start: u64, len: u64) -> Result<Vec<u8>, ReadError> {
+    let mut bytes = vec![0; usize_of(len.min(file.size().saturating_sub(start)))];
+    file.read_exact_at(start, &mut bytes)?;
+    Ok(bytes)
+}
+
+fn owned_properties(bytes: &[u8]) -> Vec<(String, String)> {
+    let text = |bytes| message::decode_text(bytes).into_owned();
+    message::properties(bytes)
+        .map(|(name, value)| (text(name), text(value)))
+        .collect()
 }
 
 /// Returns the title of a message, such as `TopicA/0 #12`.

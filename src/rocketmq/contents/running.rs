@@ -107,6 +107,14 @@ pub(crate) enum OffsetReset {
     Start,
 }
 
+/// The result of searching one queue file for a message.
+enum QueueFileSearch {
+    /// The entry at this queue offset yields a message.
+    Message(i64),
+    /// The file yields none, and the consumer pulls again from this queue offset.
+    ResumeAt(i64),
+}
+
 /// The number of pull responses without a message after which a consumer counts as being in an
 /// endless loop.
 const MAX_REDIRECTS: usize = 1 << 16;
@@ -161,31 +169,31 @@ impl<'r> RunningBroker<'r> {
         self.read_store_time(file, 0, i32::MAX)
     }
 
-    /// Reads the store time of the message of `size` bytes at the position `at`. Returns `None` if
-    /// the message is too short or has no time.
+    /// Reads the store time of the message of `size` bytes at `position`. Returns `None` if the
+    /// message is too short or has no time.
     fn read_store_time(
         &self,
         file: &MappedFile,
-        at: u64,
+        position: u64,
         size: i32,
     ) -> Result<Option<i64>, ReadError> {
-        let mut bytes = [0; 76];
-        let len = usize_of(pos_of(i64::from(size))).min(bytes.len());
-        let Some(front) = bytes.get_mut(..len) else {
+        /// The end of `storeTimestamp` in a message with an IPv6 born host, the longer form.
+        const MAX_PREFIX_BYTES: usize = 76;
+        let mut buffer = [0; MAX_PREFIX_BYTES];
+        let len = usize_of(pos_of(i64::from(size))).min(MAX_PREFIX_BYTES);
+        let Some(prefix) = buffer.get_mut(..len) else {
             return Ok(None);
         };
-        let file = self.disk.reader(file.file);
-        if file.size() < at.saturating_add(num::u64_of(len)) {
+        let reader = self.disk.reader(file.file);
+        if reader.size() < position.saturating_add(num::u64_of(len)) {
             return Ok(None);
         }
-        file.read_exact_at(at, front)?;
-        let sys_flag =
-            Cursor::whole(front.get(usize_of(message::SYS_FLAG_AT)..).unwrap_or(&[])).i32();
-        let Ok(sys_flag) = sys_flag else {
+        reader.read_exact_at(position, prefix)?;
+        let cursor_at = |start: u64| Cursor::whole(prefix.get(usize_of(start)..).unwrap_or(&[]));
+        let Ok(sys_flag) = cursor_at(message::SYS_FLAG_AT).i32() else {
             return Ok(None);
         };
-        let time_at = usize_of(message::store_timestamp_at(sys_flag));
-        let time = Cursor::whole(front.get(time_at..).unwrap_or(&[])).i64();
+        let time = cursor_at(message::store_timestamp_at(sys_flag)).i64();
         Ok(time.ok().filter(|time| *time > 0))
     }
 
@@ -242,37 +250,25 @@ impl<'r> RunningBroker<'r> {
 
     /// Simulates a consumer that pulls from the offset `from` and follows the broker's corrections.
     pub fn pull(&self, topic: &str, id: i32, from: i64) -> Result<PullResult, ReadError> {
-        let LogEnds {
-            min_offset: min,
-            max_offset: max,
-        } = self.offset_range(topic, id);
-        let mut at = from;
+        let ends = self.offset_range(topic, id);
+        let mut offset = from;
         let mut first_reset = None;
         for _ in 0..MAX_REDIRECTS {
-            let arrived = |to| Ok(PullResult { to, first_reset });
-            if max == 0 {
-                return arrived(PullOutcome::Waits(0));
+            if ends.max_offset == 0 || offset == ends.max_offset {
+                let to = PullOutcome::Waits(ends.max_offset);
+                return Ok(PullResult { to, first_reset });
             }
-            if at == max {
-                return arrived(PullOutcome::Waits(max));
-            }
-            let elsewhere = if at < min {
-                Some((OffsetReset::Min, min))
-            } else if at > max && self.resets_overflow_to_zero && min == 0 {
-                Some((OffsetReset::Start, 0))
-            } else if at > max {
-                Some((OffsetReset::End, max))
-            } else {
-                None
-            };
-            if let Some((how, to)) = elsewhere {
-                first_reset = first_reset.or(Some(how));
-                at = to;
+            if let Some((reset, new_offset)) = self.reset_for(offset, ends) {
+                first_reset.get_or_insert(reset);
+                offset = new_offset;
                 continue;
             }
-            match self.first_message_in_file(topic, id, at)? {
-                Ok(found) => return arrived(PullOutcome::Message(found)),
-                Err(next) => at = next,
+            match self.first_message_in_file(topic, id, offset)? {
+                QueueFileSearch::Message(message_offset) => {
+                    let to = PullOutcome::Message(message_offset);
+                    return Ok(PullResult { to, first_reset });
+                }
+                QueueFileSearch::ResumeAt(next_offset) => offset = next_offset,
             }
         }
         Ok(PullResult {
@@ -281,48 +277,58 @@ impl<'r> RunningBroker<'r> {
         })
     }
 
-    /// Searches one queue file for the first entry at or after `from` that yields a message. The
-    /// inner error is the offset to try next.
+    /// Returns how and to which offset the broker resets a consumer that is outside the queue.
+    fn reset_for(&self, offset: i64, ends: LogEnds) -> Option<(OffsetReset, i64)> {
+        if offset < ends.min_offset {
+            Some((OffsetReset::Min, ends.min_offset))
+        } else if offset <= ends.max_offset {
+            None
+        } else if self.resets_overflow_to_zero && ends.min_offset == 0 {
+            Some((OffsetReset::Start, 0))
+        } else {
+            Some((OffsetReset::End, ends.max_offset))
+        }
+    }
+
+    /// Searches one queue file for the first entry at or after `from` that yields a message.
     fn first_message_in_file(
         &self,
         topic: &str,
         id: i32,
         from: i64,
-    ) -> Result<Result<i64, i64>, ReadError> {
+    ) -> Result<QueueFileSearch, ReadError> {
         let Some(queue) = self.queue(topic, id) else {
-            return Ok(Err(0));
+            return Ok(QueueFileSearch::ResumeAt(0));
         };
         let Some((file, position)) = locate_entry(queue, from) else {
-            let in_file = i64::from(queue.files.file_size / UNIT).max(1);
-            let next = from
-                .wrapping_add(in_file)
-                .wrapping_sub(java_rem(from, in_file));
-            return Ok(Err(next));
+            let entries_per_file = i64::from(queue.files.file_size / UNIT).max(1);
+            let next_file_start = from
+                .wrapping_add(entries_per_file)
+                .wrapping_sub(java_rem(from, entries_per_file));
+            return Ok(QueueFileSearch::ResumeAt(next_file_start));
         };
         let mut window = ReadWindow::for_point_reads(self.disk.reader(file.file));
-        let mut position = i64::from(position);
-        let mut at = from;
+        let entry_size = usize_of(consume_queue::UNIT_U64);
+        let mut queue_offset = from;
         // After a missing message the broker skips all entries up to the next log file.
-        let mut log_from = None;
-        while position < i64::from(file.wrote) {
-            let bytes = window.bytes_at(pos_of(position), usize_of(pos_of(i64::from(UNIT))))?;
-            let Ok(unit) = consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ())
+        let mut skip_below = None;
+        for position in (position..file.wrote).step_by(entry_size) {
+            let bytes = window.bytes_at(pos_of(position.into()), entry_size)?;
+            let Ok(entry) = consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ())
             else {
                 break;
             };
-            let passed = log_from.is_some_and(|from| unit.offset < from);
-            if !passed {
-                log_from = match self.locate_message(unit) {
-                    Some(_) if unit.size > 0 => return Ok(Ok(at)),
+            if skip_below.is_none_or(|log_offset| entry.offset >= log_offset) {
+                skip_below = match self.locate_message(entry) {
+                    Some(_) if entry.size > 0 => return Ok(QueueFileSearch::Message(queue_offset)),
                     // An entry of size 0 gives the client no message.
                     Some(_) => None,
-                    None => Some(self.memory.log.next_file_offset(unit.offset)),
+                    None => Some(self.memory.log.next_file_offset(entry.offset)),
                 };
             }
-            position = position.saturating_add(i64::from(UNIT));
-            at = at.saturating_add(1);
+            queue_offset = queue_offset.saturating_add(1);
         }
-        Ok(Err(at))
+        Ok(QueueFileSearch::ResumeAt(queue_offset))
     }
 
     fn queue(&self, topic: &str, id: i32) -> Option<&ConsumeQueue> {

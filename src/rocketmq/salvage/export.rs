@@ -67,6 +67,23 @@ struct ExportedMessage<'m> {
     body: String,
 }
 
+impl ExportedMessage<'_> {
+    /// Adds the stored body, decompressed if possible, and serializes the message.
+    fn encode_with_body(
+        mut self,
+        stored: &[u8],
+        sys_flag: i32,
+    ) -> Result<EncodedMessage, Undecodable> {
+        let body = body::decompress_body(stored, sys_flag);
+        self.compressed = body.is_none();
+        self.body = BASE64_STANDARD.encode(body.as_deref().unwrap_or(stored));
+        Ok(EncodedMessage {
+            json: serde_json::to_string(&self).map_err(|_| Undecodable)?,
+            is_still_compressed: self.compressed,
+        })
+    }
+}
+
 /// The intact user messages that a startup loses. They are stored as log ranges, so that a long
 /// truncated tail takes little memory.
 #[derive(Default)]
@@ -130,31 +147,27 @@ struct Exporter<'e> {
     summary: ExportSummary,
 }
 
-/// See [`crate::broker::salvage::Salvager::export`].
+/// Passes one JSON line for each selected message to `emit_line`, and returns the totals. See
+/// [`crate::broker::salvage::Salvager::export`].
 pub(super) fn export(
     store: &Store,
-    started: &RecoveryResult,
+    recovery: &RecoveryResult,
     options: &RecoveryOptions,
     selection: &ExportSelection,
-    line: &mut dyn FnMut(&str),
+    emit_line: &mut dyn FnMut(&str),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<ExportSummary, ReadError> {
     let mut lost = LostRanges::default();
-    if selection.only_lost && started.outcome.end.is_loaded() {
-        visit_annotated_losses(
-            store,
-            started,
-            options,
-            &mut |loss| lost.add(&loss),
-            progress,
-        )?;
+    if selection.only_lost && recovery.outcome.end.is_loaded() {
+        let add_loss = &mut |loss| lost.add(&loss);
+        visit_annotated_losses(store, recovery, options, add_loss, progress)?;
     }
     let release =
-        Release::parse(&started.outcome.broker.release).unwrap_or_else(|_| Release::assumed());
+        Release::parse(&recovery.outcome.broker.release).unwrap_or_else(|_| Release::assumed());
     let tables = ConfigTables::of(&config::load(store, release.known)?, &release);
     let truncation = EarlierLogTruncation::find(store)?;
     let settings = settings_of(store, options);
-    let mut exporter = Exporter {
+    let exporter = Exporter {
         store,
         selection,
         broker_name: match options.host_settings.get(BROKER_NAME) {
@@ -167,7 +180,7 @@ pub(super) fn export(
         settings,
         tables: &tables,
         committed: LowestCommittedOffsets::new(&tables),
-        recovered: RecoveredLogState::of(&started.outcome),
+        recovered: RecoveredLogState::of(&recovery.outcome),
         staged: StagedMessages::scan(store, truncation.as_ref(), progress)?,
         survivors_from: truncation.map_or(i64::MAX, |truncation| truncation.survivors_from),
         exported: HashSet::new(),
@@ -178,36 +191,7 @@ pub(super) fn export(
         },
         lost,
     };
-    let mut meter = ProgressMeter::new(store, progress);
-    // Bytes without a record are damage only if a record follows them. Otherwise they are the
-    // unwritten end of the log.
-    let (mut damaged, mut follows_damage) = (0u64, false);
-    let mut ends_in_damage = false;
-    records::scan_log(store, RecordDetail::Bytes, &mut |piece| match piece {
-        ScanItem::Record(record) if is_intact(&record) => {
-            damaged = damaged.saturating_add(std::mem::take(&mut follows_damage).into());
-            ends_in_damage = false;
-            if message::is_repair_filler(record.stored.sys_flag) {
-                return Ok(());
-            }
-            meter.add(&record);
-            exporter.export_record_if_selected(&record, line)
-        }
-        ScanItem::Record(record) => {
-            let is_damaged = !message::is_repair_filler(record.stored.sys_flag);
-            follows_damage |= is_damaged;
-            ends_in_damage |= is_damaged;
-            Ok(())
-        }
-        ScanItem::Corrupt(_) => {
-            follows_damage = true;
-            Ok(())
-        }
-    })?;
-    if !selection.only_lost {
-        exporter.summary.damaged_ranges = damaged.saturating_add(ends_in_damage.into());
-    }
-    Ok(exporter.summary)
+    exporter.export_log(emit_line, progress)
 }
 
 /// The destination and the delivery state of a record, which may be a delayed, timer or half
@@ -224,42 +208,77 @@ struct RecordDeliveryState<'r> {
     has_destroyed_copy: bool,
 }
 
+/// When a delayed or timer message is due.
+struct Schedule {
+    due_ms: Option<i64>,
+    /// True if the broker's delivery progress is past the message.
+    was_delivered: bool,
+}
+
 impl Exporter<'_> {
+    /// Exports the selected records of the entire log, and counts its damaged ranges.
+    fn export_log(
+        mut self,
+        emit_line: &mut dyn FnMut(&str),
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<ExportSummary, ReadError> {
+        let mut meter = ProgressMeter::new(self.store, progress);
+        let mut damaged_ranges = 0u64;
+        // Bytes without a record are damage only if a record follows them. Otherwise they are the
+        // unwritten end of the log.
+        let mut follows_damage = false;
+        let mut ends_in_damage = false;
+        records::scan_log(self.store, RecordDetail::Bytes, &mut |item| {
+            let ScanItem::Record(record) = item else {
+                follows_damage = true;
+                return Ok(());
+            };
+            let is_filler = message::is_repair_filler(record.stored.sys_flag);
+            if !is_intact(&record) {
+                follows_damage |= !is_filler;
+                ends_in_damage |= !is_filler;
+                return Ok(());
+            }
+            damaged_ranges = damaged_ranges.saturating_add(follows_damage.into());
+            follows_damage = false;
+            ends_in_damage = false;
+            if is_filler {
+                return Ok(());
+            }
+            meter.add(&record);
+            self.export_record_if_selected(&record, emit_line)
+        })?;
+        if !self.selection.only_lost {
+            self.summary.damaged_ranges = damaged_ranges.saturating_add(ends_in_damage.into());
+        }
+        Ok(self.summary)
+    }
+
+    /// Exports an intact record, unless the selection excludes it or it repeats another message.
     fn export_record_if_selected(
         &mut self,
         record: &Record<'_>,
-        line: &mut dyn FnMut(&str),
+        emit_line: &mut dyn FnMut(&str),
     ) -> Result<(), ReadError> {
-        let Some(form) = self.delivery_state_of(record)? else {
+        let Some(delivery) = self.delivery_state_of(record)? else {
             return Ok(());
         };
         let is_refetched = self.lost.is_refetched(record.offset);
         let is_lost = is_refetched.is_some()
             || record.offset >= self.survivors_from
-            || form.has_destroyed_copy;
-        let is_selected = is_lost || !self.selection.only_lost;
-        let repeated = Some(record)
-            .filter(|_| !self.staged.repeated.is_empty())
-            .and_then(MessageForm::of)
-            .filter(|stored| self.staged.repeated.contains(&stored.id()));
-        let id = repeated
-            .map(|stored| stored.id_in_topic(&self.original_topic(record, &form.real_topic)));
-        let is_retry = topics::is_retry_or_dead_letter(&form.real_topic);
-        if !is_selected {
-            self.served.extend(id.filter(|_| !is_retry));
+            || delivery.has_destroyed_copy;
+        let repeated_id = self.repeated_message_id(record, &delivery.real_topic);
+        let is_retry = topics::is_retry_or_dead_letter(&delivery.real_topic);
+        if self.selection.only_lost && !is_lost {
+            if !is_retry {
+                self.served.extend(repeated_id);
+            }
             return Ok(());
         }
-        // A record that a producer sent is never a duplicate. A lost retry is exported even if the
-        // original survives, because the consumer group is still waiting for the retry.
-        let is_redelivery = self.staged.redeliveries.contains(&record.offset);
-        let is_duplicate = id.is_some_and(|id| {
-            (is_retry || is_redelivery) && self.exported.contains(&id)
-                || is_redelivery && !is_retry && self.served.contains(&id)
-        });
-        if is_duplicate {
+        if repeated_id.is_some_and(|id| self.is_duplicate(record, id, is_retry)) {
             return Ok(());
         }
-        let message = match self.encode_if_passes_filter(record, &form) {
+        let message = match self.encode_if_passes_filter(record, &delivery) {
             Ok(Some(message)) => message,
             Ok(None) => return Ok(()),
             Err(Undecodable) => {
@@ -267,19 +286,41 @@ impl Exporter<'_> {
                 return Ok(());
             }
         };
-        self.exported.extend(id);
+        self.exported.extend(repeated_id);
         let summary = &mut self.summary;
         for (count, applies) in [
             (&mut summary.exported, true),
-            (&mut summary.undecided, form.is_open),
+            (&mut summary.undecided, delivery.is_open),
             (&mut summary.still_compressed, message.is_still_compressed),
             (&mut summary.refetched, is_refetched == Some(true)),
-            (&mut summary.rescued, form.has_destroyed_copy),
+            (&mut summary.rescued, delivery.has_destroyed_copy),
         ] {
             *count = count.saturating_add(applies.into());
         }
-        line(&message.json);
+        emit_line(&message.json);
         Ok(())
+    }
+
+    /// Returns the identity of a record's message, if the log has that message more than once.
+    fn repeated_message_id(&self, record: &Record<'_>, real_topic: &str) -> Option<u64> {
+        if self.staged.repeated.is_empty() {
+            return None;
+        }
+        let form =
+            MessageForm::of(record).filter(|form| self.staged.repeated.contains(&form.id()))?;
+        Some(form.id_in_topic(&self.original_topic(record, real_topic)))
+    }
+
+    /// Returns true if another copy of the message `id` makes this record unnecessary.
+    ///
+    /// A record that a producer sent is never a duplicate. A lost retry is exported even if the
+    /// original survives, because the consumer group is still waiting for the retry.
+    fn is_duplicate(&self, record: &Record<'_>, id: u64, is_retry: bool) -> bool {
+        if is_retry {
+            return self.exported.contains(&id);
+        }
+        self.staged.redeliveries.contains(&record.offset)
+            && (self.exported.contains(&id) || self.served.contains(&id))
     }
 
     /// Returns the destination and delivery state of a record, or `None` if it must not be
@@ -291,14 +332,15 @@ impl Exporter<'_> {
     ) -> Result<Option<RecordDeliveryState<'r>>, ReadError> {
         let stored_topic = message::decode_text(record.topic.unwrap_or_default());
         let is_staged = topics::is_deferred_delivery_topic(&stored_topic);
-        let real_topic = match is_staged {
-            true => property(record, "REAL_TOPIC").unwrap_or_default(),
-            false => stored_topic.clone(),
+        let real_topic = if is_staged {
+            property(record, "REAL_TOPIC").unwrap_or_default()
+        } else {
+            stored_topic.clone()
         };
         if real_topic.is_empty() || topics::is_internal(&real_topic) {
             return Ok(None);
         }
-        let mut form = RecordDeliveryState {
+        let mut state = RecordDeliveryState {
             is_open: message::transaction(record.stored.sys_flag) == Transaction::Prepared,
             stored_topic,
             real_topic,
@@ -307,32 +349,22 @@ impl Exporter<'_> {
             has_destroyed_copy: false,
         };
         if !is_staged {
-            return Ok(Some(form));
+            return Ok(Some(state));
         }
-        let Some(decision) = self.staged.last_forms.get(&record.offset) else {
+        let Some(status) = self.staged.last_forms.get(&record.offset) else {
             return Ok(None);
         };
-        if form.stored_topic == topics::HALF {
-            form.is_open = *decision == StagedMessageStatus::Pending;
-            form.has_destroyed_copy =
-                !form.is_open && self.has_indexed_destroyed_copy(record, &form.real_topic)?;
-            return Ok((form.is_open || form.has_destroyed_copy).then_some(form));
+        if state.stored_topic == topics::HALF {
+            state.is_open = *status == StagedMessageStatus::Pending;
+            state.has_destroyed_copy =
+                !state.is_open && self.has_indexed_destroyed_copy(record, &state.real_topic)?;
+            return Ok((state.is_open || state.has_destroyed_copy).then_some(state));
         }
-        let due = match form.stored_topic == topics::SCHEDULE {
-            true => record.store_timestamp.map(|time| {
-                self.delays
-                    .deliver_at(record.stored.queue_id.saturating_add(1), time)
-            }),
-            false => property(record, "TIMER_OUT_MS").and_then(|time| time.parse().ok()),
-        };
-        let was_due = due.is_some_and(|due| due <= self.staged.last_write_ms);
-        let was_delivered = match form.stored_topic == topics::SCHEDULE {
-            true => self
-                .delay_offsets
-                .get(&record.stored.queue_id)
-                .is_some_and(|delivered| record.stored.queue_offset < *delivered),
-            false => due.is_some_and(|due| due < self.timer_read_ms),
-        };
+        let Schedule {
+            due_ms,
+            was_delivered,
+        } = self.schedule_of(record, &state.stored_topic);
+        let was_due = due_ms.is_some_and(|due_ms| due_ms <= self.staged.last_write_ms);
         let is_before_damage = self
             .staged
             .destroyed
@@ -340,11 +372,34 @@ impl Exporter<'_> {
             .any(|range| range.end > record.offset);
         // Recovery rebuilds the key index. After a restart, only the broker's delivery progress
         // shows that a delivered copy once existed.
-        form.has_destroyed_copy = is_before_damage
+        state.has_destroyed_copy = is_before_damage
             && was_due
-            && (was_delivered || self.has_indexed_destroyed_copy(record, &form.real_topic)?);
-        form.deliver_at = due.filter(|_| !form.has_destroyed_copy);
-        Ok(Some(form))
+            && (was_delivered || self.has_indexed_destroyed_copy(record, &state.real_topic)?);
+        if !state.has_destroyed_copy {
+            state.deliver_at = due_ms;
+        }
+        Ok(Some(state))
+    }
+
+    /// Returns the schedule of a delayed or timer message.
+    fn schedule_of(&self, record: &Record<'_>, stored_topic: &str) -> Schedule {
+        if stored_topic != topics::SCHEDULE {
+            let due_ms = property(record, "TIMER_OUT_MS").and_then(|time| time.parse().ok());
+            let was_delivered = due_ms.is_some_and(|due_ms| due_ms < self.timer_read_ms);
+            return Schedule {
+                due_ms,
+                was_delivered,
+            };
+        }
+        // Each delay level has its own queue, and the levels count from 1.
+        let level = record.stored.queue_id.saturating_add(1);
+        let delivered_to = self.delay_offsets.get(&record.stored.queue_id);
+        Schedule {
+            due_ms: record
+                .store_timestamp
+                .map(|time| self.delays.deliver_at(level, time)),
+            was_delivered: delivered_to.is_some_and(|end| record.stored.queue_offset < *end),
+        }
     }
 
     /// Returns true if the key index lists a later copy of the message under its real topic, at an
@@ -411,29 +466,31 @@ impl Exporter<'_> {
     fn encode_if_passes_filter(
         &self,
         record: &Record<'_>,
-        form: &RecordDeliveryState<'_>,
+        delivery: &RecordDeliveryState<'_>,
     ) -> Result<Option<EncodedMessage>, Undecodable> {
         let mut cursor = Cursor::whole(record.bytes);
         message::parse_size_and_magic(&mut cursor, &mut ()).map_err(|_| Undecodable)?;
         let header = message::parse_header_and_body(&mut cursor, None, true, &mut ())
             .map_err(|_| Undecodable)?;
-        let topic = self.original_topic(record, &form.real_topic);
-        let real_queue = form
-            .is_staged
-            .then(|| property(record, "REAL_QID")?.parse().ok())
-            .flatten();
+        let topic = self.original_topic(record, &delivery.real_topic);
+        let real_queue = if delivery.is_staged {
+            property(record, "REAL_QID").and_then(|id| id.parse().ok())
+        } else {
+            None
+        };
         // Ignore committed offsets for a record that an earlier startup truncated, because its
         // queue offset may now belong to a new message.
-        let committed = self
-            .committed
-            .get(&form.stored_topic, header.queue_id)
-            .filter(|_| record.offset < self.survivors_from);
-        let mut message = ExportedMessage {
+        let committed = if record.offset < self.survivors_from {
+            self.committed.get(&delivery.stored_topic, header.queue_id)
+        } else {
+            None
+        };
+        let message = ExportedMessage {
             topic: &topic,
             broker_name: self.broker_name.as_deref(),
             queue_id: real_queue.unwrap_or(header.queue_id),
-            queue_offset: (!form.is_staged).then_some(header.queue_offset),
-            stored_topic: (form.stored_topic != topic).then_some(&form.stored_topic),
+            queue_offset: (!delivery.is_staged).then_some(header.queue_offset),
+            stored_topic: (delivery.stored_topic != topic).then_some(&delivery.stored_topic),
             physical_offset: record.offset,
             keys: property(record, "KEYS"),
             tag: property(record, "TAGS"),
@@ -444,8 +501,8 @@ impl Exporter<'_> {
                 .collect(),
             born_timestamp: header.born_timestamp,
             store_timestamp: header.store_timestamp,
-            deliver_at: form.deliver_at,
-            transaction: form.is_open.then_some("open"),
+            deliver_at: delivery.deliver_at,
+            transaction: delivery.is_open.then_some("open"),
             consumed: committed.map(|committed| header.queue_offset < committed),
             compressed: false,
             body: String::new(),
@@ -453,13 +510,10 @@ impl Exporter<'_> {
         if !self.passes_filter(record, &message) {
             return Ok(None);
         }
-        let body = body::decompress_body(header.body, header.sys_flag);
-        message.compressed = body.is_none();
-        message.body = BASE64_STANDARD.encode(body.as_deref().unwrap_or(header.body));
-        Ok(Some(EncodedMessage {
-            json: serde_json::to_string(&message).map_err(|_| Undecodable)?,
-            is_still_compressed: message.compressed,
-        }))
+        // The body is added last, because decompressing it is the expensive part.
+        message
+            .encode_with_body(header.body, header.sys_flag)
+            .map(Some)
     }
 
     fn passes_filter(&self, record: &Record<'_>, message: &ExportedMessage<'_>) -> bool {

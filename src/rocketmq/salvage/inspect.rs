@@ -18,16 +18,8 @@ pub(super) fn inspect_record(bytes: &[u8]) -> RecordInspection {
         _ => return RecordInspection::default(),
     };
     let kind = match message::parse_header_and_body(&mut cursor, None, true, &mut ()) {
-        Ok(head) if !head.body.is_empty() => {
-            let difference = u32_bits(head.body_crc) ^ rocketmq_crc32(head.body);
-            let explain = |bits| DamageKind::from_checksum_difference(IEEE, bits, head.body.len());
-            let variants = [difference, difference ^ TOP_BIT].into_iter();
-            variants
-                .filter(|_| difference != 0)
-                .filter_map(explain)
-                .min()
-        }
-        _ => None,
+        Ok(header) => body_damage(header.body, u32_bits(header.body_crc)),
+        Err(_) => None,
     };
     // If another message begins within the claimed size, the size field is corrupt.
     let is_plausible = |size: &u64| {
@@ -38,4 +30,17 @@ pub(super) fn inspect_record(bytes: &[u8]) -> RecordInspection {
         size: u64::try_from(frame.total_size).ok().filter(is_plausible),
         kind,
     }
+}
+
+/// Returns the simplest damage that explains why `body` does not have the stored checksum.
+fn body_damage(body: &[u8], stored_crc: u32) -> Option<DamageKind> {
+    let difference = stored_crc ^ rocketmq_crc32(body);
+    if body.is_empty() || difference == 0 {
+        return None;
+    }
+    // The top bit of the true difference is unknown, so both values are tried.
+    [difference, difference ^ TOP_BIT]
+        .into_iter()
+        .filter_map(|bits| DamageKind::from_checksum_difference(IEEE, bits, body.len()))
+        .min()
 }

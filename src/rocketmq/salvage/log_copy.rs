@@ -32,30 +32,19 @@ pub(super) struct ReplicaCommitLog {
 }
 
 impl ReplicaCommitLog {
+    /// Reads what the comparison needs to know about a node's log: its files, role and epochs.
     pub fn new(store: &Store, options: &RecoveryOptions) -> Result<Self, ReadError> {
-        let (files, settings) = (
-            records::commit_log_files(store),
-            settings_of(store, options),
-        );
+        let files = records::commit_log_files(store);
+        let settings = settings_of(store, options);
         let is_elected = settings.controller_mode || layout::dledger_dir(store).is_some();
         let is_follower = matches!(
             replication::replication_role(store, options, &settings),
             ReplicationRole::Follower | ReplicationRole::Elected
         );
-        let has_role = ROLE.iter().any(|key| {
-            file::resolve_effective_settings(options, &settings)
-                .get(key)
-                .is_some()
-        });
-        // The broker falls back on the second file if the first is missing or corrupt.
-        let mut epochs = None;
-        for name in layout::EPOCHS {
-            let parsed = read_start(store, name)?.map(|bytes| epoch_file::parse_epochs(&bytes));
-            if let Some(Ok(parsed)) = parsed {
-                epochs = Some(parsed);
-                break;
-            }
-        }
+        let effective_settings = file::resolve_effective_settings(options, &settings);
+        let has_role = ROLE.iter().any(|key| effective_settings.get(key).is_some());
+        let epochs = read_epochs(store)?;
+        let truncation = EarlierLogTruncation::find(store)?;
         Ok(Self {
             info: LogReplicationInfo {
                 start: files.first().map_or(0, |(start, _)| *start),
@@ -65,12 +54,34 @@ impl ReplicaCommitLog {
                 is_follower,
                 ..LogReplicationInfo::default()
             },
-            epochs: epochs.unwrap_or_default(),
-            survivors_from: EarlierLogTruncation::find(store)?
-                .map_or(i64::MAX, |truncation| truncation.survivors_from),
+            epochs,
+            survivors_from: truncation.map_or(i64::MAX, |truncation| truncation.survivors_from),
             store: store.clone(),
             files,
         })
+    }
+
+    /// Returns the epoch in which the message at `offset` was written, if the node has epochs.
+    fn epoch_at(&self, offset: i64) -> Option<i64> {
+        let earlier_epochs = self.epochs.iter().take_while(|(_, start)| *start <= offset);
+        earlier_epochs.last().map(|(epoch, _)| epoch.into())
+    }
+
+    /// Appends the edits that give this log a file of `size` bytes at `path`.
+    fn ensure_file(&self, path: &StorePath, size: u64, edits: &mut Vec<Edit>) {
+        let current_size = self.store.get(path).map(|file| file.size());
+        if current_size.is_none() {
+            edits.push(Edit::Create {
+                path: path.clone(),
+                bytes: HexBytes::default(),
+            });
+        }
+        if current_size != Some(size) {
+            edits.push(Edit::Truncate {
+                path: path.clone(),
+                length: size,
+            });
+        }
     }
 
     /// Returns where damage begins that follows `entry`. Zeros can begin inside its properties,
@@ -98,14 +109,15 @@ impl LogCopy for ReplicaCommitLog {
         self.info
     }
 
+    /// Yields the entries of all files in order. A missing file counts as damage.
     fn items(&self) -> Result<LogEntryIterator<'_>, ReadError> {
-        let mut expected_start = None;
-        let files = self.files.iter().filter_map(move |(start, path)| {
+        let mut previous_end = None;
+        let items_by_file = self.files.iter().filter_map(move |(start, path)| {
             let file = self.store.get(path)?;
-            let follows_hole = expected_start
-                .replace(start.saturating_add(long_of(file.size())))
-                .is_some_and(|end| end < *start);
-            let mut reader = FileReader {
+            let follows_hole = previous_end.is_some_and(|end| end < *start);
+            previous_end = Some(start.saturating_add(long_of(file.size())));
+            let hole = follows_hole.then_some(Ok(LogEntryOrDamage::Damage));
+            let reader = FileReader {
                 log: self,
                 path,
                 start: *start,
@@ -113,20 +125,9 @@ impl LogCopy for ReplicaCommitLog {
                 position: 0,
                 term: None,
             };
-            let items = std::iter::from_fn(move || {
-                reader
-                    .next_item()
-                    .map_err(|error| error.in_file(path.as_str()))
-                    .transpose()
-            });
-            Some(
-                follows_hole
-                    .then_some(Ok(LogEntryOrDamage::Damage))
-                    .into_iter()
-                    .chain(items),
-            )
+            Some(hole.into_iter().chain(reader))
         });
-        Ok(Box::new(files.flatten()))
+        Ok(Box::new(items_by_file.flatten()))
     }
 
     /// Returns the edits that fill a gap in this log from the replica `source`. All bytes between
@@ -152,19 +153,7 @@ impl LogCopy for ReplicaCommitLog {
                 continue;
             }
             let path = layout::log_dir(&self.store).join(&layout::file_name(start));
-            let size = self.store.get(&path).map(|file| file.size());
-            if size.is_none() {
-                edits.push(Edit::Create {
-                    path: path.clone(),
-                    bytes: HexBytes::default(),
-                });
-            }
-            if size != Some(file.size()) {
-                edits.push(Edit::Truncate {
-                    path: path.clone(),
-                    length: file.size(),
-                });
-            }
+            self.ensure_file(&path, file.size(), &mut edits);
             let bytes = read_range(&**file, range.clone())
                 .map_err(|error| error.in_file(source_path.as_str()))?;
             edits.push(Edit::Write {
@@ -188,13 +177,25 @@ struct FileReader<'l> {
     term: Option<i64>,
 }
 
+impl Iterator for FileReader<'_> {
+    type Item = Result<LogEntryOrDamage, ReadError>;
+
+    fn next(&mut self) -> Option<Self::Item> {
+        self.next_item()
+            .map_err(|error| error.in_file(self.path.as_str()))
+            .transpose()
+    }
+}
+
 impl FileReader<'_> {
+    /// Returns the next entry or damaged range, or `None` where the file's part of the log ends.
     fn next_item(&mut self) -> Result<Option<LogEntryOrDamage>, ReadError> {
         let size = self.window.file_size();
         loop {
-            let (position, left) = (self.position, size.saturating_sub(self.position));
+            let position = self.position;
+            let remaining = size.saturating_sub(position);
             let offset = self.start.saturating_add(long_of(position));
-            if left < 8 || offset >= self.log.survivors_from {
+            if remaining < message::FRAME_LEN || offset >= self.log.survivors_from {
                 return Ok(None);
             }
             // Move to the end of the file first, so that a read error below ends the iteration
@@ -204,42 +205,59 @@ impl FileReader<'_> {
                 records::read_record_at(&mut self.window, self.path, self.start, offset)?
             {
                 self.position = position.saturating_add(record.place.length);
-                let epoch = || {
-                    self.log
-                        .epochs
-                        .iter()
-                        .take_while(|(_, start)| *start <= offset)
-                        .last()
-                        .map(|(epoch, _)| epoch.into())
-                };
-                let entry = is_intact(&record)
-                    .then(|| comparable_log_entry(&record, self.term.or_else(epoch).unwrap_or(0)));
-                return Ok(Some(
-                    entry.map_or(LogEntryOrDamage::Damage, LogEntryOrDamage::Entry),
-                ));
+                if !is_intact(&record) {
+                    return Ok(Some(LogEntryOrDamage::Damage));
+                }
+                let epoch = self.term.or_else(|| self.log.epoch_at(offset)).unwrap_or(0);
+                let entry = comparable_log_entry(&record, epoch);
+                return Ok(Some(LogEntryOrDamage::Entry(entry)));
             }
             let bytes = self.window.bytes_at(position, usize_of(dledger::BODY_AT))?;
-            if let Some(length) = dledger::header_or_padding_len(bytes, offset, left) {
+            if let Some(length) = dledger::header_or_padding_len(bytes, offset, remaining) {
                 self.term = dledger::parse_valid_entry_header(bytes).map(|header| header.term);
                 self.position = position.saturating_add(length);
                 continue;
             }
             let frame = message::parse_size_and_magic(&mut Cursor::whole(bytes), &mut ()).ok();
-            if frame.is_some_and(|frame| frame.magic == message::BLANK_MAGIC) {
-                return Ok(None);
-            }
-            let is_zeros = frame.is_some_and(|frame| frame.magic == 0 && frame.total_size == 0);
-            self.position = message::find_next_record(
-                &mut self.window,
-                position.saturating_add(1),
-                size,
-                self.start,
-            )?;
-            let is_end = is_zeros && self.position >= size
-                || self.start.saturating_add(long_of(self.position)) == self.log.survivors_from;
-            return Ok((!is_end).then_some(LogEntryOrDamage::Damage));
+            return self.skip_non_record(position, frame);
         }
     }
+
+    /// Moves past the bytes at `position`, which begin with `frame` and are not a record. Returns
+    /// `None` if they end the file's part of the log, and otherwise reports them as damage.
+    fn skip_non_record(
+        &mut self,
+        position: u64,
+        frame: Option<message::Frame>,
+    ) -> Result<Option<LogEntryOrDamage>, ReadError> {
+        if frame.is_some_and(|frame| frame.magic == message::BLANK_MAGIC) {
+            return Ok(None);
+        }
+        let size = self.window.file_size();
+        self.position = message::find_next_record(
+            &mut self.window,
+            position.saturating_add(1),
+            size,
+            self.start,
+        )?;
+        let is_zeros = frame.is_some_and(|frame| frame.magic == 0 && frame.total_size == 0);
+        let is_unwritten = is_zeros && self.position >= size;
+        let next_offset = self.start.saturating_add(long_of(self.position));
+        let is_end = is_unwritten || next_offset == self.log.survivors_from;
+        Ok((!is_end).then_some(LogEntryOrDamage::Damage))
+    }
+}
+
+/// Reads the epoch file. The broker falls back on the second file if the first is missing or
+/// corrupt.
+fn read_epochs(store: &Store) -> Result<Epochs, ReadError> {
+    for name in layout::EPOCHS {
+        let parsed = read_start(store, name)?.map(|bytes| epoch_file::parse_epochs(&bytes));
+        if let Some(Ok(epochs)) = parsed {
+            return Ok(epochs);
+        }
+    }
+    Ok(Epochs::default())
 }
 
 fn comparable_log_entry(record: &Record<'_>, epoch: i64) -> LogEntry {

@@ -67,79 +67,83 @@ impl StagedMessages {
         truncation: Option<&EarlierLogTruncation>,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Self, ReadError> {
-        let mut scan = StagedMessageScanner::default();
-        scan.result
-            .destroyed
-            .extend(truncation.map(|truncation| truncation.offset..truncation.survivors_from));
+        let mut scanner = StagedMessageScanner::default();
+        if let Some(truncation) = truncation {
+            let overwritten = truncation.offset..truncation.survivors_from;
+            scanner.result.destroyed.push(overwritten);
+        }
         let mut meter = ProgressMeter::new(store, progress);
-        records::scan_log(store, RecordDetail::Fields, &mut |piece| {
-            match piece {
+        records::scan_log(store, RecordDetail::Fields, &mut |item| {
+            let destroyed = match item {
                 ScanItem::Record(record)
                     if is_intact(&record) && !message::is_repair_filler(record.stored.sys_flag) =>
                 {
                     meter.add(&record);
-                    // The records from here on were truncated by an earlier startup. Their op
-                    // records use the queue offsets from before that restart, so forget the half
-                    // messages that were written after it.
-                    if let Some(truncation) =
-                        truncation.filter(|truncation| truncation.survivors_from == record.offset)
+                    if let Some(truncation) = truncation
+                        && truncation.survivors_from == record.offset
                     {
-                        scan.halves.retain(|_, offset| *offset < truncation.offset);
+                        scanner.forget_halves_after_restart(truncation);
                     }
-                    scan.add(store, &record)?;
+                    return scanner.add_record(store, &record);
                 }
-                ScanItem::Record(record) => scan.result.destroyed.push(record.offset..record.end()),
-                ScanItem::Corrupt(range) => scan.result.destroyed.push(range),
-            }
+                ScanItem::Record(record) => record.offset..record.end(),
+                ScanItem::Corrupt(range) => range,
+            };
+            scanner.result.destroyed.push(destroyed);
             Ok(())
         })?;
-        Ok(scan.result)
+        Ok(scanner.result)
     }
 }
 
 impl StagedMessageScanner {
-    fn add(&mut self, store: &Store, record: &Record<'_>) -> Result<(), ReadError> {
-        let result = &mut self.result;
-        result.last_write_ms = result
-            .last_write_ms
-            .max(record.store_timestamp.unwrap_or(0));
+    /// Prepares for the records that an earlier startup truncated. Their op records use the queue
+    /// offsets from before that restart, so they cannot refer to half messages written after it.
+    fn forget_halves_after_restart(&mut self, truncation: &EarlierLogTruncation) {
+        self.halves.retain(|_, offset| *offset < truncation.offset);
+    }
+
+    /// Applies the next intact record: an op record, a recall, or a form of a message.
+    fn add_record(&mut self, store: &Store, record: &Record<'_>) -> Result<(), ReadError> {
+        let store_time = record.store_timestamp.unwrap_or(0);
+        self.result.last_write_ms = self.result.last_write_ms.max(store_time);
         let topic = message::decode_text(record.topic.unwrap_or_default());
         if topic == topics::OP {
             return self.apply_transaction_op_record(store, record);
         }
-        let is_staged = topics::is_deferred_delivery_topic(&topic);
         if let Some(recalled) = self.waiting.take_recalled(record) {
             for offset in recalled {
                 self.result.last_forms.remove(&offset);
             }
-            return Ok(());
+        } else {
+            self.add_message(record, &topic);
         }
-        let form = MessageForm::of(record);
-        let earlier = form.and_then(|form| self.waiting.take_predecessor(&form));
-        if let Some(offset) = earlier {
+        Ok(())
+    }
+
+    /// Adds a message that is stored under `topic`. It replaces its earlier staged form, if any.
+    fn add_message(&mut self, record: &Record<'_>, topic: &str) {
+        let is_staged = topics::is_deferred_delivery_topic(topic);
+        let Some(form) = MessageForm::of(record) else {
+            if is_staged {
+                self.mark_pending(record, topic);
+            }
+            return;
+        };
+        let predecessor = self.waiting.take_predecessor(&form);
+        if let Some(offset) = predecessor {
             self.result.last_forms.remove(&offset);
         }
         // After a crash the broker repeats its last steps, so it can copy a staged message that it
         // has already delivered.
-        let is_repeated_step = form.is_some_and(|form| {
-            form.is_broker_copy
-                && earlier.is_none()
-                && self.delivered.contains(&form.id_in_destination())
-        });
+        let is_repeated_step = form.is_broker_copy
+            && predecessor.is_none()
+            && self.delivered.contains(&form.id_in_destination());
         if is_staged && !is_repeated_step {
-            self.result
-                .last_forms
-                .insert(record.offset, StagedMessageStatus::Pending);
-            if let Some(form) = form {
-                self.waiting.insert(form, record.offset, record.offset);
-            }
-            if topic == topics::HALF {
-                self.halves
-                    .insert(record.stored.queue_offset, record.offset);
-            }
+            self.mark_pending(record, topic);
+            self.waiting.insert(form, record.offset, record.offset);
         }
-        let Some(form) = form else { return Ok(()) };
-        if !is_staged && form.is_broker_copy && !topics::is_internal(&topic) {
+        if !is_staged && form.is_broker_copy && !topics::is_internal(topic) {
             self.delivered.insert(form.id_in_destination());
         }
         let is_redelivery = is_repeated_step && !is_staged;
@@ -149,7 +153,17 @@ impl StagedMessageScanner {
         if form.is_retry || is_redelivery {
             self.result.repeated.insert(form.id());
         }
-        Ok(())
+    }
+
+    /// Records a staged message as the last form so far.
+    fn mark_pending(&mut self, record: &Record<'_>, topic: &str) {
+        self.result
+            .last_forms
+            .insert(record.offset, StagedMessageStatus::Pending);
+        if topic == topics::HALF {
+            self.halves
+                .insert(record.stored.queue_offset, record.offset);
+        }
     }
 
     /// Marks the half messages that an op record commits or rolls back as ended.
@@ -158,26 +172,28 @@ impl StagedMessageScanner {
         store: &Store,
         record: &Record<'_>,
     ) -> Result<(), ReadError> {
-        let place = &record.place;
         if self.halves.is_empty() {
             return Ok(());
         }
-        let Some(file) = store.get(&place.file) else {
+        let location = &record.place;
+        let Some(file) = store.get(&location.file) else {
             return Ok(());
         };
-        let mut window =
-            ReadWindow::for_point_reads(&**file).at_most(place.length.saturating_add(8));
-        let start = record.offset.saturating_sub(long_of(place.offset));
-        let op = records::read_record_at(&mut window, &place.file, start, record.offset)
-            .map_err(|error| error.in_file(place.file.as_str()))?;
-        for queue_offset in op
-            .iter()
-            .flat_map(|op| topics::parse_resolved_half_offsets(op.body()))
-        {
-            let half = self.halves.remove(&queue_offset);
-            if let Some(decision) = half.and_then(|offset| self.result.last_forms.get_mut(&offset))
+        // The scan skips message bodies, so the record is read again.
+        let read_limit = location.length.saturating_add(message::FRAME_LEN);
+        let mut window = ReadWindow::for_point_reads(&**file).at_most(read_limit);
+        let file_start = record.offset.saturating_sub(long_of(location.offset));
+        let op_record =
+            records::read_record_at(&mut window, &location.file, file_start, record.offset)
+                .map_err(|error| error.in_file(location.file.as_str()))?;
+        let Some(op_record) = op_record else {
+            return Ok(());
+        };
+        for queue_offset in topics::parse_resolved_half_offsets(op_record.body()) {
+            if let Some(log_offset) = self.halves.remove(&queue_offset)
+                && let Some(status) = self.result.last_forms.get_mut(&log_offset)
             {
-                *decision = StagedMessageStatus::Ended;
+                *status = StagedMessageStatus::Ended;
             }
         }
         Ok(())

@@ -6,11 +6,12 @@
 
 use super::truncation::{EarlierLogTruncation, for_each_intact_record};
 use crate::decode::Cursor;
-use crate::decode::num::{long_of, usize_of};
+use crate::decode::num::{java_div, long_of, u64_of, usize_of};
 use crate::facts;
 use crate::recovery::history::OVERWRITTEN;
 use crate::recovery::{Fact, Finding, Location, Severity};
-use crate::rocketmq::analysis::losses::{queue_files, records};
+use crate::rocketmq::analysis::losses::queue_files;
+use crate::rocketmq::analysis::losses::records::{self, Record};
 use crate::rocketmq::format::consume_queue::{self, UNIT_U64, Unit};
 use crate::rocketmq::format::layout::QueueKey;
 use crate::rocketmq::ids;
@@ -70,51 +71,83 @@ pub(super) fn infer_truncation(store: &Store) -> Result<Vec<Finding>, ReadError>
     suspects.dedup_by_key(|entry| entry.log_offset);
     // Require at least two wrong entries, because a single one is more likely to be corruption than
     // a trace of a truncation.
-    let [first, _, ..] = suspects.as_slice() else {
+    let [first_suspect, _, ..] = suspects.as_slice() else {
         return Ok(Vec::new());
     };
-    let start = records::commit_log_files(store)
+    let scan_start = records::commit_log_files(store)
         .into_iter()
-        .rfind(|(start, _)| *start <= first.log_offset);
-    let mut suspects = VecDeque::from(suspects);
-    let mut stale = Vec::new();
-    // The restart is taken to be the longest pause between two messages before the first stale
-    // entry.
-    let mut previous_ms = None;
-    let mut longest = None::<(i64, i64, i64, Location)>;
-    for_each_intact_record(
-        store,
-        start.map_or(0, |(start, _)| start),
-        &mut |record, time, _| {
-            let pause = previous_ms
-                .replace(time)
-                .map_or(0, |previous| time.saturating_sub(previous));
-            if stale.is_empty()
-                && pause
-                    >= longest
-                        .as_ref()
-                        .map_or(MIN_RESTART_MS, |(pause, ..)| *pause)
-            {
-                longest = Some((pause, record.offset, time, record.place.clone()));
-            }
-            while let Some(suspect) =
-                suspects.pop_front_if(|suspect| suspect.log_offset < record.end())
-            {
-                if suspect.log_offset >= record.offset {
-                    stale.push(suspect);
-                }
-            }
-        },
-    )?;
-    let ([first, _, ..], Some((_, offset, restarted, place))) = (stale.as_slice(), longest) else {
+        .rfind(|(start, _)| *start <= first_suspect.log_offset)
+        .map_or(0, |(start, _)| start);
+    let mut scan = StaleEntryScan {
+        suspects: suspects.into(),
+        stale: Vec::new(),
+        previous_ms: None,
+        restart: None,
+    };
+    for_each_intact_record(store, scan_start, &mut |record, time_ms, _| {
+        scan.add_record(record, time_ms)
+    })?;
+    let ([first_stale, _, ..], Some(restart)) = (scan.stale.as_slice(), scan.restart) else {
         return Ok(Vec::new());
     };
-    let facts = facts! { offset = offset, restarted = restarted };
-    let truncation = Finding::new(OVERWRITTEN, Severity::Warning, Some(place), facts);
+    let facts = facts! { offset = restart.log_offset, restarted = restart.time_ms };
     Ok(vec![
-        truncation,
-        stale_entries_finding(first, crate::decode::num::u64_of(stale.len())),
+        Finding::new(
+            OVERWRITTEN,
+            Severity::Warning,
+            Some(restart.location),
+            facts,
+        ),
+        stale_entries_finding(first_stale, u64_of(scan.stale.len())),
     ])
+}
+
+/// The first message after a presumed restart.
+struct Restart {
+    pause_ms: i64,
+    log_offset: i64,
+    time_ms: i64,
+    location: Location,
+}
+
+/// The state of a log scan that confirms suspect queue entries, and looks for the restart.
+struct StaleEntryScan<'s> {
+    /// The suspects that the scan has not reached, by ascending log offset.
+    suspects: VecDeque<QueueEntry<'s>>,
+    /// The suspects that point into an intact record.
+    stale: Vec<QueueEntry<'s>>,
+    previous_ms: Option<i64>,
+    restart: Option<Restart>,
+}
+
+impl StaleEntryScan<'_> {
+    /// Examines the next intact record, which was stored at `time_ms`.
+    fn add_record(&mut self, record: &Record<'_>, time_ms: i64) {
+        let pause_ms = time_ms.saturating_sub(self.previous_ms.unwrap_or(time_ms));
+        self.previous_ms = Some(time_ms);
+        // The restart is taken to be the longest pause between two messages before the first stale
+        // entry.
+        let longest_ms = self
+            .restart
+            .as_ref()
+            .map_or(MIN_RESTART_MS, |restart| restart.pause_ms);
+        if self.stale.is_empty() && pause_ms >= longest_ms {
+            self.restart = Some(Restart {
+                pause_ms,
+                log_offset: record.offset,
+                time_ms,
+                location: record.place.clone(),
+            });
+        }
+        while let Some(suspect) = self
+            .suspects
+            .pop_front_if(|suspect| suspect.log_offset < record.end())
+        {
+            if suspect.log_offset >= record.offset {
+                self.stale.push(suspect);
+            }
+        }
+    }
 }
 
 /// Returns queue entries that do not point to their own message. To save reads, it tests only
@@ -123,27 +156,27 @@ fn find_suspect_entries<'s>(
     store: &Store,
     files: &'s [QueueFile],
 ) -> Result<Vec<QueueEntry<'s>>, ReadError> {
-    let last_files: BTreeMap<&QueueKey, &QueueFile> =
-        files.iter().map(|file| (&file.1, file)).collect();
+    // A later file of a queue replaces the earlier ones in this map.
+    let last_files: BTreeMap<&QueueKey, &QueueFile> = files
+        .iter()
+        .map(|file @ (_, queue, _)| (queue, file))
+        .collect();
     let log_files = records::commit_log_files(store);
     let mut suspects = Vec::new();
     for file in last_files.into_values() {
         let mut entries = Vec::new();
         each_entry(store, file, &mut |entry| entries.push(entry))?;
+        // Either entry of a descending pair can be the wrong one, and so can the entry before them.
         let out_of_order = entries
             .windows(3)
-            .filter(|run| matches!(run, [_, last, next] if last.log_offset >= next.log_offset));
-        let tail = entries.get(first_trailing_wrong_entry(store, &log_files, &entries)?..);
-        let tail = tail.unwrap_or_default().iter().take(2);
-        for entry in out_of_order
+            .filter(|run| matches!(run, [_, entry, next] if entry.log_offset >= next.log_offset))
             .flatten()
-            .take(MAX_SUSPECTS)
-            .chain(tail)
-            .cloned()
-        {
-            if suspects.len() < MAX_SUSPECTS && points_to_wrong_message(store, &log_files, &entry)?
-            {
-                suspects.push(entry);
+            .take(MAX_SUSPECTS);
+        let tail_start = first_trailing_wrong_entry(store, &log_files, &entries)?;
+        let tail = entries.iter().skip(tail_start).take(2);
+        for entry in out_of_order.chain(tail) {
+            if suspects.len() < MAX_SUSPECTS && points_to_wrong_message(store, &log_files, entry)? {
+                suspects.push(entry.clone());
             }
         }
     }
@@ -198,7 +231,7 @@ fn points_to_wrong_message(
 /// Visits the entries of a queue file up to the first one that was never written.
 fn each_entry<'s>(
     store: &Store,
-    (path, queue, start): &'s QueueFile,
+    (path, queue, start_in_queue): &'s QueueFile,
     visit: &mut dyn FnMut(QueueEntry<'s>),
 ) -> Result<(), ReadError> {
     let Some(file) = store.get(path) else {
@@ -211,15 +244,13 @@ fn each_entry<'s>(
             .map_err(|error| error.in_file(path.as_str()))?;
         match consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ()) {
             Ok(Unit::BLANK) => {}
-            Ok(unit) if unit.is_valid() => {
-                let queue_offset = start
-                    .saturating_add(long_of(position))
-                    .checked_div(long_of(UNIT_U64))
-                    .unwrap_or(0);
+            Ok(entry) if entry.is_valid() => {
+                let position_in_queue = start_in_queue.saturating_add(long_of(position));
+                let queue_offset = java_div(position_in_queue, long_of(UNIT_U64));
                 visit(QueueEntry {
                     queue,
                     queue_offset,
-                    log_offset: unit.offset,
+                    log_offset: entry.offset,
                     path,
                     position,
                 });

@@ -111,18 +111,20 @@ impl EarlierLogTruncation {
             queues: PerQueue::default(),
         };
         for_each_intact_record(store, start, &mut |record, time, _| {
-            truncation.add(record, time)
+            truncation.classify_record(record, time)
         })?;
         Ok(truncation)
     }
 
     /// Assigns the next record, stored at `time`, to one of three parts of the log: kept by the
     /// earlier truncation, written since, or truncated but not yet overwritten.
-    fn add(&mut self, record: &Record<'_>, time: i64) {
+    fn classify_record(&mut self, record: &Record<'_>, time: i64) {
         let is_survivor = record.offset >= self.survivors_from;
         if !is_survivor && self.place.is_none() && time > self.old_end_ms {
-            (self.offset, self.restart_ms, self.place) =
-                (record.offset, time, Some(record.place.clone()));
+            // This is the first record that was written after the restart.
+            self.offset = record.offset;
+            self.restart_ms = time;
+            self.place = Some(record.place.clone());
         }
         let is_new = !is_survivor && self.place.is_some();
         if is_new {
@@ -164,30 +166,43 @@ impl EarlierLogTruncation {
         let mut reused = Vec::new();
         for (topic, queues) in &self.queues.0 {
             let topic = message::decode_text(topic);
-            for (id, queue) in queues.iter().filter(|_| {
-                !topics::is_internal(&topic) && !topics::is_retry_or_dead_letter(&topic)
-            }) {
+            if topics::is_internal(&topic) || topics::is_retry_or_dead_letter(&topic) {
+                continue;
+            }
+            for (id, queue) in queues {
                 intact = intact.saturating_add(queue.survivors);
                 overwritten = overwritten.saturating_add(queue.overwritten_count().unwrap_or(0));
-                reused.extend(
-                    queue
-                        .reused_offsets()
-                        .map(|offsets| (format!("{topic}/{id}"), offsets)),
-                );
+                if let Some(offsets) = queue.reused_offsets() {
+                    reused.push((format!("{topic}/{id}"), offsets));
+                }
             }
         }
         let finding = |id, severity, facts| Finding::new(id, severity, self.place.clone(), facts);
         let facts = facts! {
-            offset = self.offset, stopped = self.old_end_ms, restarted = self.restart_ms, end = self.new_end,
-            intact = intact, overwritten = overwritten,
+            offset = self.offset,
+            stopped = self.old_end_ms,
+            restarted = self.restart_ms,
+            end = self.new_end,
+            intact = intact,
+            overwritten = overwritten,
         };
         let mut findings = vec![finding(SURVIVORS, Severity::Warning, facts)];
-        let queues = reused.len();
-        findings.extend(reused.into_iter().take(MAX_LISTED).enumerate().map(|(index, (queue, offsets))| {
-            let facts = facts! { queue = Fact::queue(queue), first = *offsets.start(), last = *offsets.end(), queues = queues };
-            let severity = if index == 0 { Severity::Warning } else { Severity::Info };
-            finding(ids::OFFSETS_REUSED, severity, facts)
-        }));
+        let queue_count = reused.len();
+        for (index, (queue, offsets)) in reused.into_iter().take(MAX_LISTED).enumerate() {
+            let facts = facts! {
+                queue = Fact::queue(queue),
+                first = *offsets.start(),
+                last = *offsets.end(),
+                queues = queue_count,
+            };
+            // One warning is enough, so the other queues are only listed.
+            let severity = if index == 0 {
+                Severity::Warning
+            } else {
+                Severity::Info
+            };
+            findings.push(finding(ids::OFFSETS_REUSED, severity, facts));
+        }
         findings
     }
 }
@@ -222,44 +237,60 @@ fn find_store_time_regression(
 ) -> Result<(bool, Option<StoreTimeRegression>), ReadError> {
     // Store times nearly always rise, and checking that alone is several times faster than
     // following every queue.
-    let mut newest = None;
+    let mut previous_ms = None;
     let mut steps_back = false;
-    for_each_intact_record(store, start, &mut |_, time, _| {
-        steps_back |= newest.replace(time).is_some_and(|before| time < before);
+    for_each_intact_record(store, start, &mut |_, time_ms, _| {
+        steps_back |= previous_ms.is_some_and(|previous_ms| time_ms < previous_ms);
+        previous_ms = Some(time_ms);
     })?;
-    if !steps_back {
-        return Ok((newest.is_some(), None));
-    }
-    let mut seam: Option<StoreTimeRegression> = None;
+    let has_records = previous_ms.is_some();
+    let regression = if steps_back {
+        find_confirmed_regression(store, start)?
+    } else {
+        None
+    };
+    Ok((has_records, regression))
+}
+
+/// Returns the backward jump from which store times never catch up, if a truncation caused it.
+fn find_confirmed_regression(
+    store: &Store,
+    start: i64,
+) -> Result<Option<StoreTimeRegression>, ReadError> {
+    let mut regression: Option<StoreTimeRegression> = None;
     let mut last_offsets = PerQueue::<Option<i64>>::default();
     // Compare each store time with the two previous ones, because no checksum covers a store time
     // and a single one may be corrupt.
-    let mut last_times = [None, None];
-    for_each_intact_record(store, start, &mut |record, time, follows_damage| {
+    let mut last_ms: Option<i64> = None;
+    let mut lower_of_last_two_ms = None;
+    for_each_intact_record(store, start, &mut |record, time_ms, follows_damage| {
         let offset = record.stored.queue_offset;
-        let previous = last_offsets
+        let previous_offset = last_offsets
             .entry(record)
             .and_then(|last| last.replace(offset));
-        let breaks_queue = previous.is_some_and(|previous| previous.saturating_add(1) != offset);
-        seam.take_if(|seam| time >= seam.before_ms);
-        if let (None, [Some(one), Some(other)]) = (&seam, last_times)
-            && time < i64::min(one, other)
+        let breaks_queue =
+            previous_offset.is_some_and(|previous| previous.saturating_add(1) != offset);
+        // Truncated records are all older than the messages before them.
+        regression.take_if(|regression| time_ms >= regression.before_ms);
+        if regression.is_none()
+            && let Some(before_ms) = lower_of_last_two_ms
+            && time_ms < before_ms
         {
-            seam = Some(StoreTimeRegression {
+            regression = Some(StoreTimeRegression {
                 offset: record.offset,
-                before_ms: i64::min(one, other),
-                newest_survivor_ms: time,
+                before_ms,
+                newest_survivor_ms: time_ms,
                 is_confirmed: follows_damage,
             });
         }
-        if let Some(seam) = &mut seam {
-            seam.newest_survivor_ms = seam.newest_survivor_ms.max(time);
-            seam.is_confirmed |= breaks_queue;
+        if let Some(regression) = &mut regression {
+            regression.newest_survivor_ms = regression.newest_survivor_ms.max(time_ms);
+            regression.is_confirmed |= breaks_queue;
         }
-        let [_, last] = last_times;
-        last_times = [last, Some(time)];
+        lower_of_last_two_ms = last_ms.map(|last_ms| last_ms.min(time_ms));
+        last_ms = Some(time_ms);
     })?;
-    Ok((true, seam.filter(|seam| seam.is_confirmed)))
+    Ok(regression.filter(|regression| regression.is_confirmed))
 }
 
 /// Visits each intact record that has a correct `physicalOffset`. `visit` also receives the store
