@@ -9,6 +9,7 @@ use super::terminal::{self, ResultWriter, queue_note};
 use super::values;
 use clap::ArgMatches;
 use std::ffi::OsString;
+use std::io::{IsTerminal, stdout};
 use std::path::PathBuf;
 use std::process::ExitCode;
 use storescope::broker::{BrokerConf, RecoveryOptions};
@@ -77,6 +78,11 @@ impl Args {
             (2.., Ok(common)) => common,
             _ => self.path.clone(),
         }
+    }
+
+    /// Returns true if the result is printed on a terminal.
+    pub fn prints_to_terminal(&self) -> bool {
+        self.output.is_none() && stdout().is_terminal()
     }
 
     /// Returns the limits for the search for lost messages and repair plans. All commands share
@@ -183,28 +189,29 @@ pub fn parse_args() -> Result<ParseResult, String> {
     let matches = match build_cli().try_get_matches_from(&arguments) {
         Ok(matches) => matches,
         Err(error) if !error.use_stderr() => return Ok(ParseResult::Text(error.to_string())),
-        Err(error) => {
-            // The error message quotes an argument. Parse again with control characters escaped, so
-            // that an argument cannot add a line.
-            let escaped = arguments.iter();
-            let escaped = escaped.map(|word| escape_control(&word.to_string_lossy()).into_owned());
-            let error = build_cli()
-                .try_get_matches_from(escaped)
-                .err()
-                .unwrap_or(error);
-            return Ok(ParseResult::Usage(error.to_string()));
-        }
+        Err(error) => return Ok(ParseResult::Usage(usage_message(&arguments, error))),
     };
     let (name, matches) = matches.subcommand().ok_or("a command is missing")?;
     if let Some(spec) = COMMANDS.iter().find(|spec| spec.name == name) {
-        return build_args(spec, matches).map(|call| ParseResult::Call(Box::new(call)));
+        return build_args(spec, matches).map(|args| ParseResult::Call(Box::new(args)));
     }
+    // The only other subcommand prints a completion script.
     let shell: &clap_complete::Shell = matches.get_one("shell").ok_or("a shell is missing")?;
     let mut script = Vec::new();
     clap_complete::generate(*shell, &mut build_cli(), "storescope", &mut script);
     Ok(ParseResult::Text(
         String::from_utf8_lossy(&script).into_owned(),
     ))
+}
+
+/// Returns the message for a syntax error. It quotes an argument, so the arguments are parsed again
+/// with control characters escaped. Otherwise an argument could add a line.
+fn usage_message(arguments: &[OsString], error: clap::Error) -> String {
+    let escaped = arguments
+        .iter()
+        .map(|word| escape_control(&word.to_string_lossy()).into_owned());
+    let escaped_error = build_cli().try_get_matches_from(escaped).err();
+    escaped_error.unwrap_or(error).to_string()
 }
 
 /// Moves the subcommand to the front, because the user may type options before it. `--version`
@@ -253,94 +260,141 @@ fn options_in_argument_order(matches: &ArgMatches) -> Vec<(&'static str, &str)> 
         .collect()
 }
 
+/// Each use of an option with its value, in the order of the arguments.
+struct GivenOptions<'a>(Vec<(&'static str, &'a str)>);
+
+impl<'a> GivenOptions<'a> {
+    /// Returns the value of the last use of an option.
+    fn value(&self, name: &str) -> Option<&'a str> {
+        let last_use = self.0.iter().rfind(|(option, _)| *option == name);
+        last_use.map(|(_, value)| *value)
+    }
+
+    /// Like [`Self::value`], but returns `None` if the command ignores the option.
+    fn value_for(&self, spec: &CommandSpec, name: &'static str) -> Option<&'a str> {
+        if spec.uses_option(name) {
+            self.value(name)
+        } else {
+            None
+        }
+    }
+
+    fn has(&self, name: &str) -> bool {
+        self.value(name).is_some()
+    }
+
+    fn parse<T>(
+        &self,
+        name: &str,
+        parse: impl FnOnce(&str) -> Result<T, String>,
+    ) -> Result<Option<T>, String> {
+        self.value(name).map(parse).transpose()
+    }
+}
+
+/// Validates the arguments of one command. The error is a message about an invalid value.
 fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> {
-    let options = options_in_argument_order(matches);
-    let last = |name| {
-        options
-            .iter()
-            .rev()
-            .find(|(used, _)| *used == name)
-            .map(|(_, value)| *value)
-    };
-    let has = |name| last(name).is_some();
-    if has("with") && spec.command != Command::Compare {
+    let options = GivenOptions(options_in_argument_order(matches));
+    if options.has("with") && spec.command != Command::Compare {
         return Err("--with is for compare".to_owned());
     }
-    let (left, right) = parse_comparison_options(&options)?;
-    note_ignored_options(spec, &has);
-    let path = matches.get_one::<PathBuf>("path").cloned();
-    let others = matches.try_get_many::<PathBuf>("others").ok().flatten();
-    let all_paths: Vec<PathBuf> = path
-        .iter()
-        .chain(others.into_iter().flatten())
-        .cloned()
-        .collect();
-    let mut stores = group_into_stores(spec.command, has("with"), &all_paths)?.into_iter();
+    let (left_options, right_options) = parse_comparison_options(&options.0)?;
+    note_ignored_options(spec, &options);
+    let all_paths = path_arguments(matches);
+    let mut stores = group_into_stores(spec.command, options.has("with"), &all_paths)?.into_iter();
     let paths = stores.next().unwrap_or_default();
     let other_stores: Vec<_> = stores.collect();
-    let others = other_stores.concat();
-    let prints = !matches!(spec.command, Command::Report | Command::Capsule);
-    let output = last("output")
-        .filter(|output| spec.uses_option("output") && !(prints && *output == "-"))
-        .map(PathBuf::from);
-    let answer_file = output.as_ref().filter(|_| prints);
-    let answer_file = answer_file
-        .map(|output| OutputFile::new_outside_stores(&all_paths, output))
-        .transpose()?;
-    let port = last("port").map(|port| {
-        port.parse()
-            .map_err(|_| format!("--port takes a number up to 65535, and got {port}"))
-    });
-    let speed = last("speed").map(|speed| values::parse_positive("--speed takes MB/s", speed));
-    let plan =
-        last("plan").map(|plan| values::parse_positive("--plan takes a positive number", plan));
+    let other_paths = other_stores.concat();
+    let (output, output_file) = parse_output(spec, &options, &all_paths)?;
     Ok(Args {
         command: spec.command,
-        options: left,
-        store_options: store_option_arguments(&options),
-        verbose: has("verbose"),
-        json: has("json"),
-        csv: has("csv") || has("excel") && spec.uses_option("excel"),
-        excel: has("excel"),
-        user_messages: has("user-messages"),
-        only_lost: has("lost"),
-        filter: last("filter").unwrap_or_default().to_owned(),
-        sh: has("sh"),
-        plan: plan.transpose()?,
-        repair: Mode::parse(|name| last(name).filter(|_| spec.uses_option(name)))?,
-        full: has("full"),
-        speed: speed
-            .transpose()?
+        options: left_options,
+        store_options: store_option_arguments(&options.0),
+        verbose: options.has("verbose"),
+        json: options.has("json"),
+        csv: options.has("csv") || options.value_for(spec, "excel").is_some(),
+        excel: options.has("excel"),
+        user_messages: options.has("user-messages"),
+        only_lost: options.has("lost"),
+        filter: options.value("filter").unwrap_or_default().to_owned(),
+        sh: options.has("sh"),
+        plan: options.parse("plan", |text| {
+            values::parse_positive("--plan takes a positive number", text)
+        })?,
+        repair: Mode::parse(|name| options.value_for(spec, name))?,
+        full: options.has("full"),
+        speed: options
+            .parse("speed", |text| {
+                values::parse_positive("--speed takes MB/s", text)
+            })?
             .unwrap_or(startup_time::DEFAULT_DISK_SPEED),
-        state: has("state"),
+        state: options.has("state"),
         output,
-        output_file: answer_file,
-        language: last("language").map_or(Language::English, values::parse_language),
-        unredacted: has("no-redact"),
-        author_notes: last("words")
-            .map(values::read_author_notes)
-            .transpose()?
+        output_file,
+        language: options
+            .value("language")
+            .map_or(Language::English, values::parse_language),
+        unredacted: options.has("no-redact"),
+        author_notes: options
+            .parse("words", values::read_author_notes)?
             .unwrap_or_default(),
         right: ComparisonTarget {
-            path: others
-                .first()
-                .filter(|_| spec.command != Command::Open)
-                .cloned(),
-            options: right,
+            path: match spec.command {
+                Command::Open => None,
+                _ => other_paths.first().cloned(),
+            },
+            options: right_options,
         },
         open: OpenArgs {
-            others,
-            is_without_store: path.is_none(),
-            port: port.transpose()?.unwrap_or(0),
-            is_worker: has("reader"),
+            others: other_paths,
+            is_without_store: first_path(matches).is_none(),
+            port: options.parse("port", parse_port)?.unwrap_or(0),
+            is_worker: options.has("reader"),
         },
-        path: path.unwrap_or_default(),
+        path: first_path(matches).cloned().unwrap_or_default(),
         paths,
         other_stores,
     })
 }
 
-fn note_ignored_options(spec: &CommandSpec, has: &dyn Fn(&'static str) -> bool) {
+fn first_path(matches: &ArgMatches) -> Option<&PathBuf> {
+    matches.get_one("path")
+}
+
+fn path_arguments(matches: &ArgMatches) -> Vec<PathBuf> {
+    let others = matches.try_get_many::<PathBuf>("others").ok().flatten();
+    first_path(matches)
+        .into_iter()
+        .chain(others.into_iter().flatten())
+        .cloned()
+        .collect()
+}
+
+/// Returns the path that `-o` names, and the file that replaces standard output. `report` and
+/// `capsule` create their own files. For the other commands, `-` means standard output.
+fn parse_output(
+    spec: &CommandSpec,
+    options: &GivenOptions<'_>,
+    stores: &[PathBuf],
+) -> Result<(Option<PathBuf>, Option<OutputFile>), String> {
+    let creates_own_file = matches!(spec.command, Command::Report | Command::Capsule);
+    match options.value_for(spec, "output") {
+        Some(path) if creates_own_file => Ok((Some(path.into()), None)),
+        None | Some("-") => Ok((None, None)),
+        Some(path) => {
+            let file = OutputFile::new_outside_stores(stores, path.as_ref())?;
+            Ok((Some(path.into()), Some(file)))
+        }
+    }
+}
+
+fn parse_port(text: &str) -> Result<u16, String> {
+    text.parse()
+        .map_err(|_| format!("--port takes a number up to 65535, and got {text}"))
+}
+
+fn note_ignored_options(spec: &CommandSpec, options: &GivenOptions<'_>) {
+    let has = |name| options.has(name);
     for (name, ..) in OPTIONS {
         if has(name) && !spec.uses_option(name) {
             queue_note(&format!("{} ignores --{name}", spec.name));
@@ -393,6 +447,7 @@ struct RecoveryOptionsBuilder {
 }
 
 impl RecoveryOptionsBuilder {
+    /// Applies one use of a store option. Any other option is ignored.
     fn apply_option(&mut self, option: &str, value: &str) -> Result<(), String> {
         let options = &mut self.options;
         match option {
@@ -422,9 +477,9 @@ impl RecoveryOptionsBuilder {
             }
             "conf" => {
                 let bytes = std::fs::read(value).map_err(|error| format!("{value}: {error}"))?;
-                let read = brokers::read_conf(&StorePath::new(value), &bytes);
+                let conf = brokers::read_conf(&StorePath::new(value), &bytes);
                 self.conf =
-                    Some(read.ok_or_else(|| format!("{value} contains no settings for a broker"))?);
+                    Some(conf.ok_or_else(|| format!("{value} contains no settings for a broker"))?);
             }
             _ => {}
         }

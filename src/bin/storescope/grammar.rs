@@ -436,25 +436,29 @@ pub fn build_cli() -> clap::Command {
         .after_help(EXAMPLES)
 }
 
+/// Builds the clap command for `spec`. It accepts every option, but its help lists only those that
+/// it uses.
 fn build_subcommand(spec: &CommandSpec) -> clap::Command {
     let usage = spec.paths;
-    let (name, help, others_help) = match spec.command {
-        Command::Explain => ("FILE", LOG_HELP, "Another log of the same broker"),
-        _ => (
-            "PATH",
+    let takes_logs = spec.command == Command::Explain;
+    let value_name = if takes_logs { "FILE" } else { "PATH" };
+    let (path_help, others_help) = if takes_logs {
+        (LOG_HELP, "Another log of the same broker")
+    } else {
+        (
             PATH_HELP,
             "Another directory of the same broker, or another node",
-        ),
+        )
     };
     let path = Arg::new("path")
-        .value_name(name)
-        .help(help)
+        .value_name(value_name)
+        .help(path_help)
         .value_parser(value_parser!(PathBuf))
         .required(spec.command != Command::Open);
     // Further paths are a separate argument, so that options may come between the first path and
     // the others.
     let others = Arg::new("others")
-        .value_name(name)
+        .value_name(value_name)
         .help(others_help)
         .value_parser(value_parser!(PathBuf))
         .action(ArgAction::Append);

@@ -46,9 +46,9 @@ pub fn open_with_replicas(
         return Ok(analysis);
     }
     let mut replicas = Vec::new();
-    for paths in &args.other_stores {
-        let replica = open(paths, &RecoveryOptions::default())?;
-        let name = paths[0].display().to_string();
+    for replica_paths in &args.other_stores {
+        let replica = open(replica_paths, &RecoveryOptions::default())?;
+        let name = replica_paths[0].display().to_string();
         match analysis.check_replica(&name, &replica) {
             Ok(()) => replicas.push(replica),
             Err(ReplicaError::OtherGroup(why)) => {

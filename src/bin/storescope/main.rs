@@ -53,6 +53,8 @@ fn main() -> ExitCode {
     status
 }
 
+/// Runs the command that the arguments name. Most commands receive the opened store. Those that
+/// return early open their own input.
 fn run_command(mut args: Args) -> ExitCode {
     if let (Command::Offsets, Some(other)) = (args.command, &args.right.path) {
         return commands::offsets::compare_nodes(&args, other);

@@ -80,29 +80,29 @@ fn folder_of(path: &Path) -> &Path {
 pub fn ensure_outside_stores(stores: &[PathBuf], path: &Path, kind: &str) -> Result<(), String> {
     let shown = path.display();
     let folder = folder_of(path);
-    let place = if path.exists() { path } else { folder };
-    for store in stores
+    let existing_path = if path.exists() { path } else { folder };
+    let stores_on_disk = stores
         .iter()
-        .filter(|store| !super::stream::is_stream(store))
-    {
+        .filter(|store| !super::stream::is_stream(store));
+    for store in stores_on_disk {
         // The input may be only part of a store, and an unexpected file anywhere in the store can
         // stop the broker from starting.
         let root = find_ancestor(store, is_store).unwrap_or_else(|| store.clone());
-        if disk::contains_path(&root, place)
-            .map_err(|error| format!("{}: {error}", folder.display()))?
-        {
+        let is_inside = disk::contains_path(&root, existing_path)
+            .map_err(|error| format!("{}: {error}", folder.display()))?;
+        if is_inside {
             return Err(format!(
                 "{shown} belongs to the store {}; choose a {kind} outside it",
                 root.display()
             ));
         }
     }
-    if let Some(other) = find_ancestor(folder, |above| {
-        is_store(above) || is_log_or_queue_folder(above)
-    }) {
+    let holds_store_files =
+        |ancestor: &Path| is_store(ancestor) || is_log_or_queue_folder(ancestor);
+    if let Some(other_store) = find_ancestor(folder, holds_store_files) {
         return Err(format!(
             "{shown} is inside {}, which looks like a broker's store; choose a {kind} outside it",
-            other.display()
+            other_store.display()
         ));
     }
     Ok(())

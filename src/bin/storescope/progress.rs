@@ -1,6 +1,7 @@
 //! Shows the progress of long reads on a terminal, in one line that is overwritten and finally
 //! erased.
 
+use super::args::Args;
 use std::io::{IsTerminal, Write, stderr};
 use std::time::{Duration, Instant};
 use storescope::language::numbers;
@@ -14,6 +15,19 @@ const MAX_LINE_LENGTH: usize = 60;
 /// Runs `work` and shows how many bytes it has read.
 pub fn with_read_progress<T>(work: impl FnOnce(&mut dyn FnMut(Progress)) -> T) -> T {
     with_progress_line(|progress| format_progress(progress, "read"), work)
+}
+
+/// Like [`with_read_progress`], for work that prints its result as it reads. It shows nothing if
+/// the result goes to a terminal, where the progress line would overwrite it.
+pub fn with_streaming_progress<T>(
+    args: &Args,
+    work: impl FnOnce(&mut dyn FnMut(Progress)) -> T,
+) -> T {
+    if args.prints_to_terminal() {
+        work(&mut drop)
+    } else {
+        with_read_progress(work)
+    }
 }
 
 /// Runs `work` and shows how many bytes it has copied.

@@ -125,10 +125,11 @@ fn to_iso_8601(text: &str) -> String {
 /// `rocketmq-4.9.4` or `kafka-3.6.1`. Unrecognized text is returned unchanged, for the library to
 /// validate.
 pub fn normalize_version(text: &str) -> String {
+    const CONFLUENT_MARKERS: [&str; 4] = ["confluent", "cp-", "-ccs", "-ce"];
     let lower = text.trim().to_ascii_lowercase();
-    if ["confluent", "cp-", "-ccs", "-ce"]
+    if CONFLUENT_MARKERS
         .iter()
-        .any(|sign| lower.contains(sign))
+        .any(|marker| lower.contains(marker))
     {
         let Some(kafka) = first_version_number(&lower).and_then(kafka_version_for_confluent) else {
             return text.to_owned();
@@ -138,22 +139,28 @@ pub fn normalize_version(text: &str) -> String {
         ));
         return kafka;
     }
-    let named = ["rocketmq", "kafka"].into_iter().find_map(|family| {
-        let (_, rest) = lower.split_once(family)?;
-        // In `kafka_2.13-3.6.1`, the first number is Scala's version.
-        let scala = rest
-            .strip_prefix("_2.")
-            .and_then(|rest| rest.split_once('-'));
-        let rest = scala.map_or(rest, |(_, rest)| rest).replace('_', ".");
-        Some(format!("{family}-{}", first_version_number(&rest)?))
-    });
-    // `mqadmin` prints V4_9_4.
-    let of_mqadmin = || {
-        let number = lower.strip_prefix('v')?.replace('_', ".");
-        let family = if lower.contains('_') { "rocketmq-" } else { "" };
-        Some(format!("{family}{}", first_version_number(&number)?))
-    };
-    named.or_else(of_mqadmin).unwrap_or_else(|| text.to_owned())
+    version_after_name(&lower, "rocketmq")
+        .or_else(|| version_after_name(&lower, "kafka"))
+        .or_else(|| version_after_v(&lower))
+        .unwrap_or_else(|| text.to_owned())
+}
+
+/// Returns `BROKER-VERSION` for a text that has a version number after the name `broker`.
+fn version_after_name(text: &str, broker: &str) -> Option<String> {
+    let (_, rest) = text.split_once(broker)?;
+    // In `kafka_2.13-3.6.1`, the first number is Scala's version.
+    let scala = rest
+        .strip_prefix("_2.")
+        .and_then(|rest| rest.split_once('-'));
+    let rest = scala.map_or(rest, |(_, rest)| rest).replace('_', ".");
+    Some(format!("{broker}-{}", first_version_number(&rest)?))
+}
+
+/// Reads a version such as `v3.6.1`. Underscores imply RocketMQ, because `mqadmin` prints V4_9_4.
+fn version_after_v(text: &str) -> Option<String> {
+    let number = text.strip_prefix('v')?.replace('_', ".");
+    let prefix = if text.contains('_') { "rocketmq-" } else { "" };
+    Some(format!("{prefix}{}", first_version_number(&number)?))
 }
 
 fn first_version_number(text: &str) -> Option<&str> {

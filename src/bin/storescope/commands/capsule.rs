@@ -9,11 +9,11 @@ use crate::exit::{exit_status, fail, usage_error};
 use crate::input::report_unreadable;
 use crate::output_file::OutputFile;
 use std::ffi::OsStr;
-use std::path::PathBuf;
+use std::path::Path;
 use std::process::ExitCode;
 use storescope::Analysis;
 use storescope::analysis::names_file_path;
-use storescope::capsule::pack::pack;
+use storescope::capsule::pack::{PackedCapsule, pack};
 use storescope::recovery::result::outcome::EndKind;
 
 /// Returns the web page as one HTML file, into which a saved analysis (a capsule) can be embedded.
@@ -55,12 +55,12 @@ pub fn run(args: &Args, mut analysis: Analysis) -> ExitCode {
         }
     };
     report_unreadable(analysis.opened());
-    let names = names_file_path(output);
-    let place = |path: &PathBuf| OutputFile::new_outside_stores(&args.paths, path);
-    let (place, names) = match (place(output), place(&names)) {
-        (Ok(place), Ok(names)) => (place, names),
-        (Err(error), _) | (_, Err(error)) => return fail(&error),
-    };
+    let output_file = |path: &Path| OutputFile::new_outside_stores(&args.paths, path);
+    let (capsule_file, names_file) =
+        match (output_file(output), output_file(&names_file_path(output))) {
+            (Ok(capsule_file), Ok(names_file)) => (capsule_file, names_file),
+            (Err(error), _) | (_, Err(error)) => return fail(&error),
+        };
     let Some(now) = now_ms() else {
         return fail("the system clock is set to a time before 1970");
     };
@@ -71,24 +71,31 @@ pub fn run(args: &Args, mut analysis: Analysis) -> ExitCode {
     if evidence.outcome.end.kind == EndKind::Unreadable {
         return fail("cannot write a capsule, because the store could not be analysed");
     }
-    let status = exit_status(&outcome);
-    let written = pack(analysis.store(), evidence, now, args.unredacted)
-        .map_err(|error| error.to_string())
-        .and_then(|packed| {
-            let mut bytes = Vec::new();
-            match page {
-                Some(page) => packed.write_page(page, &mut bytes)?,
-                None => packed.write(&mut bytes)?,
-            }
-            place.write(&bytes)?;
-            if packed.table.is_empty() {
-                Ok(())
-            } else {
-                names.write(packed.table_as_json().as_bytes())
-            }
-        });
-    match written {
-        Ok(()) => ExitCode::from(status),
+    let capsule = match pack(analysis.store(), evidence, now, args.unredacted) {
+        Ok(capsule) => capsule,
+        Err(error) => return fail(&error.to_string()),
+    };
+    match write_capsule(&capsule, page, &capsule_file, &names_file) {
+        Ok(()) => ExitCode::from(exit_status(&outcome)),
         Err(error) => fail(&error),
     }
+}
+
+/// Writes the capsule, embedded in `page` if there is one, and the real names if any were replaced.
+fn write_capsule(
+    capsule: &PackedCapsule,
+    page: Option<&str>,
+    capsule_file: &OutputFile,
+    names_file: &OutputFile,
+) -> Result<(), String> {
+    let mut bytes = Vec::new();
+    match page {
+        Some(page) => capsule.write_page(page, &mut bytes)?,
+        None => capsule.write(&mut bytes)?,
+    }
+    capsule_file.write(&bytes)?;
+    if !capsule.table.is_empty() {
+        names_file.write(capsule.table_as_json().as_bytes())?;
+    }
+    Ok(())
 }

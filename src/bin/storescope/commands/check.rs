@@ -12,16 +12,16 @@ use storescope::view_model::{advice, text};
 
 /// Checks the store and prints the findings together with the advice.
 pub fn run(args: &Args, analysis: Analysis) -> ExitCode {
-    let answers = with_read_progress(|progress| {
-        let checked = analysis.check(progress)?;
-        analysis.outcome(progress).map(|outcome| (checked, outcome))
+    let result = with_read_progress(|progress| {
+        let report = analysis.check(progress)?;
+        analysis.outcome(progress).map(|outcome| (report, outcome))
     });
-    let (mut checked, outcome) = match answers {
+    let (mut report, outcome) = match result {
         Ok(both) => both,
-        Err(bad) => return usage_error(&bad.to_string()),
+        Err(error) => return usage_error(&error.to_string()),
     };
     note_ignored_input(args, &outcome);
-    if let Some(advice) = checked.advice.as_mut()
+    if let Some(advice) = report.advice.as_mut()
         && !args.json
     {
         // If the plans failed, one of the findings says why.
@@ -29,17 +29,16 @@ pub fn run(args: &Args, analysis: Analysis) -> ExitCode {
         advice.sentence = advice::sentence(&outcome, plans, args.language).to_string();
     }
     let lines = if args.json {
-        vec![checked.to_json()]
+        vec![report.to_json()]
     } else {
         let notice = edited_notice(&outcome, args.language);
-        let notice = notice.iter().map(ToString::to_string);
-        notice
-            .chain(text::check_lines(&checked, args.language))
-            .collect()
+        let mut lines: Vec<String> = notice.iter().map(ToString::to_string).collect();
+        lines.extend(text::check_lines(&report, args.language));
+        lines
     };
-    let status = match checked.unread {
+    let status = match report.unread {
         Some(_) => EXIT_FAILED,
-        None => u8::from(checked.problem_count() > 0),
+        None => u8::from(report.problem_count() > 0),
     };
     args.print_wrapped_text(lines, status)
 }

@@ -12,12 +12,12 @@ use storescope::Analysis;
 use storescope::contents::log_pair::LogComparison;
 use storescope::language::Language;
 use storescope::recovery::edit::Edit;
-use storescope::recovery::ids;
 use storescope::recovery::result::difference::{OutcomeDifference, difference};
 use storescope::recovery::result::outcome::{EndKind, Outcome, SCHEMA};
+use storescope::recovery::{Step, ids};
 
 use storescope::view_model::common::steps;
-use storescope::view_model::compare::side_by_side;
+use storescope::view_model::compare::side_by_side::{self, DivergentStep};
 
 /// Recovers both sides and prints their differences.
 pub fn run(args: &Args) -> ExitCode {
@@ -114,6 +114,7 @@ fn recover_side(analysis: &Analysis) -> Result<Outcome, String> {
         .map_err(|error| error.to_string())
 }
 
+/// Returns the output of `compare --json`. It has a `logs` member only if two stores were compared.
 fn comparison_json(
     difference: &OutcomeDifference,
     left: &Outcome,
@@ -130,28 +131,8 @@ fn comparison_json(
             "counts": outcome.counts,
         })
     };
-    let divergent: Vec<Json> = side_by_side::divergent_steps(difference, left, right)
-        .map(|divergent| {
-            let cites = divergent.left.as_ref().or(divergent.right.as_ref());
-            let rule = divergent.rule.as_ref();
-            let step = |step: &Option<storescope::recovery::Step>| {
-                step.as_ref().map(|step| {
-                    json!({
-                        "number": step.number,
-                        "place": step.place,
-                        "sentence": steps::sentence(step, Language::English).to_string(),
-                    })
-                })
-            };
-            json!({
-                "rule": cites.map(|step| &step.rule),
-                "source": rule.map(|rule| &rule.source),
-                "since": rule.map(|rule| &rule.since),
-                "until": rule.and_then(|rule| rule.until.as_ref()),
-                "left": step(&divergent.left),
-                "right": step(&divergent.right),
-            })
-        })
+    let divergent_steps: Vec<Json> = side_by_side::divergent_steps(difference, left, right)
+        .map(|step| divergent_step_json(&step))
         .collect();
     let mut document = json!({
         "schema": SCHEMA,
@@ -161,10 +142,31 @@ fn comparison_json(
         "same": difference.verdict.is_empty(),
         "verdict": difference.verdict,
         "files": difference.files,
-        "steps": divergent,
+        "steps": divergent_steps,
     });
     if let (Json::Object(members), Some(logs)) = (&mut document, logs) {
         members.insert("logs".to_owned(), json!(logs));
     }
     document
+}
+
+fn divergent_step_json(divergent: &DivergentStep) -> Json {
+    let either_step = divergent.left.as_ref().or(divergent.right.as_ref());
+    let rule = divergent.rule.as_ref();
+    json!({
+        "rule": either_step.map(|step| &step.rule),
+        "source": rule.map(|rule| &rule.source),
+        "since": rule.map(|rule| &rule.since),
+        "until": rule.and_then(|rule| rule.until.as_ref()),
+        "left": divergent.left.as_ref().map(step_json),
+        "right": divergent.right.as_ref().map(step_json),
+    })
+}
+
+fn step_json(step: &Step) -> Json {
+    json!({
+        "number": step.number,
+        "place": step.place,
+        "sentence": steps::sentence(step, Language::English).to_string(),
+    })
 }

@@ -19,7 +19,7 @@ pub fn run(args: &Args, analysis: Analysis) -> ExitCode {
     let mut stops = SkippedDataReporter {
         store: &opened.store,
         segment: None,
-        files: 0,
+        note_count: 0,
     };
     let read = analysis.dump(&mut |line| {
         stops.warn_if_dump_stopped_early(&line);
@@ -40,42 +40,56 @@ struct SkippedDataReporter<'s> {
     store: &'s Store,
     /// The Kafka segment whose lines are being printed.
     segment: Option<StorePath>,
-    files: usize,
+    note_count: usize,
 }
 
 impl SkippedDataReporter<'_> {
     const MAX_NOTES: usize = 10;
 
+    /// Examines one line of the dump, and queues a note if it ends a file that has more data.
     fn warn_if_dump_stopped_early(&mut self, line: &Value) {
-        let name = line["file"].as_str();
-        let path = match (line["t"].as_str(), line["end"].as_str()) {
-            (Some("log"), _) => return self.segment = name.map(StorePath::new),
+        let file_name = line["file"].as_str();
+        let ended_file = match (line["t"].as_str(), line["end"].as_str()) {
+            // A Kafka segment is enclosed in a `log` line and an `end` line.
+            (Some("log"), _) => {
+                self.segment = file_name.map(StorePath::new);
+                return;
+            }
             (Some("end"), _) => self.segment.take(),
-            (None, Some(end)) if end != "blank" => {
-                let is_log = |path: &&StorePath| {
-                    Some(path.name()) == name
-                        && ["commitlog", "data"].contains(&path.parent().name())
-                };
-                self.store
-                    .files()
-                    .map(|(path, _)| path)
-                    .find(is_log)
-                    .cloned()
+            // A full RocketMQ file ends with a blank record, which is no damage.
+            (None, Some(reason)) if reason != "blank" => {
+                file_name.and_then(|name| self.find_commit_log_file(name))
             }
             _ => return,
         };
-        let Some((path, position)) = path.zip(line["pos"].as_u64()) else {
-            return;
+        if let Some(path) = ended_file
+            && let Some(offset) = line["pos"].as_u64()
+        {
+            self.warn_if_data_follows(&path, offset);
+        }
+    }
+
+    fn find_commit_log_file(&self, name: &str) -> Option<StorePath> {
+        let is_match = |path: &&StorePath| {
+            path.name() == name && ["commitlog", "data"].contains(&path.parent().name())
         };
-        let end = self
+        let mut paths = self.store.files().map(|(path, _)| path);
+        paths.find(is_match).cloned()
+    }
+
+    fn warn_if_data_follows(&mut self, path: &StorePath, offset: u64) {
+        let data_end = self
             .store
-            .get(&path)
-            .and_then(|file| end_of_data(&**file, position).ok());
-        if let Some(end) = end.filter(|end| *end > position && self.files < Self::MAX_NOTES) {
-            self.files += 1;
+            .get(path)
+            .and_then(|file| end_of_data(&**file, offset).ok());
+        if let Some(data_end) = data_end
+            && data_end > offset
+            && self.note_count < Self::MAX_NOTES
+        {
+            self.note_count += 1;
             queue_note(&format!(
-                "the dump of {path} stops at damage at byte {position}, and leaves out {} bytes; `storescope export` reads past it",
-                end - position
+                "the dump of {path} stops at damage at byte {offset}, and leaves out {} bytes; `storescope export` reads past it",
+                data_end - offset
             ));
         }
     }

@@ -37,9 +37,10 @@ pub fn run(args: &Args) -> ExitCode {
         queue_note(&args.language.plain("explain.ignored", &facts));
     }
     let status = u8::from(log.needs_attention());
-    match args.json {
-        true => args.print_result_lines([explained_log::to_json(&log)], status),
-        false => args.print_wrapped_text(text_lines(args, &log), status),
+    if args.json {
+        args.print_result_lines([explained_log::to_json(&log)], status)
+    } else {
+        args.print_wrapped_text(text_lines(args, &log), status)
     }
 }
 

@@ -4,7 +4,7 @@
 use super::replicas;
 use crate::args::Args;
 use crate::clock::now_ms;
-use crate::exit::fail;
+use crate::exit::{EXIT_NO_STARTUP, fail};
 use crate::input;
 use crate::progress::with_read_progress;
 use std::path::Path;
@@ -36,52 +36,52 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
         }
     }
     output.finish(match outcome.end.fails() {
-        true => 2,
+        true => EXIT_NO_STARTUP,
         false => u8::from(needs_attention || outcome.is_limited()),
     })
 }
 
 /// Compares two nodes. Each path is a store, or the saved output of `offsets --json`.
-pub fn compare_nodes(args: &Args, other: &Path) -> ExitCode {
+pub fn compare_nodes(args: &Args, other_path: &Path) -> ExitCode {
     let mut options = args.options.clone();
     options.at = options.at.or_else(now_ms);
-    let describe = |why: Explanation| nodes::explain_why_not_comparable(&why, args.language);
-    let positions = |path: &Path| {
+    let explain = |why: Explanation| nodes::explain_why_not_comparable(&why, args.language);
+    let read_offsets = |path: &Path| {
         let files = input::list_files(&[path.to_owned()])?;
         with_read_progress(|progress| Analysis::consumer_offsets_in(files, &options, progress))
-            .map_err(describe)
+            .map_err(explain)
     };
-    let pair = positions(&args.path).and_then(|left| {
-        let right = positions(other)?;
-        Analysis::compare_consumer_offsets(&left, &right).map_err(describe)
+    let comparison = read_offsets(&args.path).and_then(|left| {
+        let right = read_offsets(other_path)?;
+        Analysis::compare_consumer_offsets(&left, &right).map_err(explain)
     });
-    let pair = match pair {
-        Ok(pair) => pair,
+    let comparison = match comparison {
+        Ok(comparison) => comparison,
         Err(error) => return fail(&error),
     };
     // The saved output of `offsets --json` holds no messages, so message content is compared only
     // if both paths are stores.
     let stores = replicas::open_nodes(args).ok();
-    let content = stores.and_then(|stores| replicas::compare_replica_logs(args, &stores).ok());
-    let differing = content
-        .as_ref()
-        .filter(|content| content.differs_in_content());
+    let logs = stores.and_then(|stores| replicas::compare_replica_logs(args, &stores).ok());
+    let differing_logs = logs.as_ref().filter(|logs| logs.differs_in_content());
     let lines = if args.json {
-        let mut json = serde_json::json!(pair);
-        if let Some(content) = &content {
-            json["replicas"] = storescope::view_model::compare::replicas::json(content);
+        let mut json = serde_json::json!(comparison);
+        if let Some(logs) = &logs {
+            json["replicas"] = storescope::view_model::compare::replicas::json(logs);
         }
         vec![json.to_string()]
     } else {
-        let [left, right] = [&args.path, other].map(|path| path.display().to_string());
-        let mut lines = nodes::lines(&pair, [&left, &right], args.language);
-        if let Some(content) = differing {
+        let [left, right] = [&args.path, other_path].map(|path| path.display().to_string());
+        let mut lines = nodes::lines(&comparison, [&left, &right], args.language);
+        if let Some(logs) = differing_logs {
             // Replace the conclusions drawn from the end offsets with the comparison of message
             // content, because the two would contradict.
-            let conclusions = nodes::sentences(&pair, [&left, &right], args.language).len();
-            lines.splice(..conclusions, replicas::lines(args, content));
+            let conclusion_count =
+                nodes::sentences(&comparison, [&left, &right], args.language).len();
+            lines.splice(..conclusion_count, replicas::lines(args, logs));
         }
         lines
     };
-    args.print_result_lines(lines, u8::from(!pair.is_same() || differing.is_some()))
+    let nodes_differ = !comparison.is_same() || differing_logs.is_some();
+    args.print_result_lines(lines, u8::from(nodes_differ))
 }

@@ -3,7 +3,7 @@
 
 use super::recovery::severe_hazard_lines;
 use crate::args::Args;
-use crate::exit::{fail, simulation_failed, usage_error};
+use crate::exit::{EXIT_NO_STARTUP, fail, needs_action, simulation_failed, usage_error};
 use crate::progress::with_read_progress;
 use crate::terminal::queue_note;
 use std::path::{Path, PathBuf};
@@ -31,85 +31,96 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
     if args.json && args.sh {
         return usage_error("give either --json or --sh");
     }
-    let opened = analysis.opened();
     let plans = match with_read_progress(|progress| analysis.plans(progress)) {
         Ok(plans) => plans,
         Err(error) => return simulation_failed(&error),
     };
-    let as_it_is = plans.iter().find(|plan| plan.is_unrepaired());
-    let Some(as_it_is) = as_it_is.map(|plan| plan.expect) else {
+    let Some(unrepaired_plan) = plans.iter().find(|plan| plan.is_unrepaired()) else {
         return fail("recovery of the unmodified store could not be simulated");
     };
-    let findings: Vec<String> = severe_hazard_lines(outcome, Language::English).collect();
+    let unrepaired = &unrepaired_plan.expect;
+    let hazards: Vec<String> = severe_hazard_lines(outcome, Language::English).collect();
     let advice = advice::advice_for_json(outcome, Some(plans));
-    let is_lossless = as_it_is
+    let is_lossless = unrepaired
         .losses
         .is_some_and(|count| count.lost() == 0 && count.torn_bytes == 0);
-    let needs_attention = !findings.is_empty()
-        || advice.action != AdvisedAction::Start && advice.action != AdvisedAction::Unknown
-        || !advice.depends_on.is_empty()
-        || outcome.is_limited();
-    let status = match outcome.end.fails() {
-        true => 2,
-        false => u8::from(!is_lossless || needs_attention),
+    let needs_attention =
+        !is_lossless || !hazards.is_empty() || needs_action(&advice) || outcome.is_limited();
+    let status = if outcome.end.fails() {
+        EXIT_NO_STARTUP
+    } else {
+        u8::from(needs_attention)
     };
     if args.json {
-        let mut answer = plans_json(plans, &as_it_is);
-        answer["advice"] = serde_json::json!(advice);
-        if !findings.is_empty() {
-            answer["findings"] = findings.into();
+        let mut json = plans_json(plans, unrepaired);
+        json["advice"] = serde_json::json!(advice);
+        if !hazards.is_empty() {
+            json["findings"] = hazards.into();
         }
-        return args.print_result_lines([answer.to_string()], status);
+        return args.print_result_lines([json.to_string()], status);
     }
     if args.sh {
-        return print_repair_script(args, analysis, outcome, plans, &as_it_is, &advice);
+        return match choose_script_plan(args, outcome, plans, unrepaired, &advice) {
+            Ok(plan) => print_repair_script(args, analysis, outcome, plan, unrepaired),
+            Err(exit_code) => exit_code,
+        };
     }
-    // A repair needs the store's bytes, which most capsules leave out.
-    let has_bytes = opened.has_all_bytes();
-    let repair = words::best_repair(plans).filter(|_| has_bytes);
-    let is_complete = !opened.stores.is_empty();
-    let copied = repair
-        .filter(|_| is_complete)
-        .map(|_| sparse_copy_size(&opened.store));
-    let copied = match copied.transpose() {
+    let copy_size = match repaired_copy_size(analysis.opened(), plans) {
         Ok(bytes) => bytes,
         Err(error) => return fail(&error.to_string()),
     };
-    let language = args.language;
-    let result = summary(outcome, Some(plans), &[], language);
-    // If the advice is to repair, omit the summary's suggested fix, because the numbered plans
-    // printed below describe the repair.
-    let fix = result
-        .fix
-        .filter(|_| advice.action != AdvisedAction::Repair);
-    let with_plan = plans
-        .iter()
-        .take(1)
-        .flat_map(|best| plan_conditions(best, language));
-    let with_plan: Vec<Sentence> = with_plan.collect();
-    let conditions = result
-        .conditions
-        .into_iter()
-        .filter(|one| !with_plan.contains(one));
-    let top = edited_notice(outcome, language)
-        .into_iter()
-        .chain([result.headline])
-        .chain(result.branches);
-    let top = top.chain(result.cause).chain(fix).chain(conditions);
-    let mut lines: Vec<String> = top.map(|sentence| sentence.to_string()).collect();
-    lines.extend(severe_hazard_lines(outcome, language));
-    lines.push(String::new());
-    lines.extend(plan_lines(args, plans, &as_it_is, copied));
-    lines.extend(words::describe_fastest_plan(plans, language).map(|why| why.to_string()));
-    lines.push(format!(
-        "{} {}",
-        language.text("banner.basis"),
-        result.basis
-    ));
+    let plan_lines = plan_lines(args, plans, unrepaired, copy_size);
+    let lines = with_summary(plan_lines, outcome, plans, &advice, args.language);
     args.print_wrapped_text(lines, status)
 }
 
-fn plans_json(plans: &[Plan], as_it_is: &ExpectedPlanResult) -> serde_json::Value {
+/// Returns the number of bytes in a repaired copy, or `None` if no plan can be applied.
+fn repaired_copy_size(opened: &OpenedStore, plans: &[Plan]) -> Result<Option<u64>, ReadError> {
+    // A repair needs the store's bytes, which most capsules leave out.
+    let is_complete = opened.has_all_bytes() && !opened.stores.is_empty();
+    if !is_complete || words::best_repair(plans).is_none() {
+        return Ok(None);
+    }
+    sparse_copy_size(&opened.store).map(Some)
+}
+
+/// Puts the summary and the severe risks before `plan_lines`, and the basis of the result after.
+fn with_summary(
+    plan_lines: Vec<String>,
+    outcome: &Outcome,
+    plans: &[Plan],
+    advice: &Advice,
+    language: Language,
+) -> Vec<String> {
+    let summary = summary(outcome, Some(plans), &[], language);
+    let mut sentences: Vec<Sentence> = edited_notice(outcome, language).into_iter().collect();
+    sentences.push(summary.headline);
+    sentences.extend(summary.branches);
+    sentences.extend(summary.cause);
+    // If the advice is to repair, omit the summary's suggested fix, because the numbered plans
+    // printed below describe the repair.
+    if advice.action != AdvisedAction::Repair {
+        sentences.extend(summary.fix);
+    }
+    // The conditions of the best plan are printed with that plan.
+    let best_plan = plans.first().into_iter();
+    let best_conditions: Vec<Sentence> = best_plan
+        .flat_map(|plan| plan_conditions(plan, language))
+        .collect();
+    let conditions = summary.conditions.into_iter();
+    sentences.extend(conditions.filter(|condition| !best_conditions.contains(condition)));
+
+    let mut lines: Vec<String> = sentences.iter().map(Sentence::to_string).collect();
+    lines.extend(severe_hazard_lines(outcome, language));
+    lines.push(String::new());
+    lines.extend(plan_lines);
+    lines.extend(words::describe_fastest_plan(plans, language).map(|why| why.to_string()));
+    let basis_label = language.text("banner.basis");
+    lines.push(format!("{basis_label} {}", summary.basis));
+    lines
+}
+
+fn plans_json(plans: &[Plan], unrepaired: &ExpectedPlanResult) -> serde_json::Value {
     let plans: Vec<_> = plans
         .iter()
         .map(|plan| {
@@ -117,7 +128,7 @@ fn plans_json(plans: &[Plan], as_it_is: &ExpectedPlanResult) -> serde_json::Valu
                 "title": join_sentences(&words::instructions(plan, Language::English)),
                 "steps": plan.steps().collect::<Vec<_>>(),
                 "expect": expected_result_json(plan),
-                "why": join_sentences(&words::describe_result(plan, as_it_is, Language::English)),
+                "why": join_sentences(&words::describe_result(plan, unrepaired, Language::English)),
                 "price": join_sentences(&words::describe_caveats_and_side_effects(plan, Language::English)),
             })
         })
@@ -125,10 +136,11 @@ fn plans_json(plans: &[Plan], as_it_is: &ExpectedPlanResult) -> serde_json::Valu
     serde_json::json!({ "plans": plans })
 }
 
+/// Returns the `expect` member of a plan in the output of `plan --json`.
 fn expected_result_json(plan: &Plan) -> serde_json::Value {
     let expect = &plan.expect;
     // A null in the JSON means that the value was not computed.
-    let effects = expect.effects.filter(|_| expect.starts);
+    let effects = if expect.starts { expect.effects } else { None };
     let effect = |count: fn(&StartupSideEffects) -> u64| effects.as_ref().map(count);
     serde_json::json!({
         "starts": expect.starts,
@@ -168,74 +180,86 @@ fn sparse_copy_size(store: &Store) -> Result<u64, ReadError> {
 }
 
 /// Returns the repair plans as text, numbered as `--plan` expects.
-/// `copied` is the number of bytes in a repaired copy, or `None` if no plan can be applied.
+/// `copy_size` is the number of bytes in a repaired copy, or `None` if no plan can be applied.
 fn plan_lines(
     args: &Args,
     plans: &[Plan],
-    as_it_is: &ExpectedPlanResult,
-    copied: Option<u64>,
+    unrepaired: &ExpectedPlanResult,
+    copy_size: Option<u64>,
 ) -> Vec<String> {
-    let (language, speed) = (args.language, args.speed);
+    let language = args.language;
     let mut lines = Vec::new();
     for (number, plan) in (1..).zip(plans) {
-        lines.push(format!(
-            "{number}. {}",
-            join_sentences(&words::describe_result(plan, as_it_is, language))
-        ));
-        let to_do = words::instructions(plan, language).into_iter();
-        lines.extend(to_do.map(|sentence| format!("   - {sentence}")));
-        let expect = &plan.expect;
-        let work = (expect.starts && !plan.needs_a_backup()).then(|| {
-            startup_time::describe_startup_work_and_time(
-                expect.bytes_read,
-                expect.rebuilt,
-                speed,
+        let result = join_sentences(&words::describe_result(plan, unrepaired, language));
+        lines.push(format!("{number}. {result}"));
+        for instruction in words::instructions(plan, language) {
+            lines.push(format!("   - {instruction}"));
+        }
+        let mut remarks = words::describe_caveats_and_side_effects(plan, language);
+        if plan.expect.starts && !plan.needs_a_backup() {
+            remarks.push(startup_time::describe_startup_work_and_time(
+                plan.expect.bytes_read,
+                plan.expect.rebuilt,
+                args.speed,
                 language,
-            )
-        });
-        let price = words::describe_caveats_and_side_effects(plan, language)
-            .into_iter()
-            .chain(work);
-        lines.extend(price.map(|sentence| format!("     {sentence}")));
+            ));
+        }
+        lines.extend(remarks.iter().map(|remark| format!("     {remark}")));
     }
-    if let Some((bytes, index)) = copied.zip(plans.iter().position(|plan| !plan.needs_a_backup())) {
+    if let Some(bytes) = copy_size
+        && let Some(index) = plans.iter().position(|plan| !plan.needs_a_backup())
+    {
         let facts = facts! { n = index + 1, bytes = bytes };
         lines.push(language.plain("screen.apply", &facts));
     }
     lines
 }
 
-/// Prints the script for the plan that `--plan` names, or else for the best one that needs no
-/// backup.
-fn print_repair_script(
+/// Returns the plan that `--plan` names, or else the best one that needs no backup. If that plan
+/// has no script, this tells the user why and returns the exit status as the error.
+fn choose_script_plan<'p>(
     args: &Args,
-    analysis: &Analysis,
     outcome: &Outcome,
-    plans: &[Plan],
-    as_it_is: &ExpectedPlanResult,
+    plans: &'p [Plan],
+    unrepaired: &ExpectedPlanResult,
     advice: &Advice,
-) -> ExitCode {
+) -> Result<&'p Plan, ExitCode> {
     let plan = match args.plan {
         Some(number) => plans.get(number - 1),
         None => plans.iter().find(|plan| !plan.needs_a_backup()),
     };
     let Some(plan) = plan else {
-        return usage_error(&format!("--plan takes a number from 1 to {}", plans.len()));
+        let message = format!("--plan takes a number from 1 to {}", plans.len());
+        return Err(usage_error(&message));
     };
     if plan.needs_a_backup() {
-        return fail("this plan needs a backup or a replica, so there is no script");
+        return Err(fail(
+            "this plan needs a backup or a replica, so there is no script",
+        ));
     }
     if advice.action != AdvisedAction::Repair && !outcome.end.fails() {
         queue_note(&advice.sentence);
     }
     if plan.is_unrepaired() && outcome.end.fails() {
         queue_note("there is no script, because no known repair lets the broker start");
-        return ExitCode::from(2);
+        return Err(ExitCode::from(EXIT_NO_STARTUP));
     }
     if plan.is_unrepaired() {
         queue_note("this plan changes no file, so there is no script");
-        return ExitCode::from(u8::from(as_it_is.lost() != Some(0)));
+        let may_lose_messages = unrepaired.lost() != Some(0);
+        return Err(ExitCode::from(u8::from(may_lose_messages)));
     }
+    Ok(plan)
+}
+
+/// Prints the shell script that applies `plan` to a copy of the store.
+fn print_repair_script(
+    args: &Args,
+    analysis: &Analysis,
+    outcome: &Outcome,
+    plan: &Plan,
+    unrepaired: &ExpectedPlanResult,
+) -> ExitCode {
     let layout = match script_layout(args, analysis, plan) {
         Ok(layout) => layout,
         Err(NoScript::Unread(error)) => return fail(&error.to_string()),
@@ -243,16 +267,10 @@ fn print_repair_script(
     };
     let location = store_location(args, analysis.opened());
     let location = location.as_deref().and_then(Path::to_str);
-    match script::script_for_layout(
-        plan,
-        as_it_is,
-        location,
-        &layout,
-        args.language,
-        &mut |_| {},
-    ) {
+    let language = args.language;
+    match script::script_for_layout(plan, unrepaired, location, &layout, language, &mut |_| {}) {
         Ok(script) => {
-            let script = script.with_notice(edited_notice(outcome, args.language));
+            let script = script.with_notice(edited_notice(outcome, language));
             args.print_result_lines(script.text.lines(), 0)
         }
         Err(error) => fail(&error.to_string()),
@@ -275,14 +293,14 @@ fn script_layout<'s>(
     let location = store_location(args, analysis.opened());
     let path = location.as_deref().and_then(Path::to_str);
     let layout = analysis.copy_layout(plan, path).map_err(NoScript::Unread)?;
-    let missing = location.and_then(|location| {
+    let missing_file = location.and_then(|location| {
         layout.copied().find_map(|(_, directory)| {
             let folder = location.join(directory.folder.as_str());
             let mut files = directory.files.files().map(|(path, _)| path.as_str());
             files.find(|path| !folder.join(path).exists())
         })
     });
-    match missing {
+    match missing_file {
         None => Ok(layout),
         // Store paths escape bytes that are not UTF-8 as `\xNN`.
         Some(name) if name.contains("\\x") => Err(NoScript::Unavailable(format!(

@@ -15,28 +15,31 @@ use storescope::view_model::text;
 /// `--json`.
 pub fn run(args: &Args, analysis: Analysis) -> ExitCode {
     // Scanning a large log is slow, so first print the preview, which needs no scan.
-    let preview = args.verbose.then(|| analysis.preview());
-    for sentence in preview
-        .flatten()
-        .iter()
-        .flat_map(|early| preview::sentences(early, args.language))
+    if args.verbose
+        && let Some(preview) = analysis.preview()
     {
-        terminal::print_stderr_line(&format!("note: {sentence}"));
+        for sentence in preview::sentences(&preview, args.language) {
+            terminal::print_stderr_line(&format!("note: {sentence}"));
+        }
     }
     let outcome = match with_read_progress(|progress| analysis.outcome(progress)) {
         Ok(outcome) => outcome,
-        Err(bad) => return usage_error(&bad.to_string()),
+        Err(error) => return usage_error(&error.to_string()),
     };
+    // The summary is still printed if the plans cannot be computed, but the command fails.
     let plans = analysis.plans(&mut drop);
     let plans = plans
         .inspect_err(|error| print_error(&error.to_string()))
         .ok();
-    let status = plans.map_or(EXIT_FAILED, |_| exit_status(&outcome));
+    let status = match plans {
+        Some(_) => exit_status(&outcome),
+        None => EXIT_FAILED,
+    };
     if args.json {
         return args.print_result_lines([text::outcome_json(&outcome)], status);
     }
-    let mut lines =
-        screen::summary_lines(args, &outcome, plans, analysis.opened().capsule.is_some());
+    let is_capsule = analysis.opened().capsule.is_some();
+    let mut lines = screen::summary_lines(args, &outcome, plans, is_capsule);
     if args.verbose {
         lines.push(String::new());
         lines.extend(text::detail_lines(&outcome, args.language));

@@ -21,39 +21,39 @@ pub fn run_after_startup(
     command: impl FnOnce(&Args, &Analysis, &Outcome) -> ExitCode,
 ) -> ExitCode {
     let outcome = match with_read_progress(|progress| analysis.startup(progress)) {
-        Ok(started) => &started.outcome,
-        Err(bad) => return usage_error(&bad.to_string()),
+        Ok(startup) => &startup.outcome,
+        Err(error) => return usage_error(&error.to_string()),
     };
-    let language = args.language;
     if outcome.end.kind == EndKind::Unreadable {
-        let result = summary(outcome, None, &[], language);
-        for sentence in [result.headline]
-            .into_iter()
-            .chain(result.cause)
-            .chain(result.fix)
-        {
+        let summary = summary(outcome, None, &[], args.language);
+        print_error(&summary.headline.to_string());
+        for sentence in summary.cause.iter().chain(&summary.fix) {
             print_error(&sentence.to_string());
         }
         return ExitCode::from(EXIT_FAILED);
     }
     note_ignored_input(args, outcome);
-    // Skip these notes for the text output of `plan`, because its summary already reports a failed
-    // startup or an incomplete result.
-    if args.command != Command::Plan || args.json || args.sh {
-        if outcome.end.fails() {
-            text::verdict_lines(outcome, language)
-                .iter()
-                .take(1)
-                .for_each(|line| queue_note(line));
-        }
-        for limit in outcome
-            .limits()
-            .filter(|limit| limit.severity < Severity::Info)
-        {
+    // The text output of `plan` has a summary, which already reports a failed startup or an
+    // incomplete result.
+    let prints_summary = args.command == Command::Plan && !args.json && !args.sh;
+    if !prints_summary {
+        note_failure_and_limits(outcome, args.language);
+    }
+    command(args, analysis, outcome)
+}
+
+/// Queues a note if the startup fails, and one for each error or warning that limits the result.
+fn note_failure_and_limits(outcome: &Outcome, language: Language) {
+    if outcome.end.fails()
+        && let Some(verdict) = text::verdict_lines(outcome, language).first()
+    {
+        queue_note(verdict);
+    }
+    for limit in outcome.limits() {
+        if limit.severity < Severity::Info {
             queue_note(&language.finding(limit).to_string());
         }
     }
-    command(args, analysis, outcome)
 }
 
 /// Returns one line for each error-level risk of starting the broker. `losses` and `plan` print

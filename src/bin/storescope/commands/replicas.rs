@@ -79,36 +79,32 @@ pub fn compare_replica_logs(
 pub fn lines(args: &Args, comparison: &ReplicaComparison) -> Vec<String> {
     let advice = replicas::replica_advice(comparison, args.language);
     let mut lines = vec![advice.headline.to_string()];
-    lines.extend(
-        advice
-            .steps
-            .iter()
-            .zip(1..)
-            .map(|(step, number)| format!("{number}. {step}")),
-    );
-    let (headings, rows) = replicas::table(comparison, args.language);
-    if rows.is_empty() {
-        return lines;
+    for (number, step) in (1..).zip(&advice.steps) {
+        lines.push(format!("{number}. {step}"));
     }
-    let rows: Vec<Vec<String>> = [headings.into_iter().map(str::to_owned).collect()]
-        .into_iter()
-        .chain(rows)
-        .collect();
-    let widths: Vec<usize> = (0..rows[0].len())
-        .map(|column| {
-            rows.iter()
-                .map(|row| display_width(&row[column]))
-                .max()
-                .unwrap_or(0)
-        })
-        .collect();
-    let line = |row: &Vec<String>| {
-        row.iter()
-            .zip(&widths)
-            .map(|(cell, width)| wrap::pad_to_width(cell, width + 2))
-            .collect::<String>()
-    };
-    lines.push(String::new());
-    lines.extend(rows.iter().map(|row| line(row).trim_end().to_owned()));
+    let (headings, mut rows) = replicas::table(comparison, args.language);
+    if !rows.is_empty() {
+        rows.insert(0, headings.into_iter().map(str::to_owned).collect());
+        lines.push(String::new());
+        lines.extend(align_columns(&rows));
+    }
     lines
+}
+
+/// Returns one line for each row, with left-aligned columns. There must be at least one row.
+fn align_columns(rows: &[Vec<String>]) -> Vec<String> {
+    const COLUMN_GAP: usize = 2;
+    let column_width = |column: usize| {
+        let cell_widths = rows.iter().map(|row| display_width(&row[column]));
+        cell_widths.max().unwrap_or(0) + COLUMN_GAP
+    };
+    let widths: Vec<usize> = (0..rows[0].len()).map(column_width).collect();
+    let format_row = |row: &Vec<String>| {
+        let cells = row.iter().zip(&widths);
+        let line: String = cells
+            .map(|(cell, width)| wrap::pad_to_width(cell, *width))
+            .collect();
+        line.trim_end().to_owned()
+    };
+    rows.iter().map(format_row).collect()
 }

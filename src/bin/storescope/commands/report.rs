@@ -29,19 +29,21 @@ pub fn run(args: &Args, mut analysis: Analysis) -> ExitCode {
     report_unreadable(analysis.opened());
     // A Markdown report links to an SVG file next to it. The extension is appended so that no other
     // report's file is overwritten.
-    let picture = (format == Format::Markdown).then(|| output.with_added_extension("svg"));
-    let place = |path: &PathBuf| OutputFile::new_outside_stores(&args.paths, path);
-    let (place, picture) = match (place(output), picture.as_ref().map(place).transpose()) {
-        (Ok(place), Ok(picture)) => (place, picture),
+    let svg_path = (format == Format::Markdown).then(|| output.with_added_extension("svg"));
+    let output_file = |path: &PathBuf| OutputFile::new_outside_stores(&args.paths, path);
+    let (report_file, svg_file) = match (
+        output_file(output),
+        svg_path.as_ref().map(output_file).transpose(),
+    ) {
+        (Ok(report_file), Ok(svg_file)) => (report_file, svg_file),
         (Err(error), _) | (_, Err(error)) => return fail(&error),
     };
     let (evidence, outcome) = match evidence_and_outcome(&mut analysis) {
         Ok(both) => both,
         Err(error) => return fail(&error.to_string()),
     };
-    let outcome = &outcome;
-    note_ignored_input(args, outcome);
-    let mut status = exit_status(outcome);
+    note_ignored_input(args, &outcome);
+    let mut status = exit_status(&outcome);
     if evidence.losses.is_none() && outcome.end.is_loaded() {
         print_error("the losses could not be counted; the report says why");
         status = EXIT_FAILED;
@@ -52,22 +54,29 @@ pub fn run(args: &Args, mut analysis: Analysis) -> ExitCode {
         made_ms: now_ms(),
         with_names: args.unredacted,
         words: args.author_notes.clone(),
-        picture: picture.is_some().then(|| svg_markdown_link_target(output)),
+        picture: svg_file.is_some().then(|| svg_markdown_link_target(output)),
     };
-    let drawn = picture.map_or(Ok(()), |place| {
-        let format = Format::Svg;
-        let report_options = ReportOptions {
-            format,
-            ..report_options.clone()
-        };
-        place.write(report::report(evidence.clone(), &report_options).as_bytes())
-    });
-    let written =
-        drawn.and_then(|()| place.write(report::report(evidence, &report_options).as_bytes()));
-    match written {
+    match write_report(evidence, &report_options, &report_file, svg_file.as_ref()) {
         Ok(()) => ExitCode::from(status),
         Err(error) => fail(&error),
     }
+}
+
+/// Writes the picture if there is a file for it, and then the report that links to it.
+fn write_report(
+    evidence: Evidence,
+    options: &ReportOptions,
+    report_file: &OutputFile,
+    svg_file: Option<&OutputFile>,
+) -> Result<(), String> {
+    if let Some(svg_file) = svg_file {
+        let svg_options = ReportOptions {
+            format: Format::Svg,
+            ..options.clone()
+        };
+        svg_file.write(report::report(evidence.clone(), &svg_options).as_bytes())?;
+    }
+    report_file.write(report::report(evidence, options).as_bytes())
 }
 
 /// Returns the evidence for a report or a capsule, and the outcome that decides the exit status.

@@ -28,55 +28,80 @@ pub fn summary_lines(
     plans: Option<&[Plan]>,
     is_capsule: bool,
 ) -> Vec<String> {
-    let language = args.language;
-    let columns = crate::terminal::terminal_width().filter(|_| args.output.is_none());
     let screen = SummaryScreen {
-        language,
-        width: columns.map_or(MAX_COLUMNS, |columns| columns.min(MAX_COLUMNS)),
-        summary: summary(outcome, plans, &[], language),
+        language: args.language,
+        width: screen_width(args),
+        summary: summary(outcome, plans, &[], args.language),
     };
-    let mut top = Vec::new();
-    let notice = edited_notice(outcome, language);
-    let headline = [&screen.summary.headline]
-        .into_iter()
-        .chain(&screen.summary.branches);
-    for sentence in notice.iter().chain(headline) {
-        top.extend(wrap::wrap_line(&sentence.to_string(), screen.width));
-    }
-    let mut before = [
-        top,
-        screen.cause_and_fix_lines(outcome),
-        screen.plan_comparison_table(),
-        screen.summary_count_table(),
-    ];
-    let after = [
-        screen.next_command_lines(args, outcome, is_capsule),
-        screen.footer_lines(args, outcome),
-    ];
-    let sections = before
-        .iter()
-        .chain(&after)
-        .filter(|lines| !lines.is_empty());
-    let used: usize = sections.map(|lines| lines.len() + 1).sum();
+    let headline = screen.headline_lines(outcome);
+    let cause = screen.cause_and_fix_lines(outcome);
+    let options = screen.plan_comparison_table();
+    let mut counts = screen.summary_count_table();
+    let next = screen.next_command_lines(args, outcome, is_capsule);
+    let footer = screen.footer_lines(args, outcome);
+    let mut warnings = Vec::new();
     // `--verbose` prints every finding in full after this screen.
-    let warnings = if args.verbose {
-        Vec::new()
-    } else {
-        screen.warning_lines(MAX_LINES.saturating_sub(used))
-    };
-    // The table of counts gives way if the screen is still too long. Its last rows matter least.
-    let all = before.iter().chain(&after).chain([&warnings]);
-    let excess = all.map(Vec::len).sum::<usize>().saturating_sub(MAX_LINES);
-    if let ([.., counts], false) = (&mut before, args.verbose) {
+    if !args.verbose {
+        let lengths = [&headline, &cause, &options, &counts, &next, &footer].map(Vec::len);
+        let text_lines: usize = lengths.iter().sum();
+        let blank_lines = lengths.iter().filter(|length| **length > 0).count();
+        warnings = screen.warning_lines(MAX_LINES.saturating_sub(text_lines + blank_lines));
+        // The table of counts gives way if the screen is still too long. Its last rows matter
+        // least.
+        let excess = (text_lines + warnings.len()).saturating_sub(MAX_LINES);
         counts.truncate(counts.len().saturating_sub(excess));
     }
-    let sections = before.into_iter().chain([warnings]).chain(after);
-    let sections: Vec<_> = sections.filter(|lines| !lines.is_empty()).collect();
+    join_sections(vec![
+        headline, cause, options, counts, warnings, next, footer,
+    ])
+}
+
+fn screen_width(args: &Args) -> usize {
+    match crate::terminal::terminal_width() {
+        Some(columns) if args.output.is_none() => columns.min(MAX_COLUMNS),
+        _ => MAX_COLUMNS,
+    }
+}
+
+/// Joins the sections, with blank lines between them if the screen has room for those.
+fn join_sections(mut sections: Vec<Vec<String>>) -> Vec<String> {
+    sections.retain(|lines| !lines.is_empty());
     let spaced = sections.join(&String::new());
     if spaced.len() > MAX_LINES {
         sections.concat()
     } else {
         spaced
+    }
+}
+
+/// The command that the summary suggests.
+struct NextCommand {
+    /// The key of the text that introduces the command.
+    text_key: &'static str,
+    name: &'static str,
+    arguments: &'static [&'static str],
+}
+
+impl NextCommand {
+    /// Returns the shell command for the same store, in the parts between which a line may break.
+    fn words(&self, args: &Args) -> Vec<String> {
+        let mut words = vec![format!("storescope {}", self.name)];
+        for path in &args.paths {
+            // The suggested command shows a placeholder instead of a pipe's path, because a pipe
+            // cannot be read a second time.
+            if crate::stream::is_stream(path) {
+                words.push("STORE".to_owned());
+            } else {
+                words.push(shell_quote(&path.to_string_lossy()));
+            }
+        }
+        let options = args.store_options.chunks(2);
+        words.extend(options.map(|pair| format!("{} {}", pair[0], shell_quote(&pair[1]))));
+        if args.full && ["plan", "repair", "check", "recover"].contains(&self.name) {
+            words.push("--full".to_owned());
+        }
+        words.extend(self.arguments.iter().map(ToString::to_string));
+        words
     }
 }
 
@@ -95,6 +120,17 @@ impl SummaryScreen {
         wrap::wrap_after_label(&wrap::pad_to_width(label, LABEL_COLUMNS), text, self.width)
     }
 
+    fn headline_lines(&self, outcome: &Outcome) -> Vec<String> {
+        let notice = edited_notice(outcome, self.language);
+        let sentences = notice
+            .iter()
+            .chain([&self.summary.headline])
+            .chain(&self.summary.branches);
+        sentences
+            .flat_map(|sentence| wrap::wrap_line(&sentence.to_string(), self.width))
+            .collect()
+    }
+
     fn cause_and_fix_lines(&self, outcome: &Outcome) -> Vec<String> {
         let summary = &self.summary;
         let cause = summary.cause.iter().map(|cause| ("screen.cause", cause));
@@ -108,40 +144,46 @@ impl SummaryScreen {
             .collect()
     }
 
+    /// Returns a table of how many messages each option loses and redelivers. It is empty if there
+    /// are no options.
     fn plan_comparison_table(&self) -> Vec<String> {
         const MAX_OPTIONS: usize = 4;
+        const COLUMN_GAP: usize = 3;
+        if self.summary.options.is_empty() {
+            return Vec::new();
+        }
         let text = |key| self.language.text(key).to_owned();
-        let count = |count: Option<u64>| count.map_or("–".to_owned(), format_count);
-        let options = self.summary.options.iter().take(MAX_OPTIONS);
-        let rows = options.map(|option| {
-            let label = option.explained_label(self.language);
-            [
-                label.to_string(),
-                count(option.lost),
-                count(option.redelivered),
-            ]
-        });
-        let head = [
+        let count_cell = |count: Option<u64>| count.map_or("–".to_owned(), format_count);
+        let mut rows = vec![[
             String::new(),
             text("screen.lost"),
             text("screen.redelivered"),
-        ];
-        let rows: Vec<[String; 3]> = [head].into_iter().chain(rows).collect();
-        if rows.len() == 1 {
-            return Vec::new();
+        ]];
+        for option in self.summary.options.iter().take(MAX_OPTIONS) {
+            rows.push([
+                option.explained_label(self.language).to_string(),
+                count_cell(option.lost),
+                count_cell(option.redelivered),
+            ]);
         }
-        let widths = [0, 1, 2].map(|column| {
-            let cells = rows.iter().map(|row| display_width(&row[column]));
-            cells.max().unwrap_or(0)
+        let [name_width, lost_width, redelivered_width] = [0, 1, 2].map(|column| {
+            let cell_widths = rows.iter().map(|row| display_width(&row[column]));
+            cell_widths.max().unwrap_or(0)
         });
-        let right = |cell: &str, width: usize| " ".repeat(width + 3 - display_width(cell)) + cell;
-        let mut label = text("screen.options");
-        let line = |[name, lost, redelivered]: &[String; 3]| {
-            let name = wrap::pad_to_width(&std::mem::take(&mut label), LABEL_COLUMNS)
-                + &wrap::pad_to_width(name, widths[0]);
-            name + &right(lost, widths[1]) + &right(redelivered, widths[2])
-        };
-        rows.iter().map(line).collect()
+        let align_right =
+            |cell: &str, width: usize| " ".repeat(width + COLUMN_GAP - display_width(cell)) + cell;
+        let heading = text("screen.options");
+        let mut lines = Vec::new();
+        for [name, lost, redelivered] in &rows {
+            let label = if lines.is_empty() { &heading } else { "" };
+            lines.push(
+                wrap::pad_to_width(label, LABEL_COLUMNS)
+                    + &wrap::pad_to_width(name, name_width)
+                    + &align_right(lost, lost_width)
+                    + &align_right(redelivered, redelivered_width),
+            );
+        }
+        lines
     }
 
     fn summary_count_table(&self) -> Vec<String> {
@@ -182,45 +224,41 @@ impl SummaryScreen {
     }
 
     fn next_command_lines(&self, args: &Args, outcome: &Outcome, is_capsule: bool) -> Vec<String> {
+        if outcome.end.kind == EndKind::Unreadable {
+            return Vec::new();
+        }
+        let command = self.choose_next_command(outcome, is_capsule);
+        let introduction = self.language.text(command.text_key);
+        let mut lines = self.wrap_with_label(Some("screen.next"), introduction);
+        lines.extend(self.wrap_shell_command(command.words(args).into_iter()));
+        lines
+    }
+
+    /// Chooses the most useful command to run next. A capsule can be neither exported nor repaired.
+    fn choose_next_command(&self, outcome: &Outcome, is_capsule: bool) -> NextCommand {
+        let command = |text_key, name, arguments| NextCommand {
+            text_key,
+            name,
+            arguments,
+        };
+        if outcome.has_exportable_truncated_messages() && !is_capsule {
+            return command("screen.next.export", "export", &["--lost", "-o lost.jsonl"]);
+        }
         let has_losses = outcome
             .losses
             .is_some_and(|losses| losses.lost() > losses.refetched);
-        let has_options = !self.summary.options.is_empty();
-        let (key, command, rest): (_, _, &[&str]) = match self.summary.action {
-            _ if outcome.end.kind == EndKind::Unreadable => return Vec::new(),
-            _ if outcome.has_exportable_truncated_messages() && !is_capsule => {
-                ("screen.next.export", "export", &["--lost", "-o lost.jsonl"])
-            }
-            AdvisedAction::Repair if !is_capsule => ("screen.next.repair", "repair", &[]),
-            AdvisedAction::Start if has_losses => (
+        match self.summary.action {
+            AdvisedAction::Repair if !is_capsule => command("screen.next.repair", "repair", &[]),
+            AdvisedAction::Start if has_losses => command(
                 "screen.next.losses",
                 "losses",
                 &["--user-messages", "--csv", "> lost.csv"],
             ),
-            AdvisedAction::Start => ("screen.next.offsets", "offsets", &[]),
-            AdvisedAction::Unknown => ("screen.next.check", "check", &[]),
-            _ if has_options => ("screen.next.plan", "plan", &[]),
-            _ => ("screen.next.again", "recover", &[]),
-        };
-        // The suggested command shows a placeholder instead of a pipe's path, because a pipe cannot
-        // be read a second time.
-        let paths = args.paths.iter().map(|path| {
-            if crate::stream::is_stream(path) {
-                "STORE".to_owned()
-            } else {
-                shell_quote(&path.to_string_lossy())
-            }
-        });
-        let full = (args.full && ["plan", "repair", "check", "recover"].contains(&command))
-            .then_some("--full");
-        let options = args.store_options.chunks(2);
-        let words = [format!("storescope {command}")].into_iter().chain(paths);
-        let words = words
-            .chain(options.map(|pair| format!("{} {}", pair[0], shell_quote(&pair[1]))))
-            .chain(full.iter().chain(rest).map(|word| (*word).to_owned()));
-        let mut lines = self.wrap_with_label(Some("screen.next"), self.language.text(key));
-        lines.extend(self.wrap_shell_command(words));
-        lines
+            AdvisedAction::Start => command("screen.next.offsets", "offsets", &[]),
+            AdvisedAction::Unknown => command("screen.next.check", "check", &[]),
+            _ if !self.summary.options.is_empty() => command("screen.next.plan", "plan", &[]),
+            _ => command("screen.next.again", "recover", &[]),
+        }
     }
 
     /// Joins the words of a shell command into lines that fit the width. Continued lines end in a

@@ -44,29 +44,29 @@ pub fn run(args: &Args) -> ExitCode {
             return usage_error(&error);
         }
     }
-    let first_path =
-        |node: &Vec<PathBuf>| node[0].canonicalize().unwrap_or_else(|_| node[0].clone());
-    let names = unique_store_display_names(&nodes.iter().map(first_path).collect::<Vec<_>>());
-    let served = server::bind_loopback(args.open.port).and_then(|listener| {
-        let port = listener.local_addr()?.port();
-        let token = random_token()?;
-        let fragment = initial_url_fragment(&names, &args.options);
-        terminal::print_lines(
-            [
-                format!("http://127.0.0.1:{port}/{token}/{fragment}"),
-                format!(
-                    "From another machine: ssh -L {port}:127.0.0.1:{port} THIS-HOST, and open the same address there. Press Ctrl-C to stop."
-                ),
-            ],
-            0,
-        );
-        terminal::print_notes();
-        server::serve(listener, &token, page::PageFiles::new(page, &names), nodes, &args.options)
-    });
-    match served {
+    match serve_page(args, page, nodes) {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => fail(&error.to_string()),
     }
+}
+
+/// Binds the port, prints the URL and serves `page`. Each of `nodes` has the paths of one store.
+fn serve_page(args: &Args, page: &'static str, nodes: Vec<Vec<PathBuf>>) -> std::io::Result<()> {
+    let first_path =
+        |node: &Vec<PathBuf>| node[0].canonicalize().unwrap_or_else(|_| node[0].clone());
+    let names = unique_store_display_names(&nodes.iter().map(first_path).collect::<Vec<_>>());
+    let listener = server::bind_loopback(args.open.port)?;
+    let port = listener.local_addr()?.port();
+    let token = random_token()?;
+    let fragment = initial_url_fragment(&names, &args.options);
+    let url = format!("http://127.0.0.1:{port}/{token}/{fragment}");
+    let tunnel_hint = format!(
+        "From another machine: ssh -L {port}:127.0.0.1:{port} THIS-HOST, and open the same address there. Press Ctrl-C to stop."
+    );
+    terminal::print_lines([url, tunnel_hint], 0);
+    terminal::print_notes();
+    let files = page::PageFiles::new(page, &names);
+    server::serve(listener, &token, files, nodes, &args.options)
 }
 
 /// Returns the name under which the web page shows each store. A suffix distinguishes served stores

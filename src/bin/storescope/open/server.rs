@@ -12,6 +12,7 @@ use axum::middleware::{self, Next};
 use axum::response::{IntoResponse, Redirect, Response};
 use axum::routing::get;
 use axum::serve::ListenerExt;
+use futures_util::stream::SplitSink;
 use futures_util::{Sink, SinkExt, StreamExt};
 use std::env;
 use std::io;
@@ -22,7 +23,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use storescope::broker::RecoveryOptions;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::process::Command;
+use tokio::process::{ChildStdin, ChildStdout, Command};
 use tokio::sync::{Mutex, mpsc};
 
 /// Binds a loopback port. With port 0 the operating system picks a free one.
@@ -48,24 +49,24 @@ pub fn serve(
     options: &RecoveryOptions,
 ) -> io::Result<()> {
     let host_settings = serde_json::to_string(&options.host_settings)?;
-    let served = Arc::new(ServerState {
+    let state = Arc::new(ServerState {
         page,
         nodes,
         host_settings,
     });
-    let page_is_at = Redirect::permanent(&format!("/{token}/"));
+    let redirect_to_page = Redirect::permanent(&format!("/{token}/"));
     let app = Router::new()
-        .route(&format!("/{token}"), get(async || page_is_at))
+        .route(&format!("/{token}"), get(async || redirect_to_page))
         .route(
             &format!("/{token}/"),
-            get(|served| serve_file(served, Named(String::new()))),
+            get(|state| serve_file(state, Named(String::new()))),
         )
         .route(
             &format!("/{token}/reader/{{node}}"),
             get(upgrade_worker_socket),
         )
         .route(&format!("/{token}/{{*name}}"), get(serve_file))
-        .with_state(served)
+        .with_state(state)
         .layer(middleware::from_fn(check_origin));
     listener.set_nonblocking(true)?;
     let runtime = tokio::runtime::Builder::new_current_thread()
@@ -225,49 +226,59 @@ async fn relay_to_worker_process(
     let to_page = Mutex::new(to_page);
     // A busy child does not read its pipe. Requests queue here, so that the socket is still read
     // and a closed page is noticed.
-    let (waiting, mut next) = mpsc::unbounded_channel();
+    let (sender, mut queue) = mpsc::unbounded_channel();
     let read_socket = async {
         while let Some(Ok(message)) = from_page.next().await {
             if let Message::Binary(bytes) = message {
                 // Sending fails only if the child has ended, which is handled below.
-                let _ = waiting.send(bytes);
+                let _ = sender.send(bytes);
             }
         }
     };
-    let write_requests = async {
-        while let Some(bytes) = next.recv().await {
-            let length = u32::try_from(bytes.len()).map_err(io::Error::other)?;
-            requests.write_u32_le(length).await?;
-            requests.write_all(&bytes).await?;
-            requests.flush().await?;
-        }
-        Ok(())
-    };
-    let forward_responses = async {
-        while let Ok(length) = responses.read_u32_le().await {
-            let mut bytes = vec![0; usize::try_from(length).map_err(io::Error::other)?];
-            responses.read_exact(&mut bytes).await?;
-            let sent = to_page
-                .lock()
-                .await
-                .send(Message::Binary(bytes.into()))
-                .await;
-            sent.map_err(io::Error::other)?;
-        }
-        Ok(())
-    };
-    let ended: io::Result<()> = tokio::select! {
+    tokio::select! {
         () = read_socket => return Ok(()),
         () = send_pings(&to_page, PING_INTERVAL) => return Ok(()),
-        ended = write_requests => ended,
-        ended = forward_responses => ended,
-    };
-    ended?;
+        result = write_requests(&mut queue, &mut requests) => result?,
+        result = forward_responses(&mut responses, &to_page) => result?,
+    }
     // The child ended before the page closed the socket.
     match process.wait().await? {
         status if status.success() => Ok(()),
         status => Err(io::Error::other(status.to_string())),
     }
+}
+
+/// Writes each queued request to the child, with its length in front.
+async fn write_requests(
+    queue: &mut mpsc::UnboundedReceiver<Bytes>,
+    child: &mut ChildStdin,
+) -> io::Result<()> {
+    while let Some(bytes) = queue.recv().await {
+        let length = u32::try_from(bytes.len()).map_err(io::Error::other)?;
+        child.write_u32_le(length).await?;
+        child.write_all(&bytes).await?;
+        child.flush().await?;
+    }
+    Ok(())
+}
+
+/// Sends each response of the child to the page, until the child closes its output.
+async fn forward_responses(
+    child: &mut ChildStdout,
+    to_page: &Mutex<SplitSink<WebSocket, Message>>,
+) -> io::Result<()> {
+    while let Ok(length) = child.read_u32_le().await {
+        let mut bytes = vec![0; usize::try_from(length).map_err(io::Error::other)?];
+        child.read_exact(&mut bytes).await?;
+        let message = Message::Binary(bytes.into());
+        to_page
+            .lock()
+            .await
+            .send(message)
+            .await
+            .map_err(io::Error::other)?;
+    }
+    Ok(())
 }
 
 #[cfg(test)]

@@ -28,30 +28,37 @@ pub fn serve_requests(paths: &[PathBuf]) -> ExitCode {
         let why = info.to_string();
         write_response(&Response::Died { why }, None);
     }));
-    let host_settings = std::env::var(HOST_SETTINGS_VARIABLE).unwrap_or_else(|_| "{}".to_owned());
-    let host_settings: BTreeMap<String, String> = match serde_json::from_str(&host_settings) {
+    let json = std::env::var(HOST_SETTINGS_VARIABLE).unwrap_or_else(|_| "{}".to_owned());
+    let host_settings: BTreeMap<String, String> = match serde_json::from_str(&json) {
         Ok(settings) => settings,
         Err(error) => return fail(&format!("{HOST_SETTINGS_VARIABLE}: {error}")),
     };
-    let mut reader = RequestHandler::new(host.clone());
-    while let Ok(bytes) = read_frame(&mut io::stdin().lock()) {
-        let request = decode_frame(&bytes).ok_or_else(|| "malformed request frame".to_owned());
-        let answered = request.and_then(|(message, text)| {
-            let mut request: Request =
-                serde_json::from_str(message).map_err(|error| error.to_string())?;
-            if let Request::Recover { asked }
-            | Request::Glance { asked }
-            | Request::Learn { asked, .. } = &mut request
-            {
-                asked.host_settings.clone_from(&host_settings);
-            }
-            reader.answer(request, text)
-        });
-        if let Err(why) = answered {
+    let mut handler = RequestHandler::new(host.clone());
+    while let Ok(frame) = read_frame(&mut io::stdin().lock()) {
+        let result = parse_request(&frame, &host_settings)
+            .and_then(|(request, attachment)| handler.answer(request, attachment));
+        if let Err(why) = result {
             host.post(&Response::Failed { why }, None);
         }
     }
     ExitCode::SUCCESS
+}
+
+/// Returns the request in a frame and its attachment. `host_settings` are added to the request's
+/// recovery options, because the page does not know them.
+fn parse_request<'f>(
+    frame: &'f [u8],
+    host_settings: &BTreeMap<String, String>,
+) -> Result<(Request, &'f str), String> {
+    let (message, attachment) = decode_frame(frame).ok_or("malformed request frame")?;
+    let mut request = serde_json::from_str(message).map_err(|error| error.to_string())?;
+    if let Request::Recover { asked: options }
+    | Request::Glance { asked: options }
+    | Request::Learn { asked: options, .. } = &mut request
+    {
+        options.host_settings.clone_from(host_settings);
+    }
+    Ok((request, attachment))
 }
 
 fn read_frame(from: &mut impl Read) -> io::Result<Vec<u8>> {

@@ -27,6 +27,10 @@ use storescope::store::{ReadAt, Store};
 use walkdir::WalkDir;
 
 const STAGING_FOLDER: &str = ".storescope-unfinished";
+/// The folder that `fsck` keeps at the top of a volume. It is not part of a store.
+const LOST_AND_FOUND: &str = "lost+found";
+/// The mode of a file that is copied from an archive.
+const ARCHIVED_FILE_MODE: u32 = 0o644;
 
 /// The store that is copied.
 pub enum Original<'a> {
@@ -62,7 +66,7 @@ pub fn ensure_empty(destination: &Path) -> Result<()> {
     let mut is_used = entries.is_none() && fs::symlink_metadata(destination).is_ok();
     for entry in entries.into_iter().flatten() {
         let name = entry.at(destination)?.file_name();
-        is_used |= name != STAGING_FOLDER && name != "lost+found";
+        is_used |= name != STAGING_FOLDER && name != LOST_AND_FOUND;
     }
     if is_used {
         return Err(
@@ -83,6 +87,7 @@ pub fn write_repaired_copy(
     progress: &mut dyn FnMut(Progress),
 ) -> Result<()> {
     ensure_empty(destination)?;
+    // The locks keep a broker from starting on the original while it is copied.
     let (_locks, mut tree) = match original {
         Original::OnDisk(location, _) => (
             Locks::shared(&location.root, &location.lock_files)?,
@@ -92,42 +97,49 @@ pub fn write_repaired_copy(
     };
     tree.omit_deleted_files(steps);
     let staging = destination.join(STAGING_FOLDER);
-    let is_new = !destination.exists();
-    if is_new {
+    let creates_destination = !destination.exists();
+    if creates_destination {
         disk.run(destination, Operation::CreateFolder)?;
     }
-    let built = remove_tree(disk, &staging).and_then(|()| {
-        tree.write(disk, &staging, progress)?;
-        if let Original::OnDisk(location, analysed) = original {
-            analysed.ensure_unchanged(&location.root, &location.directories, &[])?;
+    // An interrupted run may have left its staging folder.
+    let result = remove_tree(disk, &staging)
+        .and_then(|()| tree.write(disk, &staging, progress))
+        .and_then(|()| repair_staged_copy(disk, original, steps, &staging));
+    if let Err(error) = result {
+        let mut cleanup = remove_tree(disk, &staging);
+        if creates_destination {
+            cleanup = cleanup.and_then(|()| disk.run(destination, Operation::RemoveFolder));
         }
-        let draft = Draft::new(&staging, steps, &[])?;
-        let repair = Transition {
-            root: &staging,
-            changes: &draft.changes,
-            saved: &draft,
-        };
-        repair.move_to(Side::Repaired, disk)
-    });
-    if let Err(error) = built {
-        let mut removed = remove_tree(disk, &staging);
-        if is_new {
-            removed = removed.and_then(|()| disk.run(destination, Operation::RemoveFolder));
-        }
-        return Err(match removed {
+        return Err(match cleanup {
             Ok(()) => error,
-            Err(left) => {
-                format!("{error}; the unfinished copy could not be removed: {left}").into()
+            Err(cleanup_error) => {
+                format!("{error}; the unfinished copy could not be removed: {cleanup_error}").into()
             }
         });
     }
     publish(disk, &staging, destination).map_err(|error| {
-        format!(
-            "{error}; the copy is incomplete, so remove {}",
-            destination.display()
-        )
-        .into()
+        let destination = destination.display();
+        format!("{error}; the copy is incomplete, so remove {destination}").into()
     })
+}
+
+/// Applies `steps` to the staged copy. It fails if the original changed after the analysis.
+fn repair_staged_copy(
+    disk: &mut dyn Disk,
+    original: &Original<'_>,
+    steps: &[Step],
+    staging: &Path,
+) -> Result<()> {
+    if let Original::OnDisk(location, analysed) = original {
+        analysed.ensure_unchanged(&location.root, &location.directories, &[])?;
+    }
+    let draft = Draft::new(staging, steps, &[])?;
+    let transition = Transition {
+        root: staging,
+        changes: &draft.changes,
+        saved: &draft,
+    };
+    transition.move_to(Side::Repaired, disk)
 }
 
 /// Moves the entries of `staging` up into `destination`, which takes over its attributes.
@@ -166,22 +178,38 @@ fn remove_tree(disk: &mut dyn Disk, folder: &Path) -> Result<()> {
     Ok(())
 }
 
+/// Converts Unix milliseconds to the form of [`Attributes::modified`].
+fn seconds_and_nanoseconds(ms: i64) -> (i64, u32) {
+    (ms.div_euclid(1000), ms.rem_euclid(1000) as u32 * 1_000_000)
+}
+
+/// Writes the pages of `bytes` that are not all zeros. The bytes belong at `offset` in the file.
+fn write_nonzero_pages(disk: &mut dyn Disk, path: &Path, offset: u64, bytes: &[u8]) -> Result<()> {
+    let nonzero_pages = pages(offset, bytes).filter(|(_, page)| !is_zeros(page));
+    for range in merged(nonzero_pages.map(|(range, _)| range)) {
+        let bytes = &bytes[relative_to(offset, &range)];
+        disk.run(path, Operation::Write(range.start, bytes))?;
+    }
+    Ok(())
+}
+
 impl Tree {
     /// Lists a store on disk. Symbolic links are followed, so that no write to the copy can reach
     /// the original.
     fn of_directories(location: &StoreLocation) -> Result<Self> {
-        let (root, mut tree) = (&location.root, Self::default());
+        let root = &location.root;
+        let mut tree = Self::default();
         for directory in &location.directories {
             for folder in directory.ancestors() {
-                let host = folder.under(root);
-                let attributes = Attributes::of(&fs::metadata(&host).at(&host)?);
+                let host_path = folder.under(root);
+                let attributes = Attributes::of(&fs::metadata(&host_path).at(&host_path)?);
                 tree.folders.insert(folder, attributes);
             }
-            let top = directory.under(root);
-            let entries = WalkDir::new(&top).follow_links(true).into_iter();
-            for entry in entries.filter_entry(|entry| entry.file_name() != "lost+found") {
-                let entry = entry.at(&top)?;
-                let meta = current_metadata(&entry).at(&top)?;
+            let directory_path = directory.under(root);
+            let entries = WalkDir::new(&directory_path).follow_links(true).into_iter();
+            for entry in entries.filter_entry(|entry| entry.file_name() != LOST_AND_FOUND) {
+                let entry = entry.at(&directory_path)?;
+                let meta = current_metadata(&entry).at(&directory_path)?;
                 let path = RelativePath::below(root, entry.path())?;
                 let attributes = Attributes::of(&meta);
                 if meta.is_dir() {
@@ -217,14 +245,13 @@ impl Tree {
                     .map(|path| (path, Attributes::default())),
             );
             for (path, file) in store.files() {
-                let time = |ms: i64| (ms.div_euclid(1000), ms.rem_euclid(1000) as u32 * 1_000_000);
                 tree.files.push(SourceFile {
                     path: directory.join(path.as_str())?,
                     content: Content::Archived(file.clone()),
                     attributes: Attributes {
                         owner: None,
-                        mode: Some(0o644),
-                        modified: file.modified().map(time),
+                        mode: Some(ARCHIVED_FILE_MODE),
+                        modified: file.modified().map(seconds_and_nanoseconds),
                     },
                     size: end_of_data(&**file, 0).at(Path::new(path.as_str()))?,
                 });
@@ -250,6 +277,7 @@ impl Tree {
         });
     }
 
+    /// Creates the folders and files below `root`, and syncs them.
     fn write(
         &self,
         disk: &mut dyn Disk,
@@ -259,28 +287,8 @@ impl Tree {
         for folder in self.folders.keys() {
             disk.run(&folder.under(root), Operation::CreateFolder)?;
         }
-        let (mut done, mut is_space_checked) = (0, false);
-        let total: u64 = self.files.iter().map(|file| file.size).sum();
-        for file in &self.files {
-            let path = file.path.under(root);
-            // Whether reflinks work depends on the file systems of both files, so it is tried for
-            // each.
-            let is_cloned = matches!(&file.content, Content::OnDisk(source) if disk.perform(&path, Operation::CloneFrom(source)).is_ok());
-            if !is_cloned {
-                if !std::mem::replace(&mut is_space_checked, true) {
-                    let mut budget = SpaceBudget::default();
-                    budget.add(root, i128::from(total - done))?;
-                    budget.ensure_available()?;
-                }
-                file.content.write(disk, &path, &mut |bytes| {
-                    let bytes = done + bytes.min(file.size);
-                    progress(Progress { bytes, of: total });
-                })?;
-            }
-            done += file.size;
-            disk.run(&path, Operation::SetAttributes(file.attributes))?;
-            disk.run(&path, Operation::Sync)?;
-        }
+        self.write_files(disk, root, progress)?;
+        // Creating an entry changes the time of its folder, so the folders' attributes come last.
         for (folder, attributes) in self.folders.iter().rev() {
             let path = folder.under(root);
             disk.run(&path, Operation::SetAttributes(*attributes))?;
@@ -288,41 +296,79 @@ impl Tree {
         }
         Ok(())
     }
+
+    /// Clones or copies each file. A reflink takes no space, so the free space is checked only at
+    /// the first file that has to be copied.
+    fn write_files(
+        &self,
+        disk: &mut dyn Disk,
+        root: &Path,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<()> {
+        let total_bytes: u64 = self.files.iter().map(|file| file.size).sum();
+        let mut copied_bytes = 0;
+        let mut is_space_checked = false;
+        for file in &self.files {
+            let path = file.path.under(root);
+            // Whether reflinks work depends on the file systems of both files, so it is tried for
+            // each.
+            if !file.content.try_reflink(disk, &path) {
+                if !is_space_checked {
+                    let mut budget = SpaceBudget::default();
+                    budget.add(root, i128::from(total_bytes - copied_bytes))?;
+                    budget.ensure_available()?;
+                    is_space_checked = true;
+                }
+                file.content.write(disk, &path, &mut |offset| {
+                    let bytes = copied_bytes + offset.min(file.size);
+                    progress(Progress {
+                        bytes,
+                        of: total_bytes,
+                    });
+                })?;
+            }
+            copied_bytes += file.size;
+            disk.run(&path, Operation::SetAttributes(file.attributes))?;
+            disk.run(&path, Operation::Sync)?;
+        }
+        Ok(())
+    }
 }
 
 impl Content {
+    /// Tries to create `path` as a reflink of the original, and returns true if that worked.
+    fn try_reflink(&self, disk: &mut dyn Disk, path: &Path) -> bool {
+        match self {
+            Self::OnDisk(source) => disk.perform(path, Operation::CloneFrom(source)).is_ok(),
+            Self::Archived(_) => false,
+        }
+    }
+
     /// Writes a new file. Pages of zeros become holes. `progress` receives the offset that has been
     /// reached.
     fn write(&self, disk: &mut dyn Disk, path: &Path, progress: &mut dyn FnMut(u64)) -> Result<()> {
         disk.run(path, Operation::CreateFile)?;
-        let mut write = |chunk: Range<u64>, bytes: &[u8]| -> Result<()> {
-            let filled = pages(chunk.start, bytes).filter(|(_, page)| !is_zeros(page));
-            for run in merged(filled.map(|(page, _)| page)) {
-                let bytes = &bytes[relative_to(chunk.start, &run)];
-                disk.run(path, Operation::Write(run.start, bytes))?;
-            }
-            progress(chunk.end);
-            Ok(())
-        };
         let length = match self {
             Self::OnDisk(source) => {
                 let input = Input::open(source)?;
                 let length = input.length()?;
                 for chunk in input.data_ranges(0..length)?.into_iter().flat_map(chunks) {
-                    write(chunk.clone(), &input.read(chunk)?)?;
+                    let bytes = input.read(chunk.clone())?;
+                    write_nonzero_pages(disk, path, chunk.start, &bytes)?;
+                    progress(chunk.end);
                 }
                 length
             }
             Self::Archived(file) => {
-                for chunk in chunks(0..file.size()) {
-                    if file
-                        .data_from(chunk.start)
-                        .is_some_and(|data| data < chunk.end)
-                    {
-                        let mut bytes = zeros(&chunk);
-                        file.read_exact_at(chunk.start, &mut bytes).at(path)?;
-                        write(chunk, &bytes)?;
-                    }
+                let has_data = |chunk: &Range<u64>| {
+                    file.data_from(chunk.start)
+                        .is_some_and(|offset| offset < chunk.end)
+                };
+                for chunk in chunks(0..file.size()).filter(has_data) {
+                    let mut bytes = zeros(&chunk);
+                    file.read_exact_at(chunk.start, &mut bytes).at(path)?;
+                    write_nonzero_pages(disk, path, chunk.start, &bytes)?;
+                    progress(chunk.end);
                 }
                 file.size()
             }

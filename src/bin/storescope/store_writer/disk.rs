@@ -58,6 +58,7 @@ pub struct HostDisk {
 }
 
 impl Disk for HostDisk {
+    /// Performs the operation on the host. A file stays open between consecutive writes to it.
     fn perform(&mut self, path: &Path, operation: Operation<'_>) -> io::Result<()> {
         match operation {
             Operation::CreateFile => create_private_file(path),
@@ -72,16 +73,23 @@ impl Disk for HostDisk {
             Operation::SetLength(length) => self.writable(path)?.set_len(length),
             Operation::PunchHole(range) => punch_hole(self.writable(path)?, range),
             Operation::SetAttributes(attributes) => self.set_attributes(path, attributes),
-            Operation::Sync => match self.open.take_if(|(open, _)| open == path) {
+            Operation::Sync => match self.open.take_if(|(open_path, _)| open_path == path) {
                 Some((_, file)) => file.sync_all(),
                 None => sync(path),
             },
-            Operation::RenameTo(to) => fs::rename(self.closed(path), to),
+            Operation::RenameTo(to) => {
+                self.close_file();
+                fs::rename(path, to)
+            }
             Operation::PublishAs(to) => {
-                let temporary = tempfile::TempPath::try_from_path(self.closed(path))?;
+                self.close_file();
+                let temporary = tempfile::TempPath::try_from_path(path)?;
                 temporary.persist_noclobber(to).map_err(|error| error.error)
             }
-            Operation::RemoveFile => fs::remove_file(self.closed(path)),
+            Operation::RemoveFile => {
+                self.close_file();
+                fs::remove_file(path)
+            }
             Operation::RemoveFolder => fs::remove_dir(path),
         }
     }
@@ -97,11 +105,12 @@ impl HostDisk {
     }
 
     /// Closes the open file, because its path is about to name another file or none.
-    fn closed<'p>(&mut self, path: &'p Path) -> &'p Path {
+    fn close_file(&mut self) {
         self.open = None;
-        path
     }
 
+    /// Sets each attribute that differs from `wanted`. If this user or file system cannot set one,
+    /// the path is added to [`Self::unset_attributes`] and the call still succeeds.
     fn set_attributes(&mut self, path: &Path, wanted: Attributes) -> io::Result<()> {
         let current = Attributes::of(&fs::metadata(path)?);
         let mut results = Vec::new();
@@ -126,7 +135,7 @@ impl HostDisk {
             // Windows may set the time again when it closes a handle that has written, unless the
             // time was set through that handle.
             results.push(match &self.open {
-                Some((open, file)) if cfg!(windows) && open == path => {
+                Some((open_path, file)) if cfg!(windows) && open_path == path => {
                     filetime::set_file_handle_times(file, None, Some(time))
                 }
                 _ => filetime::set_file_mtime(path, time),

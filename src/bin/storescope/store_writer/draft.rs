@@ -134,19 +134,21 @@ type Pair<'t> = (
 );
 
 impl EditedTree<'_> {
+    /// Applies one step in memory. A step that changes a missing file has no effect.
     fn apply(&mut self, step: &Step) -> Result<()> {
         match step {
             Step::Delete(path) => {
-                self.delete_on_disk(path, None)?;
-                let inside = self.files.range_mut(path..);
-                for (_, edited) in inside.take_while(|(file, _)| file.is_within(path)) {
+                self.mark_deleted(path, None)?;
+                // Files that earlier steps created below the path are not on disk.
+                let following = self.files.range_mut(path..);
+                for (_, edited) in following.take_while(|(file, _)| file.is_within(path)) {
                     edited.now = None;
                 }
             }
-            Step::Create(path, bytes) => self
-                .file(path)?
-                .insert(EditedFile::default())
-                .write(0, bytes),
+            Step::Create(path, bytes) => {
+                let file = self.file(path)?.insert(EditedFile::default());
+                file.write(0, bytes);
+            }
             Step::Truncate(path, length) => {
                 if let Some(file) = self.file(path)? {
                     file.set_length(*length);
@@ -191,32 +193,36 @@ impl EditedTree<'_> {
         Ok(&mut unknown.insert(EditedPath { was_file, now }).now)
     }
 
-    /// Deletes what is on disk at and below a path, and returns true if nothing stays there. A
-    /// folder that is a mount point or a symbolic link is only emptied, so that the broker keeps
+    /// Marks what is on disk at and below a path as deleted. Returns true if nothing stays there.
+    /// A folder that is a mount point or a symbolic link is only emptied, so that the broker keeps
     /// using the disk that the operator chose. `visited` are the real paths above it.
-    fn delete_on_disk(
-        &mut self,
-        path: &RelativePath,
-        visited: Option<&Visited<'_>>,
-    ) -> Result<bool> {
-        let host = path.under(self.root);
-        if !host.is_dir() {
+    fn mark_deleted(&mut self, path: &RelativePath, visited: Option<&Visited<'_>>) -> Result<bool> {
+        let host_path = path.under(self.root);
+        if !host_path.is_dir() {
             *self.file(path)? = None;
             return Ok(true);
         }
-        let real = host.canonicalize().at(&host)?;
-        let parent = path.parent().under(self.root).canonicalize().at(&host)?;
-        if parent.starts_with(&real) || visited.is_some_and(|above| above.is_within(&real)) {
-            return Err("this link leads to a folder above it; remove the link").at(&host);
+        let real_path = host_path.canonicalize().at(&host_path)?;
+        let real_parent = path
+            .parent()
+            .under(self.root)
+            .canonicalize()
+            .at(&host_path)?;
+        let is_cycle = real_parent.starts_with(&real_path)
+            || visited.is_some_and(|above| above.is_within(&real_path));
+        if is_cycle {
+            return Err("this link leads to a folder above it; remove the link").at(&host_path);
         }
-        let here = Visited {
-            real: &real,
+        let visited = Visited {
+            real: &real_path,
             above: visited,
         };
-        let mut is_removed = !host.is_symlink() && is_same_device(&real, &parent)?;
-        for entry in fs::read_dir(&host).at(&host)? {
-            let inner = path.join(entry.at(&host)?.file_name())?;
-            is_removed &= !inner.is_lost_and_found() && self.delete_on_disk(&inner, Some(&here))?;
+        let mut is_removed = !host_path.is_symlink() && is_same_device(&real_path, &real_parent)?;
+        for entry in fs::read_dir(&host_path).at(&host_path)? {
+            let child = path.join(entry.at(&host_path)?.file_name())?;
+            let is_child_removed =
+                !child.is_lost_and_found() && self.mark_deleted(&child, Some(&visited))?;
+            is_removed &= is_child_removed;
         }
         if is_removed {
             self.deleted_folders.insert(path.clone());
@@ -246,33 +252,37 @@ impl EditedTree<'_> {
         pairs
     }
 
+    /// Returns both states of each folder that is created or deleted, or whose entries change, and
+    /// of `extra_folders`.
     fn folder_changes(
         &self,
         files: &[FileChange],
-        also: &[RelativePath],
+        extra_folders: &[RelativePath],
     ) -> Result<Vec<FolderChange>> {
         let is_folder = |path: &RelativePath| path.under(self.root).is_dir();
-        let repaired = files
+        let repaired_files = files
             .iter()
             .filter_map(|file| file.states.repaired.as_ref());
-        let needed: BTreeSet<_> = repaired.flat_map(|file| file.path.ancestors()).collect();
+        let needed: BTreeSet<_> = repaired_files
+            .flat_map(|file| file.path.ancestors())
+            .collect();
         let created = needed.iter().filter(|path| !is_folder(path));
-        let mut paths: BTreeSet<_> = also.iter().cloned().collect();
+        let mut paths: BTreeSet<_> = extra_folders.iter().cloned().collect();
         for folder in created.chain(&self.deleted_folders) {
             paths.extend([folder.clone(), folder.parent()]);
         }
         let states = files.iter().flat_map(|file| file.states.iter());
         paths.extend(states.map(|file| file.path.parent()));
-        let change = |path: RelativePath| {
-            let existing = existing_folder_attributes(self.root, &path)?;
+        let folder_change = |path: RelativePath| {
+            let attributes = existing_folder_attributes(self.root, &path)?;
             let is_deleted = self.deleted_folders.contains(&path) && !needed.contains(&path);
             let states = States {
-                original: is_folder(&path).then_some(existing),
-                repaired: (!is_deleted).then_some(existing.without_time()),
+                original: is_folder(&path).then_some(attributes),
+                repaired: (!is_deleted).then_some(attributes.without_time()),
             };
             Ok(FolderChange { path, states })
         };
-        paths.into_iter().map(change).collect()
+        paths.into_iter().map(folder_change).collect()
     }
 }
 
@@ -298,6 +308,8 @@ struct Recorder<'r> {
 }
 
 impl Recorder<'_> {
+    /// Describes one file before and after the repair. `original` is `None` for a new file, and
+    /// `repaired` for a deleted one.
     fn record(
         &mut self,
         original: Option<&RelativePath>,
@@ -312,8 +324,10 @@ impl Recorder<'_> {
             patches: Vec::new(),
             shared_checksum: 0,
         };
+        // A file that is edited or renamed shares its unchanged bytes between both states.
         if let Some((_, file)) = repaired
-            && let Some(source) = original.filter(|path| file.source.as_ref() == Some(*path))
+            && let Some(source) = original
+            && file.source.as_ref() == Some(source)
         {
             let input = Input::open(&source.under(self.root))?;
             change.shared_length = file.kept_length;
@@ -321,8 +335,8 @@ impl Recorder<'_> {
             change.shared_checksum = input.checksum(&change.shared_ranges())?;
         }
         if let Some(path) = original {
-            change.states.original =
-                Some(self.original_state(path, &change, repaired.is_none())?);
+            let is_deleted = repaired.is_none();
+            change.states.original = Some(self.original_state(path, &change, is_deleted)?);
         }
         if let Some((path, file)) = repaired {
             change.states.repaired = Some(self.repaired_state(path, file, &change)?);
@@ -330,13 +344,15 @@ impl Recorder<'_> {
         Ok(change)
     }
 
+    /// Returns the state of a file on disk. Each page that the repair changes gets an offset in the
+    /// saved original bytes, unless it is all zeros. A deleted link is saved as its target's path.
     fn original_state(
         &mut self,
         path: &RelativePath,
         change: &FileChange,
         is_deleted: bool,
     ) -> Result<FileState> {
-        let host = path.under(self.root);
+        let host_path = path.under(self.root);
         let mut state = FileState {
             path: path.clone(),
             length: 0,
@@ -344,50 +360,69 @@ impl Recorder<'_> {
             link: None,
             extents: Vec::new(),
         };
-        if is_deleted && host.is_symlink() {
-            state.link = Some(encode(fs::read_link(&host).at(&host)?.as_os_str()));
+        if is_deleted && host_path.is_symlink() {
+            state.link = Some(encode(
+                fs::read_link(&host_path).at(&host_path)?.as_os_str(),
+            ));
             return Ok(state);
         }
-        let meta = fs::metadata(&host).at(&host)?;
-        let input = Input::open(&host)?;
+        let meta = fs::metadata(&host_path).at(&host_path)?;
+        let input = Input::open(&host_path)?;
         state.length = meta.len();
         state.attributes = Attributes::of(&meta);
         for range in change.changed_ranges(state.length) {
             for chunk in input.data_ranges(range)?.into_iter().flat_map(chunks) {
-                for (page, bytes) in pages(chunk.start, &input.read(chunk)?) {
-                    let saved = (!is_zeros(bytes)).then_some(self.original_length);
-                    self.original_length += saved.map_or(0, |_| bytes.len() as u64);
-                    append_extent(&mut state.extents, page, saved);
-                }
+                self.add_original_pages(&mut state.extents, chunk.start, &input.read(chunk)?);
             }
         }
         Ok(state)
     }
 
+    /// Adds the pages at `offset` to `extents`, and reserves space for the nonzero ones.
+    fn add_original_pages(&mut self, extents: &mut Vec<Extent>, offset: u64, bytes: &[u8]) {
+        for (range, page) in pages(offset, bytes) {
+            if is_zeros(page) {
+                append_extent(extents, range, None);
+            } else {
+                append_extent(extents, range, Some(self.original_length));
+                self.original_length += page.len() as u64;
+            }
+        }
+    }
+
+    /// Adds the pages at `offset` to `extents`, and saves those that are not all zeros.
+    fn add_repaired_pages(&mut self, extents: &mut Vec<Extent>, offset: u64, bytes: &[u8]) {
+        for (range, page) in pages(offset, bytes) {
+            if is_zeros(page) {
+                append_extent(extents, range, None);
+            } else {
+                append_extent(extents, range, Some(self.repaired_bytes.len() as u64));
+                self.repaired_bytes.extend_from_slice(page);
+            }
+        }
+    }
+
+    /// Returns the state of a file after the repair, and saves the bytes that differ from
+    /// the original: the patched pages, and all data after the shared length.
     fn repaired_state(
         &mut self,
         path: &RelativePath,
         file: &EditedFile,
         change: &FileChange,
     ) -> Result<FileState> {
-        let source = file.source.as_ref().map(|path| path.under(self.root));
-        let source = source.as_deref().map(Input::open).transpose()?;
-        let mut filled: Vec<_> = file.written_ranges().collect();
+        let source_path = file.source.as_ref().map(|path| path.under(self.root));
+        let source = source_path.as_deref().map(Input::open).transpose()?;
+        let mut data_ranges: Vec<_> = file.written_ranges().collect();
         if let Some(source) = &source {
-            filled.extend(source.data_ranges(change.shared_length..file.kept_length)?);
+            data_ranges.extend(source.data_ranges(change.shared_length..file.kept_length)?);
         }
         let tail = change.shared_length..file.length;
-        let filled = filled.iter().filter_map(|range| overlap(range, &tail));
+        let tail_ranges = data_ranges.iter().filter_map(|range| overlap(range, &tail));
+        let unshared_ranges = merged(tail_ranges.chain(change.patches.iter().cloned()));
         let mut extents = Vec::new();
-        let ranges = merged(filled.chain(change.patches.iter().cloned()));
-        for chunk in ranges.into_iter().flat_map(chunks) {
-            for (page, bytes) in pages(chunk.start, &file.read(source.as_ref(), chunk)?) {
-                let saved = (!is_zeros(bytes)).then_some(self.repaired_bytes.len() as u64);
-                if saved.is_some() {
-                    self.repaired_bytes.extend_from_slice(bytes);
-                }
-                append_extent(&mut extents, page, saved);
-            }
+        for chunk in unshared_ranges.into_iter().flat_map(chunks) {
+            let bytes = file.read(source.as_ref(), chunk.clone())?;
+            self.add_repaired_pages(&mut extents, chunk.start, &bytes);
         }
         // A changed file keeps its time, because the brokers' retention goes by it.
         let attributes = match &change.states.original {

@@ -61,6 +61,7 @@ impl Repair<'_> {
             };
             ensure_space(&contents, undo_path)?;
             contents.write(disk, undo_path)?;
+            // The store is changed only from what has been read back, as in a revert.
             let undo = UndoFile::open(undo_path)?;
             if undo.manifest != manifest {
                 return Err("another process has replaced the undo file").at(undo_path);
@@ -106,6 +107,8 @@ fn lock_and_move_to(side: Side, disk: &mut dyn Disk, root: &Path, undo: &UndoFil
     })
 }
 
+/// Moves the locked store to the original or the repaired state of `undo`, and reads the result
+/// back. It changes nothing if the files do not match the undo file.
 fn move_to(
     side: Side,
     disk: &mut dyn Disk,
@@ -124,17 +127,17 @@ fn move_to(
         let path = std::path::absolute(undo.path()).at(undo.path())?;
         disk.run(path.parent().unwrap_or(&path), Operation::Sync)?;
     }
-    // An interrupted run leaves its temporary lock files.
+    // An interrupted run leaves its temporary lock files, so this run must remove them.
     locks
         .temporary
         .clone_from(&undo.manifest.temporary_lock_files);
-    let moved = transition.move_to(side, disk).and_then(|()| {
+    let result = transition.move_to(side, disk).and_then(|()| {
         if transition.is_at(side)? && transition.find_foreign_change()?.is_none() {
             return Ok(());
         }
         Err("the files differ from what was written to them").at(root)
     });
-    moved.map_err(|error| {
+    result.map_err(|error| {
         error.after_changes(&format!(
             "the store is partly changed, so do not start the broker; remove the cause, and then run the command again with \
              `--in-place --undo {0}` to complete the repair, or with `--revert {0}` to undo it",

@@ -12,6 +12,12 @@ use std::fs::{self, File};
 use std::io;
 use std::path::Path;
 
+#[derive(Clone, Copy, PartialEq)]
+enum LockMode {
+    Shared,
+    Exclusive,
+}
+
 /// The locks of one broker. They are released when this value is dropped.
 #[derive(Default)]
 pub struct Locks {
@@ -27,7 +33,7 @@ impl Locks {
         let mut locks = Self::default();
         for path in lock_files.iter().map(|path| path.under(root)) {
             if path.is_file() {
-                locks.hold(&path, File::open(&path), false)?;
+                locks.hold(&path, File::open(&path), LockMode::Shared)?;
             }
         }
         Ok(locks)
@@ -52,6 +58,7 @@ impl Locks {
         result
     }
 
+    /// Takes each lock for writing. A missing lock file is created as a temporary one.
     fn acquire(
         &mut self,
         disk: &mut dyn Disk,
@@ -66,7 +73,7 @@ impl Locks {
             match if_present(fs::symlink_metadata(&path)).at(&path)? {
                 // No broker can hold a folder.
                 Some(_) if path.is_dir() => {}
-                Some(_) => self.hold(&path, open_for_writing(&path), true)?,
+                Some(_) => self.hold(&path, open_for_writing(&path), LockMode::Exclusive)?,
                 None if lock.parent().under(root).is_dir() => missing.push(lock),
                 None => {}
             }
@@ -77,20 +84,21 @@ impl Locks {
             // it.
             let attributes = attributes_for_new_file(root, &lock.parent())?;
             keeping_folder_time(disk, &path, Operation::CreateFile)?;
-            let owned = disk.run(&path, Operation::SetAttributes(attributes));
-            self.hold(&path, open_for_writing(&path), true)?;
+            let attributes_result = disk.run(&path, Operation::SetAttributes(attributes));
+            self.hold(&path, open_for_writing(&path), LockMode::Exclusive)?;
+            // The file is registered before that error is returned, so that it is removed again.
             self.temporary.push(lock.clone());
-            owned?;
+            attributes_result?;
         }
         Ok(())
     }
 
-    fn hold(&mut self, path: &Path, file: io::Result<File>, is_exclusive: bool) -> Result<()> {
+    fn hold(&mut self, path: &Path, file: io::Result<File>, mode: LockMode) -> Result<()> {
         let shown = path.display();
         let file = file.map_err(|error| {
             format!("the broker's lock {shown} cannot be opened: {error}; run as the broker's user or as root, on a writable disk")
         })?;
-        if !try_lock(&file, is_exclusive).at(path)? {
+        if !try_lock(&file, mode == LockMode::Exclusive).at(path)? {
             return Err(format!(
                 "a broker or another repair holds the lock {shown}; stop it, and run the command again"
             )

@@ -70,22 +70,24 @@ fn allocated_bytes(state: Option<&FileState>) -> i128 {
 /// Fails unless this user can change every affected file and folder, and changing them affects
 /// nothing outside the store.
 pub fn ensure_writable(root: &Path, changes: &Changes) -> Result<()> {
-    let denied = |path: &Path, error: std::io::Error| {
+    let access_error = |path: &Path, error: std::io::Error| {
         format!(
             "{} cannot be changed: {error}; run as the broker's user or as root, on a writable disk, or use --copy",
             path.display()
         )
     };
     for file in &changes.files {
+        // A file that is created or deleted needs only access to its folder.
         let [Some(original), Some(repaired)] = Side::BOTH.map(|side| file.states.get(side)) else {
             continue;
         };
-        let all: Range<u64> = 0..original.length.max(repaired.length);
-        let is_only_renamed = without(&all, &file.shared_ranges()).is_empty();
+        let every_byte: Range<u64> = 0..original.length.max(repaired.length);
+        let is_only_renamed = without(&every_byte, &file.shared_ranges()).is_empty();
+        // After an interrupted rename, the file may be at either path.
         let paths = [original, repaired].map(|state| state.path.under(root));
         if let Some(path) = paths.iter().find(|path| path.is_file() && !is_only_renamed) {
-            let opened = open_for_writing(path).map_err(|error| denied(path, error))?;
-            if has_other_names(&opened.metadata().at(path)?) {
+            let handle = open_for_writing(path).map_err(|error| access_error(path, error))?;
+            if has_other_names(&handle.metadata().at(path)?) {
                 let why = "this file has another hard link, such as a backup, which would change too; replace the link with a copy, or use --copy";
                 return Err(why).at(path);
             }
@@ -94,7 +96,7 @@ pub fn ensure_writable(root: &Path, changes: &Changes) -> Result<()> {
     for folder in &changes.folders {
         let path = folder.path.under(root);
         if path.is_dir() {
-            check_folder_access(&path).map_err(|error| denied(&path, error))?;
+            check_folder_access(&path).map_err(|error| access_error(&path, error))?;
         }
     }
     Ok(())

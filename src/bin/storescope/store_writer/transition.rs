@@ -10,7 +10,17 @@ use super::disk::{Disk, Operation};
 use super::error::{AtPath, Result, if_present};
 use super::path::{RelativePath, decode};
 use std::fs;
+use std::ops::Range;
 use std::path::Path;
+
+/// Returns true if each byte is zero, or equals the byte at its index in one of `versions`.
+fn is_mixture_of(bytes: &[u8], versions: &[Vec<u8>]) -> bool {
+    let is_known = |(index, byte): (usize, &u8)| {
+        *byte == 0 || versions.iter().any(|version| version[index] == *byte)
+    };
+    // The first test is a fast path for the usual case.
+    versions.iter().any(|version| version == bytes) || bytes.iter().enumerate().all(is_known)
+}
 
 /// The changes of a repair, on the files below one root.
 pub struct Transition<'a> {
@@ -30,8 +40,12 @@ impl Transition<'_> {
                 disk.run(&path.under(self.root), Operation::RemoveFile)?;
             }
         }
-        let folders = self.changes.folders.iter();
-        let folders = folders.map(|folder| (folder.path.under(self.root), folder.states.get(side)));
+        // The folders are sorted with parents first, so the reverse order has children first.
+        let folders = self
+            .changes
+            .folders
+            .iter()
+            .map(|folder| (folder.path.under(self.root), folder.states.get(side)));
         for (path, wanted) in folders.clone().rev() {
             if wanted.is_none() && path.is_dir() {
                 disk.run(&path, Operation::RemoveFolder)?;
@@ -47,6 +61,7 @@ impl Transition<'_> {
                 self.write_file(file, state, side, disk)?;
             }
         }
+        // Changing an entry changes the time of its folder, so the folders' attributes come last.
         for (path, wanted) in folders.rev() {
             if let Some(attributes) = wanted {
                 disk.run(&path, Operation::SetAttributes(*attributes))?;
@@ -56,6 +71,8 @@ impl Transition<'_> {
         Ok(())
     }
 
+    /// Gives a file the path, content and attributes of `state`, and syncs it. Content that is
+    /// already right is not written again. A symbolic link is only created.
     fn write_file(
         &self,
         file: &FileChange,
@@ -74,26 +91,27 @@ impl Transition<'_> {
             (Some(_), None) => {}
         }
         let input = Input::open(&path)?;
-        let allocated = input.data_ranges(0..state.length)?;
-        let wanted = state.allocated_ranges();
-        let lacks_blocks = wanted
+        let allocated_ranges = input.data_ranges(0..state.length)?;
+        let wanted_ranges = state.allocated_ranges();
+        let lacks_blocks = wanted_ranges
             .iter()
-            .any(|range| !without(range, &allocated).is_empty());
+            .any(|range| !without(range, &allocated_ranges).is_empty());
         if lacks_blocks || !self.has_content(&input, file, side)? {
+            // Truncating and extending turns everything after the shared bytes into a hole.
             if input.length()? > file.shared_length {
                 disk.run(&path, Operation::SetLength(file.shared_length))?;
             }
             if state.length > file.shared_length {
                 disk.run(&path, Operation::SetLength(state.length))?;
             }
-            for hole in file
+            let holes = file
                 .patches
                 .iter()
-                .flat_map(|patch| without(patch, &wanted))
-            {
+                .flat_map(|patch| without(patch, &wanted_ranges));
+            for hole in holes {
                 disk.run(&path, Operation::PunchHole(hole))?;
             }
-            for chunk in wanted.into_iter().flat_map(chunks) {
+            for chunk in wanted_ranges.into_iter().flat_map(chunks) {
                 let bytes = state.read(chunk.clone(), side, self.saved)?;
                 disk.run(&path, Operation::Write(chunk.start, &bytes))?;
             }
@@ -179,29 +197,30 @@ impl Transition<'_> {
         }
         let input = Input::open(&path)?;
         let length = input.length()?;
-        let longest = file.states.iter().map(|state| state.length).max();
-        if !(file.shared_length..=longest.unwrap_or(0)).contains(&length)
-            || input.checksum(&file.shared_ranges())? != file.shared_checksum
-        {
+        let max_length = file.states.iter().map(|state| state.length).max();
+        let is_length_possible = (file.shared_length..=max_length.unwrap_or(0)).contains(&length);
+        if !is_length_possible || input.checksum(&file.shared_ranges())? != file.shared_checksum {
             return Ok(false);
         }
         for range in file.changed_ranges(length) {
             for chunk in input.data_ranges(range)?.into_iter().flat_map(chunks) {
-                let mut known = Vec::new();
-                for side in Side::BOTH {
-                    if let Some(state) = file.states.get(side) {
-                        known.push(state.read(chunk.clone(), side, self.saved)?);
-                    }
-                }
-                let found = input.read(chunk)?;
-                let is_known = |(at, byte): (usize, &u8)| {
-                    *byte == 0 || known.iter().any(|bytes| bytes[at] == *byte)
-                };
-                if !known.contains(&found) && !found.iter().enumerate().all(is_known) {
+                let versions = self.read_each_state(file, &chunk)?;
+                if !is_mixture_of(&input.read(chunk)?, &versions) {
                     return Ok(false);
                 }
             }
         }
         Ok(true)
+    }
+
+    /// Returns the bytes of `range` in each state in which the file exists.
+    fn read_each_state(&self, file: &FileChange, range: &Range<u64>) -> Result<Vec<Vec<u8>>> {
+        let mut versions = Vec::new();
+        for side in Side::BOTH {
+            if let Some(state) = file.states.get(side) {
+                versions.push(state.read(range.clone(), side, self.saved)?);
+            }
+        }
+        Ok(versions)
     }
 }

@@ -28,6 +28,7 @@ const VERSION: u32 = 1;
 
 const MANIFEST: &str = "undo.json";
 const PLAN: &str = "plan.json";
+const DISCARDED_PREFIX: &str = "discarded/";
 
 fn entry_of(side: Side) -> &'static str {
     match side {
@@ -133,7 +134,7 @@ impl Contents<'_> {
         })?;
         for (path, range) in self.discarded {
             let name = String::from(path.clone());
-            let name = format!("discarded/{name}.from-{}", range.start);
+            let name = format!("{DISCARDED_PREFIX}{name}.from-{}", range.start);
             add_entry(&mut zip, &name, |out| {
                 self.copy(path, std::iter::once(range.clone()), out)
             })?;
@@ -214,12 +215,13 @@ impl UndoFile {
             format!("{} is not an intact undo file ({why})", path.display())
         };
         let entries = verified_entries(path).map_err(|error| invalid(&error))?;
-        let entry = |name: &str| {
+        let entry_range = |name: &str| {
             let range = entries.get(name).cloned();
             range.ok_or_else(|| invalid(&format!("it has no {name}")))
         };
-        let manifest = input.read(entry(MANIFEST)?)?;
-        let header: Header = serde_json::from_slice(&manifest).map_err(|error| invalid(&error))?;
+        let json = input.read(entry_range(MANIFEST)?)?;
+        // The header is parsed first, because the rest may differ in another version.
+        let header: Header = serde_json::from_slice(&json).map_err(|error| invalid(&error))?;
         if header != Header::default() {
             let Header { format, version } = header;
             let why = format!(
@@ -227,24 +229,21 @@ impl UndoFile {
             );
             return Err(why).at(path);
         }
-        let manifest: Manifest =
-            serde_json::from_slice(&manifest).map_err(|error| invalid(&error))?;
+        let manifest: Manifest = serde_json::from_slice(&json).map_err(|error| invalid(&error))?;
         for side in Side::BOTH {
-            let saved = entry(entry_of(side))?;
-            if !manifest
-                .changes
-                .is_consistent(side, saved.end - saved.start)
-            {
+            let range = entry_range(entry_of(side))?;
+            let saved_length = range.end - range.start;
+            if !manifest.changes.is_consistent(side, saved_length) {
                 return Err(invalid(&"its ranges contradict each other").into());
             }
         }
         let discarded = entries
             .iter()
-            .filter(|(name, _)| name.starts_with("discarded/"));
+            .filter(|(name, _)| name.starts_with(DISCARDED_PREFIX));
         Ok(Self {
             path: path.to_owned(),
             manifest,
-            plan: input.read(entry(PLAN)?)?,
+            plan: input.read(entry_range(PLAN)?)?,
             discarded_bytes: discarded.map(|(_, range)| range.end - range.start).sum(),
             input,
             entries,

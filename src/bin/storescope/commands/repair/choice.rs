@@ -5,10 +5,10 @@ use crate::args::Args;
 use crate::progress::with_read_progress;
 use storescope::Analysis;
 use storescope::language::Language;
-use storescope::recovery::ids;
 use storescope::recovery::result::advice::AdvisedAction;
 use storescope::recovery::result::basis::{Basis, Subject};
 use storescope::recovery::result::plan::{ExpectedPlanResult, Plan};
+use storescope::recovery::{Outcome, ids};
 use storescope::view_model::advice;
 
 /// The findings about a held lock. The files of a running broker show nothing about its next
@@ -21,7 +21,7 @@ pub struct Choice<'a> {
     /// The number of the plan in the output of `plan`.
     pub number: usize,
     /// The result of starting the store unchanged.
-    pub as_it_is: ExpectedPlanResult,
+    pub unrepaired: ExpectedPlanResult,
     pub basis: Basis,
     pub action: AdvisedAction,
     /// The advice for the store, in the user's language.
@@ -31,54 +31,38 @@ pub struct Choice<'a> {
 }
 
 impl<'a> Choice<'a> {
+    /// Assesses the store and selects the plan. It fails if the store is locked, if the plan cannot
+    /// be applied, or if no repair is advised and the user named no plan.
     pub fn make(args: &Args, analysis: &'a Analysis) -> Result<Self> {
-        let outcome = with_read_progress(|progress| analysis.outcome(progress));
-        let outcome = outcome.map_err(|error| error.to_string())?;
-        let cause = outcome.end.rule.as_ref().map(ToString::to_string);
-        if cause.is_some_and(|id| LOCK_FINDINGS.contains(&id.as_str())) {
-            let why = "a broker or another repair holds the lock of this store; stop it, and run the command again";
-            return Err(why.to_owned().into());
-        }
+        let outcome = with_read_progress(|progress| analysis.outcome(progress))
+            .map_err(|error| error.to_string())?;
+        ensure_not_locked(&outcome)?;
         let plans = analysis
             .plans(&mut drop)
             .map_err(|error| error.to_string())?;
-        let as_it_is = plans.iter().find(|plan| plan.is_unrepaired());
-        let as_it_is =
-            as_it_is.ok_or("recovery of the unmodified store could not be simulated".to_owned())?;
+        let unrepaired_plan = plans
+            .iter()
+            .find(|plan| plan.is_unrepaired())
+            .ok_or("recovery of the unmodified store could not be simulated".to_owned())?;
         let number = args.plan.unwrap_or(1);
-        let plan = plans.get(number - 1);
-        let plan =
-            plan.ok_or_else(|| format!("--plan takes a number from 1 to {}", plans.len()))?;
+        let plan = plans
+            .get(number - 1)
+            .ok_or_else(|| format!("--plan takes a number from 1 to {}", plans.len()))?;
         let action = AdvisedAction::of(&outcome, Some(plans));
         let advice = |language| advice::sentence(&outcome, Some(plans), language).to_string();
-        let is_advised = match action {
-            AdvisedAction::Start | AdvisedAction::Repair => true,
-            AdvisedAction::Configure => !outcome.end.beside && !plan.is_unrepaired(),
-            AdvisedAction::Restore | AdvisedAction::Unknown => false,
-        };
-        if args.plan.is_none() && !is_advised {
+        if args.plan.is_none() && !is_advised(plan, action, &outcome) {
             return Err(format!(
                 "no repair is advised. {} To apply a plan anyway, list them with `storescope plan`, and choose one with --plan N",
                 advice(Language::English)
             )
             .into());
         }
-        if plan.needs_a_backup() {
-            return Err(format!(
-                "plan {number} needs files from a backup or a replica, so it cannot be applied"
-            )
-            .into());
-        }
-        if plan.is_unrepaired() && !plan.is_served() {
-            return Err(
-                format!("plan {number} changes nothing, and the broker does not start").into(),
-            );
-        }
+        ensure_applicable(plan, number)?;
         let basis = Basis::of(&outcome, Some(plans));
         Ok(Self {
             plan,
             number,
-            as_it_is: as_it_is.expect,
+            unrepaired: unrepaired_plan.expect,
             action,
             advice: advice(args.language),
             unsettled: match args.plan {
@@ -112,4 +96,33 @@ impl<'a> Choice<'a> {
             .collect();
         (!self.unsettled.is_empty()).then(|| text.join(" "))
     }
+}
+
+fn ensure_not_locked(outcome: &Outcome) -> Result<()> {
+    let cause = outcome.end.rule.as_ref().map(ToString::to_string);
+    if cause.is_some_and(|id| LOCK_FINDINGS.contains(&id.as_str())) {
+        let why = "a broker or another repair holds the lock of this store; stop it, and run the command again";
+        return Err(why.to_owned().into());
+    }
+    Ok(())
+}
+
+/// Returns true if the advised action supports applying the best plan.
+fn is_advised(best_plan: &Plan, action: AdvisedAction, outcome: &Outcome) -> bool {
+    match action {
+        AdvisedAction::Start | AdvisedAction::Repair => true,
+        AdvisedAction::Configure => !outcome.end.beside && !best_plan.is_unrepaired(),
+        AdvisedAction::Restore | AdvisedAction::Unknown => false,
+    }
+}
+
+fn ensure_applicable(plan: &Plan, number: usize) -> Result<()> {
+    let why = if plan.needs_a_backup() {
+        "needs files from a backup or a replica, so it cannot be applied"
+    } else if plan.is_unrepaired() && !plan.is_served() {
+        "changes nothing, and the broker does not start"
+    } else {
+        return Ok(());
+    };
+    Err(format!("plan {number} {why}").into())
 }

@@ -57,6 +57,8 @@ fn failure(error: &store_writer::Error) -> ExitCode {
     ExitCode::from(1)
 }
 
+/// Validates the paths for the selected mode, and runs it. With the undo file of an interrupted
+/// repair, `--in-place` completes that repair instead of choosing a plan.
 fn dispatch(args: Args, disk: &mut HostDisk) -> Result<ExitCode> {
     let all_paths = [args.paths.clone(), args.other_stores.concat()].concat();
     match args.repair.clone() {
@@ -65,24 +67,24 @@ fn dispatch(args: Args, disk: &mut HostDisk) -> Result<ExitCode> {
             let destination = settings::nameable_path(&folder)?;
             copy::ensure_empty(&destination)?;
             ensure_outside_stores(&all_paths, &destination, "folder")?;
-            let analysed = list_before_analysis(&args)?;
+            let listing = list_before_analysis(&args)?;
             Ok(with_plan(args, |chosen| {
-                chosen.copy(disk, &analysed, &destination)
+                chosen.copy(disk, &listing, &destination)
             }))
         }
         Mode::InPlace(undo_path) => {
             let root = root_on_disk(&args)?;
             ensure_outside_stores(&all_paths, &undo_path, "file")?;
-            let earlier = open_earlier_undo_file(&undo_path)?;
-            if let Some(undo) = &earlier
+            let earlier_undo = open_earlier_undo_file(&undo_path)?;
+            if let Some(undo) = &earlier_undo
                 && !in_place::is_unrepaired(&root, undo)?
             {
                 return complete(&args, disk, &root, undo);
             }
-            let analysed = list_before_analysis(&args)?;
-            Ok(with_plan(args, |chosen| match &earlier {
+            let listing = list_before_analysis(&args)?;
+            Ok(with_plan(args, |chosen| match &earlier_undo {
                 Some(undo) => chosen.repeat(disk, undo),
-                None => chosen.in_place(disk, &analysed, &undo_path),
+                None => chosen.in_place(disk, &listing, &undo_path),
             }))
         }
         Mode::Revert(undo_path) => {

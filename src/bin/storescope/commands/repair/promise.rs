@@ -104,6 +104,8 @@ impl Promise {
         reason.map_or(Verdict::Holds, Verdict::Broken)
     }
 
+    /// Returns why the store at `paths` does not keep the promise, or `None` if it does. The error
+    /// says why the store could not be assessed.
     fn find_breach(
         &self,
         args: &Args,
@@ -117,10 +119,10 @@ impl Promise {
         let plans = analysis
             .plans(&mut drop)
             .map_err(|error| error.to_string())?;
-        let as_it_is = plans
+        let unrepaired_plan = plans
             .iter()
             .find(|plan| plan.is_unrepaired() && plan.is_served());
-        let lost = as_it_is.and_then(|plan| plan.expect.user_lost());
+        let lost = unrepaired_plan.and_then(|plan| plan.expect.user_lost());
         // A plan other than the best one may leave damage that the best one repairs.
         let is_incomplete = match AdvisedAction::of(&outcome, Some(plans)) {
             AdvisedAction::Repair => self.number == 1,
@@ -128,12 +130,12 @@ impl Promise {
             AdvisedAction::Start | AdvisedAction::Configure | AdvisedAction::Restore => false,
         };
         let is_blocked = outcome.end.beside;
-        Ok(match lost.zip(self.user_lost) {
-            Some((lost, promised)) if lost > promised => {
+        Ok(match (lost, self.user_lost) {
+            (Some(lost), Some(promised)) if lost > promised => {
                 let facts = facts! { lost = lost, promised = promised };
                 Some(args.language.plain("repair.broken.loses", &facts))
             }
-            Some(_) if !is_incomplete && !is_blocked => None,
+            (Some(_), Some(_)) if !is_incomplete && !is_blocked => None,
             _ => Some(advice::sentence(&outcome, Some(plans), args.language).to_string()),
         })
     }

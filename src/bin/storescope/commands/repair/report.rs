@@ -2,10 +2,11 @@
 
 use super::choice::Choice;
 use super::promise::{Promise, Verdict};
-use super::settings::PathSettings;
+use super::settings::{PathSettings, Replacement};
 use super::target::Target;
 use crate::args::Args;
-use crate::store_writer::{RelativePath, Step, UndoFile};
+use crate::exit::EXIT_NEEDS_ATTENTION;
+use crate::store_writer::{Step, UndoFile};
 use crate::terminal::{queue_note, terminal_width};
 use crate::wrap::wrap_line;
 use std::path::Path;
@@ -43,7 +44,7 @@ impl<'a> Report<'a> {
 
     /// Prints the result for a plan that changes no file.
     pub fn print_unchanged(mut self, choice: &Choice<'_>) -> ExitCode {
-        self.say("repair.nothing", facts! {});
+        self.add_text("repair.nothing", facts! {});
         if choice.number == 1 {
             self.add_sentence(&choice.advice);
         }
@@ -59,11 +60,11 @@ impl<'a> Report<'a> {
     pub fn print_changes(mut self, choice: &Choice<'_>, target: &Target<'_>) -> ExitCode {
         let language = self.args.language;
         let plan = choice.plan;
-        self.say("repair.plan", facts! { n = choice.number });
+        self.add_text("repair.plan", facts! { n = choice.number });
         for sentence in words::instructions(plan, language) {
             self.add_sentence(&format!("  - {sentence}"));
         }
-        for sentence in words::describe_result(plan, &choice.as_it_is, language) {
+        for sentence in words::describe_result(plan, &choice.unrepaired, language) {
             self.add_sentence(&sentence.to_string());
         }
         self.lines.push(String::new());
@@ -74,13 +75,13 @@ impl<'a> Report<'a> {
             self.add_sentence(&sentence.to_string());
         }
         match target.location_on_disk() {
-            Ok(_) => self.say("repair.next.apply", facts! {}),
-            Err(_) => self.say("repair.next.apply-elsewhere", facts! {}),
+            Ok(_) => self.add_text("repair.next.apply", facts! {}),
+            Err(_) => self.add_text("repair.next.apply-elsewhere", facts! {}),
         }
         if let Some(text) = choice.unsettled_text(language) {
             self.warn(&text);
         }
-        self.finish(None, 1)
+        self.finish(None, EXIT_NEEDS_ATTENTION)
     }
 
     /// Assesses the files that were written, and prints the verdict and the next steps.
@@ -88,57 +89,61 @@ impl<'a> Report<'a> {
         let path = |path: &Path| Fact::path(path.display().to_string());
         let verdict = match done {
             Done::Copy(copy, _) => {
-                self.say("repair.copied", facts! { path = path(copy) });
+                self.add_text("repair.copied", facts! { path = path(copy) });
                 self.promise.verify(self.args, &[copy.to_path_buf()])
             }
             Done::InPlace(undo) => {
-                self.say("repair.repaired", facts! { path = path(undo.path()) });
+                self.add_text("repair.repaired", facts! { path = path(undo.path()) });
                 if undo.discarded_bytes > 0 {
-                    self.say("repair.discarded", facts! { bytes = undo.discarded_bytes });
+                    self.add_text("repair.discarded", facts! { bytes = undo.discarded_bytes });
                 }
                 self.promise.verify(self.args, &self.args.paths)
             }
         };
-        match (&verdict, self.promise.user_lost) {
-            (Verdict::Broken(why), _) => {
-                let text = self.args.language.plain("repair.broken", &facts! {});
-                self.warn(&format!("{text} {why}"));
-            }
-            (Verdict::Holds, None | Some(0)) => self.say("repair.verified", facts! {}),
-            (Verdict::Holds, Some(lost)) => {
-                self.say("repair.verified.losses", facts! { lost = lost })
-            }
-        }
+        self.add_verdict(&verdict);
         match done {
             Done::Copy(_, paths) => self.add_path_settings(paths),
             Done::InPlace(_) => self.add_settings("repair.settings", &[]),
         }
-        let holds = matches!(verdict, Verdict::Holds);
-        if holds {
+        let is_verified = matches!(verdict, Verdict::Holds);
+        if is_verified {
             for note in self.promise.notes(self.args.language) {
                 self.add_sentence(note);
             }
         }
-        let next = match (done, holds) {
+        let next_step_key = match (done, is_verified) {
             (Done::Copy(..), true) => "script.keep-original",
             (Done::InPlace(_), true) => "repair.next.start",
             (Done::Copy(..), false) => "repair.next.inspect-copy",
             (Done::InPlace(_), false) => "repair.next.inspect",
         };
-        self.say(next, facts! {});
-        self.finish(Some(holds), u8::from(!holds))
+        self.add_text(next_step_key, facts! {});
+        self.finish(Some(is_verified), u8::from(!is_verified))
+    }
+
+    fn add_verdict(&mut self, verdict: &Verdict) {
+        match (verdict, self.promise.user_lost) {
+            (Verdict::Broken(why), _) => {
+                let text = self.args.language.plain("repair.broken", &facts! {});
+                self.warn(&format!("{text} {why}"));
+            }
+            (Verdict::Holds, None | Some(0)) => self.add_text("repair.verified", facts! {}),
+            (Verdict::Holds, Some(lost)) => {
+                self.add_text("repair.verified.losses", facts! { lost = lost })
+            }
+        }
     }
 
     /// Prints that the store has been restored.
     pub fn print_reverted(mut self) -> ExitCode {
-        self.say("repair.reverted", facts! {});
+        self.add_text("repair.reverted", facts! {});
         let names: Vec<&str> = self
             .promise
             .settings()
             .map(|(name, _)| name.as_str())
             .collect();
         if !names.is_empty() {
-            self.say(
+            self.add_text(
                 "repair.reverted.settings",
                 facts! { names = Fact::word(names.join(", ")) },
             );
@@ -148,9 +153,7 @@ impl<'a> Report<'a> {
 
     /// Adds a line for each step. Consecutive writes to one file share a line.
     fn add_steps(&mut self, steps: &[Step]) {
-        let is_same_line = |one: &Step, next: &Step| matches!((one, next), (Step::Write(path, ..), Step::Write(other, ..)) if path == other);
-        let shown = |path: &RelativePath| Fact::path(path.to_string());
-        for group in steps.chunk_by(is_same_line) {
+        for group in steps.chunk_by(write_to_same_file) {
             let (path, key, facts) = match &group[0] {
                 Step::Delete(path) => (path, "repair.step.delete", facts! {}),
                 Step::Create(path, bytes) => {
@@ -159,7 +162,11 @@ impl<'a> Report<'a> {
                 Step::Truncate(path, length) => {
                     (path, "repair.step.length", facts! { length = *length })
                 }
-                Step::Rename(path, to) => (path, "repair.step.rename", facts! { to = shown(to) }),
+                Step::Rename(path, to) => (
+                    path,
+                    "repair.step.rename",
+                    facts! { to = Fact::path(to.to_string()) },
+                ),
                 Step::Write(path, offset, _) => {
                     let lengths = group.iter().map(|step| match step {
                         Step::Write(.., bytes) => bytes.len(),
@@ -183,16 +190,19 @@ impl<'a> Report<'a> {
         if paths.is_inferred {
             self.warn(&self.args.language.plain("script.log-dirs", &facts! {}));
         }
-        for list in paths.replacements.chunk_by(|one, next| one.0 == next.0) {
-            let facts = facts! { setting = Fact::word(list[0].0.clone()) };
+        for list in paths
+            .replacements
+            .chunk_by(|one, next| one.setting == next.setting)
+        {
+            let facts = facts! { setting = Fact::word(list[0].setting.clone()) };
             self.warn(&self.args.language.plain("script.replace-entry", &facts));
-            for (_, old, new) in list {
+            for Replacement { old, new, .. } in list {
                 let [old, new] = [old, new].map(|path| properties_escapes(path));
                 self.add_line_or_note(format!("  {old} -> {new}"));
             }
         }
         if paths.values.iter().any(|(_, value)| !value.is_ascii()) {
-            self.say("repair.settings.escapes", facts! {});
+            self.add_text("repair.settings.escapes", facts! {});
         }
     }
 
@@ -202,7 +212,7 @@ impl<'a> Report<'a> {
         let paths = paths.iter().map(|(name, value)| (name, value));
         let settings: Vec<_> = paths.chain(self.promise.settings()).collect();
         if !settings.is_empty() {
-            self.say(heading, facts! {});
+            self.add_text(heading, facts! {});
         }
         for (name, value) in settings {
             self.lines
@@ -211,7 +221,7 @@ impl<'a> Report<'a> {
         }
     }
 
-    fn say(&mut self, key: &str, facts: Facts) {
+    fn add_text(&mut self, key: &str, facts: Facts) {
         self.add_sentence(&self.args.language.plain(key, &facts));
     }
 
@@ -249,5 +259,12 @@ impl<'a> Report<'a> {
             "verified": verified.unwrap_or(false),
         });
         self.args.print_result_lines([answer.to_string()], status)
+    }
+}
+
+fn write_to_same_file(first: &Step, second: &Step) -> bool {
+    match (first, second) {
+        (Step::Write(first_path, ..), Step::Write(second_path, ..)) => first_path == second_path,
+        _ => false,
     }
 }

@@ -17,8 +17,15 @@ pub struct PathSettings {
     /// True if no settings file was read, so that a list may have more entries than the files
     /// suggest.
     pub is_inferred: bool,
-    /// Lists whose other entries are unknown: the setting, the directory, and its copy.
-    pub replacements: Vec<(String, String, String)>,
+    /// The changes to lists whose other entries are unknown.
+    pub replacements: Vec<Replacement>,
+}
+
+/// One directory in a list setting, and its copy.
+pub struct Replacement {
+    pub setting: String,
+    pub old: String,
+    pub new: String,
 }
 
 /// Returns the absolute path of the copy. It fails if a settings file cannot name that path.
@@ -79,16 +86,9 @@ pub fn for_copy(
                 entries,
                 is_inferred,
             } => {
-                let mut paths = Vec::new();
-                for entry in entries {
-                    match entry {
-                        PathEntry::Kept(path) => paths.push(path),
-                        PathEntry::InCopy { directory, path } => {
-                            paths.extend(paths_in_copy(target, directory, &path, copy)?)
-                        }
-                    }
-                }
-                settings.values.push((name, paths.join(",")));
+                settings
+                    .values
+                    .push((name, path_list(target, entries, copy)?));
                 settings.is_inferred |= is_inferred;
             }
             PathSetting::ReplaceEntry { name, directory } => {
@@ -97,13 +97,30 @@ pub fn for_copy(
                     Ok(location) => folder.under(&location.root).display().to_string(),
                     Err(_) => format!("{}/{folder}", analysis.store().name()),
                 };
-                settings
-                    .replacements
-                    .push((name, old, folder.under(copy).display().to_string()));
+                let new = folder.under(copy).display().to_string();
+                settings.replacements.push(Replacement {
+                    setting: name,
+                    old,
+                    new,
+                });
             }
         }
     }
     Ok(settings)
+}
+
+/// Returns the comma-separated value of a path setting that points at the copy.
+fn path_list(target: &Target<'_>, entries: Vec<PathEntry>, copy: &Path) -> Result<String> {
+    let mut paths = Vec::new();
+    for entry in entries {
+        match entry {
+            PathEntry::Kept(path) => paths.push(path),
+            PathEntry::InCopy { directory, path } => {
+                paths.extend(paths_in_copy(target, directory, &path, copy)?);
+            }
+        }
+    }
+    Ok(paths.join(","))
 }
 
 /// Returns the places of a path of the store in the copy. There are several for a commit log that

@@ -35,15 +35,22 @@ pub struct Directory<'a> {
 }
 
 impl<'a> Target<'a> {
+    /// Finds the store's directories in the input, and converts the plan's edits to steps on them.
     pub fn locate(args: &Args, analysis: &'a Analysis, plan: &Plan) -> Result<Self> {
         let layout = analysis.copy_layout(plan, None);
         let layout: CopyLayout<'a> = layout.map_err(|error| error.to_string())?;
-        let mut files = layout.directories.iter().flat_map(|one| one.files.files());
+        let mut files = layout
+            .directories
+            .iter()
+            .flat_map(|directory| directory.files.files());
         let is_on_disk = args.paths.iter().all(|path| path.is_dir())
             && analysis.opened().capsule.is_none()
             && files.all(|(_, file)| file.host_path().is_some());
-        let root = is_on_disk.then(|| disk::common_folder(&args.paths));
-        let root = root.transpose().map_err(|error| error.to_string())?;
+        let root = if is_on_disk {
+            Some(disk::common_folder(&args.paths).map_err(|error| error.to_string())?)
+        } else {
+            None
+        };
         let mut directories = Vec::new();
         let mut steps = Vec::new();
         for planned in &layout.directories {
@@ -194,7 +201,7 @@ impl<'a> Directory<'a> {
 
     /// Returns where a file is, or where a new one belongs: in the folder that the files beside it
     /// were taken from.
-    fn place_of(&self, root: Option<&Path>, path: &StorePath) -> Result<RelativePath> {
+    fn real_path_of(&self, root: Option<&Path>, path: &StorePath) -> Result<RelativePath> {
         if let Some(real) = self.displaced.get(path) {
             return Ok(real.clone());
         }
@@ -206,39 +213,41 @@ impl<'a> Directory<'a> {
         }
     }
 
+    /// Converts the edits of this directory to steps with the real paths of its files. `root` is
+    /// `None` if the store is not on disk.
     fn steps(&self, root: Option<&Path>, planned: &PlannedDirectory<'_>) -> Result<Vec<Step>> {
         let mut renamed: BTreeMap<&StorePath, RelativePath> = BTreeMap::new();
         let mut steps = Vec::new();
         for edit in &planned.steps {
             let Some(path) = edit.path() else { continue };
-            let place = match renamed.get(path) {
-                Some(place) => place.clone(),
-                None => self.place_of(root, path)?,
+            let real_path = match renamed.get(path) {
+                Some(real_path) => real_path.clone(),
+                None => self.real_path_of(root, path)?,
             };
             match edit {
                 Edit::Delete { .. } => {
-                    let inside = self
-                        .displaced
-                        .iter()
-                        .filter(|(file, _)| file.below(path).is_some());
+                    // A folder's files that are on another disk must be deleted one by one.
+                    let displaced = self.displaced.iter();
+                    let inside = displaced.filter(|(file, _)| file.below(path).is_some());
                     steps.extend(inside.map(|(_, real)| Step::Delete(real.clone())));
-                    steps.push(Step::Delete(place));
+                    steps.push(Step::Delete(real_path));
                 }
-                Edit::Create { bytes, .. } => steps.push(Step::Create(place, bytes.0.clone())),
-                Edit::Truncate { length, .. } => steps.push(Step::Truncate(place, *length)),
+                Edit::Create { bytes, .. } => steps.push(Step::Create(real_path, bytes.0.clone())),
+                Edit::Truncate { length, .. } => steps.push(Step::Truncate(real_path, *length)),
                 Edit::Write { offset, bytes, .. } => {
-                    steps.push(Step::Write(place, *offset, bytes.0.clone()))
+                    steps.push(Step::Write(real_path, *offset, bytes.0.clone()))
                 }
                 Edit::Rename { to, .. } => {
                     // A file stays on its disk.
-                    let new_place = if to.parent() == path.parent() && self.files.get(to).is_none()
-                    {
-                        place.parent().join(to.name())?
+                    let is_new_name_in_folder =
+                        to.parent() == path.parent() && self.files.get(to).is_none();
+                    let new_real_path = if is_new_name_in_folder {
+                        real_path.parent().join(to.name())?
                     } else {
-                        self.place_of(root, to)?
+                        self.real_path_of(root, to)?
                     };
-                    renamed.insert(to, new_place.clone());
-                    steps.push(Step::Rename(place, new_place));
+                    renamed.insert(to, new_real_path.clone());
+                    steps.push(Step::Rename(real_path, new_real_path));
                 }
                 Edit::Set { .. } | Edit::Restore { .. } => {}
             }

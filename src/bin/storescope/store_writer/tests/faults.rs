@@ -24,6 +24,19 @@ pub enum Kind {
     Sync,
 }
 
+impl Kind {
+    fn of(operation: &Operation<'_>) -> Self {
+        match operation {
+            Operation::Sync => Self::Sync,
+            Operation::Write(..)
+            | Operation::SetLength(_)
+            | Operation::PunchHole(_)
+            | Operation::SetAttributes(_) => Self::Content,
+            _ => Self::Entry,
+        }
+    }
+}
+
 #[derive(Default)]
 pub struct FaultyDisk {
     host: HostDisk,
@@ -45,25 +58,24 @@ impl FaultyDisk {
 }
 
 impl Disk for FaultyDisk {
+    /// Logs the operation, and performs it unless the chosen [`Fault`] prevents that.
     fn perform(&mut self, path: &Path, operation: Operation<'_>) -> io::Result<()> {
-        let fault = self.fault.filter(|(number, _)| *number == self.log.len());
-        let kind = match operation {
-            Operation::Sync => Kind::Sync,
-            Operation::Write(..)
-            | Operation::SetLength(_)
-            | Operation::PunchHole(_)
-            | Operation::SetAttributes(_) => Kind::Content,
-            _ => Kind::Entry,
+        let fault = match self.fault {
+            Some((number, fault)) if number == self.log.len() => Some(fault),
+            _ => None,
         };
+        let kind = Kind::of(&operation);
         self.log.push((path.to_owned(), kind));
         self.is_dead |= self.is_power_failing && kind == Kind::Sync;
+        if self.is_dead {
+            return Err(io::Error::other("the process has ended"));
+        }
         match (fault, &operation) {
-            _ if self.is_dead => return Err(io::Error::other("the process has ended")),
-            (Some((_, Fault::LostWrite)), Operation::Write(..) | Operation::PunchHole(_)) => {
+            (Some(Fault::LostWrite), Operation::Write(..) | Operation::PunchHole(_)) => {
                 self.is_power_failing = true;
                 return Ok(());
             }
-            (Some((_, fault)), _) => {
+            (Some(fault), _) => {
                 if let Operation::Write(offset, bytes) = operation {
                     let half = Operation::Write(offset, &bytes[..bytes.len() / 2]);
                     self.host.perform(path, half)?;

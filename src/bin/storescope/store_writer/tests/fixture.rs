@@ -71,6 +71,8 @@ impl Fixture {
     }
 }
 
+/// Creates the original store. Each file has a name, a length and runs of `(offset, count, byte)`.
+/// The rest of a file is a hole.
 fn create_files(root: &Path) {
     let file = |name: &[u8], length: u64, data: &[(u64, usize, u8)]| {
         let path = root.join(OsStr::from_bytes(name));
@@ -96,6 +98,11 @@ fn create_files(root: &Path) {
     file(b"b/other-disk/0", 5, &[(0, 5, 13)]);
     symlink("other-disk", root.join("b/index")).unwrap();
     symlink("../untouched", root.join("a/queues/link")).unwrap();
+    set_fixed_attributes(root);
+}
+
+/// Gives every file and folder an owner, mode and time that differ from those of a new one.
+fn set_fixed_attributes(root: &Path) {
     for entry in WalkDir::new(root).contents_first(true) {
         let entry = entry.unwrap();
         if entry.path_is_symlink() {
@@ -138,6 +145,7 @@ fn steps() -> Vec<Step> {
 
 /// Returns the files after [`steps`], written out independently of the code under test.
 pub fn repaired_files() -> BTreeMap<PathBuf, Vec<u8>> {
+    // Each content is written as runs of `(count, byte)`.
     let runs = |runs: &[(usize, u8)]| -> Vec<u8> {
         runs.iter()
             .flat_map(|(count, byte)| vec![*byte; *count])
@@ -183,8 +191,11 @@ pub enum Node {
 }
 
 impl Snapshot {
+    /// Reads everything below `root`, without following links.
     pub fn of(root: &Path) -> Self {
-        let node = |entry: walkdir::DirEntry| {
+        let mut nodes = BTreeMap::new();
+        for entry in WalkDir::new(root) {
+            let entry = entry.unwrap();
             let path = entry.path();
             let meta = entry.metadata().unwrap();
             let node = if meta.is_symlink() {
@@ -199,15 +210,9 @@ impl Snapshot {
                     fs::read(path).unwrap(),
                 )
             };
-            (path.strip_prefix(root).unwrap().to_owned(), node)
-        };
-        Self(
-            WalkDir::new(root)
-                .into_iter()
-                .map(|entry| entry.unwrap())
-                .map(node)
-                .collect(),
-        )
+            nodes.insert(path.strip_prefix(root).unwrap().to_owned(), node);
+        }
+        Self(nodes)
     }
 
     pub fn files(&self) -> BTreeMap<PathBuf, Vec<u8>> {

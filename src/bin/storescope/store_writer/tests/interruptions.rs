@@ -55,7 +55,8 @@ fn faults(disk: &FaultyDisk) -> Vec<(usize, Fault)> {
     disk.log.iter().enumerate().flat_map(of_operation).collect()
 }
 
-/// Interrupts something at each operation, and then once completes the repair and once reverts it.
+/// Runs `interrupt` with each fault, and asserts that a revert restores the original store, both
+/// directly and after the repair has been completed.
 fn assert_recoverable(
     reference: &Reference,
     faults: &[(usize, Fault)],
