@@ -20,15 +20,16 @@ const CHECKPOINTS: &[&str] = &[
     "meta.properties",
 ];
 
+/// Returns the catalog that recognises a Kafka `server.log` and explains its lines.
 pub(super) fn catalog() -> LogCatalog {
     let groups = [
-        host(),
-        settings(),
-        identity(),
-        state_files(),
-        batches(),
-        loading(),
-        rest(),
+        host_lines(),
+        setting_lines(),
+        identity_lines(),
+        state_file_lines(),
+        batch_lines(),
+        loading_lines(),
+        symptom_lines(),
     ];
     LogCatalog {
         signatures: &[
@@ -89,8 +90,8 @@ fn logged_by(rule: &'static Rule, impact: Impact) -> KnownLine {
     KnownLine::of_rule(rule, impact).matching(&templates_of_rule(rule))
 }
 
-/// Permissions, locks, disk space and Windows.
-fn host() -> Vec<KnownLine> {
+/// Returns the lines about permissions, locks, disk space and Windows.
+fn host_lines() -> Vec<KnownLine> {
     let windows = || KnownLine::new(ids::K_WINDOWS, Fails).text("k-windows");
     vec![
         windows().matching(&[
@@ -122,7 +123,8 @@ fn host() -> Vec<KnownLine> {
     ]
 }
 
-fn settings() -> Vec<KnownLine> {
+/// Returns the lines about settings that the broker rejects.
+fn setting_lines() -> Vec<KnownLine> {
     vec![
         KnownLine::new(recovery::ids::SETTING_ESCAPE, Fails)
             .text("setting-escape")
@@ -153,14 +155,14 @@ fn settings() -> Vec<KnownLine> {
     ]
 }
 
-/// `meta.properties` and `bootstrap.checkpoint`.
-fn identity() -> Vec<KnownLine> {
-    let mismatch = |id, wordings: &[&str]| {
+/// Returns the lines about `meta.properties` and `bootstrap.checkpoint`.
+fn identity_lines() -> Vec<KnownLine> {
+    let id_mismatch = |id, patterns: &[&str]| {
         let line = KnownLine::new(id, Fails).text(id);
-        line.matching(wordings).needs(IDS)
+        line.matching(patterns).needs(IDS)
     };
     vec![
-        mismatch(
+        id_mismatch(
             ids::K_IDS_NODE,
             &[
                 "Stored node id * doesn't match previous node id",
@@ -168,11 +170,11 @@ fn identity() -> Vec<KnownLine> {
                 "doesn't match stored broker.id",
             ],
         ),
-        mismatch(
+        id_mismatch(
             ids::K_OTHER_CLUSTER,
             &["Invalid cluster.id in:", "doesn't match stored clusterId"],
         ),
-        mismatch(
+        id_mismatch(
             ids::K_IDS_UNREADABLE,
             &[
                 "Error: * ID not found in",
@@ -217,26 +219,29 @@ fn identity() -> Vec<KnownLine> {
     ]
 }
 
-/// Checkpoints and the files of the metadata log.
-fn state_files() -> Vec<KnownLine> {
-    let checkpoint = |line: KnownLine, name| {
+/// Returns the lines about checkpoints and the files of the metadata log.
+fn state_file_lines() -> Vec<KnownLine> {
+    let unreadable_checkpoint = |line: KnownLine, file_name_part| {
         line.matching(&[
             "Error while reading checkpoint file {path}",
             "Malformed line in checkpoint file [{path}]",
             "Malformed line in checkpoint file ({path})",
         ])
-        .and(name)
+        .and(file_name_part)
     };
-    let finding = |id| KnownLine::new(id, Fails).text("k-checkpoint");
+    let checkpoint_finding = |id| KnownLine::new(id, Fails).text("k-checkpoint");
     let rule = |rule| KnownLine::of_rule(rule, Fails);
     vec![
-        checkpoint(
-            finding(ids::K_HIGH_WATERMARKS_CORRUPT),
+        unreadable_checkpoint(
+            checkpoint_finding(ids::K_HIGH_WATERMARKS_CORRUPT),
             "/replication-offset-",
         ),
-        checkpoint(finding(ids::K_CLEANER_OFFSETS_CORRUPT), "/cleaner-offset-"),
-        checkpoint(rule(&rules::EPOCHS_UNREADABLE), "/leader-epoch-"),
-        checkpoint(rule(&rules::CHECKPOINT_UNREADABLE), "-offset-checkpoint")
+        unreadable_checkpoint(
+            checkpoint_finding(ids::K_CLEANER_OFFSETS_CORRUPT),
+            "/cleaner-offset-",
+        ),
+        unreadable_checkpoint(rule(&rules::EPOCHS_UNREADABLE), "/leader-epoch-"),
+        unreadable_checkpoint(rule(&rules::CHECKPOINT_UNREADABLE), "-offset-checkpoint")
             .sample("kafka-partitions"),
         logged_by(&rules::CHECKPOINT_RESET, Harms).needs(CHECKPOINTS),
         logged_by(&rules::METADATA_UNREADABLE, Fails).matching(&[
@@ -261,9 +266,9 @@ fn state_files() -> Vec<KnownLine> {
     ]
 }
 
-/// Invalid batches, and the truncation that follows.
-fn batches() -> Vec<KnownLine> {
-    let invalid = |rule: &'static Rule, reason: &str| {
+/// Returns the lines about invalid batches, and about the truncation that follows.
+fn batch_lines() -> Vec<KnownLine> {
+    let invalid_batch = |rule: &'static Rule, reason: &str| {
         KnownLine::of_rule(rule, Harms)
             .text("k-invalid")
             .matching(&templates_of_rule(&rules::CHECK_SIZE))
@@ -271,31 +276,32 @@ fn batches() -> Vec<KnownLine> {
             .and(reason)
             .needs(CHECKPOINTS)
     };
-    let truncated = |rule: &'static Rule| {
+    let truncation = |rule: &'static Rule| {
         KnownLine::of_rule(rule, Harms)
             .text("k-truncated")
             .matching(&templates_of_rule(&rules::LOG_TRUNCATED))
             .needs(CHECKPOINTS)
     };
     vec![
-        invalid(&rules::CHECK_CRC32, "Message is corrupt (stored crc"),
-        invalid(&rules::CHECK_CRC32, "LegacyRecord.ensureValid("),
-        invalid(&rules::CHECK_CRC32C, "is corrupt (stored crc").sample("13-kafka-later-segments"),
-        invalid(&rules::CHECK_OVERHEAD, "Record batch is corrupt (the size"),
-        invalid(&rules::CHECK_SIZE, "than * minimum record overhead"),
-        invalid(&rules::CHECK_SIZE, "than minimum record overhead"),
-        invalid(&rules::CHECK_LARGEST, "exceeds the largest allowable"),
-        invalid(&rules::SEGMENT_CUT, "Found invalid messages"),
+        invalid_batch(&rules::CHECK_CRC32, "Message is corrupt (stored crc"),
+        invalid_batch(&rules::CHECK_CRC32, "LegacyRecord.ensureValid("),
+        invalid_batch(&rules::CHECK_CRC32C, "is corrupt (stored crc")
+            .sample("13-kafka-later-segments"),
+        invalid_batch(&rules::CHECK_OVERHEAD, "Record batch is corrupt (the size"),
+        invalid_batch(&rules::CHECK_SIZE, "than * minimum record overhead"),
+        invalid_batch(&rules::CHECK_SIZE, "than minimum record overhead"),
+        invalid_batch(&rules::CHECK_LARGEST, "exceeds the largest allowable"),
+        invalid_batch(&rules::SEGMENT_CUT, "Found invalid messages"),
         KnownLine::new(rules::WALK_FROM.id, Context).simulated(&server_log::UNFLUSHED),
         // An incomplete batch is the only damage that the broker truncates without naming it.
-        truncated(&rules::CHECK_TORN)
+        truncation(&rules::CHECK_TORN)
             .when(|line| line.previous == Some(rules::WALK_FROM.id))
             .sample("kafka-torn-tail"),
-        truncated(&rules::LOG_TRUNCATED)
+        truncation(&rules::LOG_TRUNCATED)
             .when(|line| line.previous.is_none())
             .text("k-perhaps-torn")
             .sample("kafka-torn-tail"),
-        truncated(&rules::LOG_TRUNCATED),
+        truncation(&rules::LOG_TRUNCATED),
         logged_by(&rules::SEGMENT_EMPTIED, Harms).needs(CHECKPOINTS),
         logged_by(&rules::LOG_START_BEYOND, Harms).needs(CHECKPOINTS),
         KnownLine::of_rule(&rules::LATER_DELETED, Harms)
@@ -304,16 +310,18 @@ fn batches() -> Vec<KnownLine> {
     ]
 }
 
-/// Exceptions that end the loading of a partition, and files that recovery replaces.
-fn loading() -> Vec<KnownLine> {
-    let thrown = |rule, wordings: &[&str]| KnownLine::of_rule(rule, Fails).matching(wordings);
+/// Returns the lines about exceptions that end the loading of a partition, and about files that
+/// recovery replaces.
+fn loading_lines() -> Vec<KnownLine> {
+    let fatal_exception =
+        |rule, patterns: &[&str]| KnownLine::of_rule(rule, Fails).matching(patterns);
     vec![
-        thrown(&rules::DIR_NAME, &["'{partition}' is not in the form of"]),
-        thrown(
+        fatal_exception(&rules::DIR_NAME, &["'{partition}' is not in the form of"]),
+        fatal_exception(
             &rules::FILE_NAME,
             &["NumberFormatException && .offsetFromFile"],
         ),
-        thrown(
+        fatal_exception(
             &rules::CORRUPT_UNCAUGHT,
             &[
                 "CorruptRecordException: * in file {path} && during logs loading",
@@ -322,19 +330,19 @@ fn loading() -> Vec<KnownLine> {
                 "CorruptRecordException && .readNextOffset(",
             ],
         ),
-        thrown(
+        fatal_exception(
             &rules::TXN_INDEX_VERSION,
             &["Unexpected aborted transaction version * index {path},"],
         ),
-        thrown(
+        fatal_exception(
             &rules::SPLIT_IMPOSSIBLE,
             &["Split operation is only permitted for segments with overflow"],
         ),
-        thrown(
+        fatal_exception(
             &rules::MARKER_FENCED,
             &["ProducerFencedException && during logs loading"],
         ),
-        thrown(
+        fatal_exception(
             &rules::INDEX_REFUSED,
             &["Corrupt index found, index file ({path}) && during logs loading"],
         ),
@@ -367,8 +375,8 @@ fn loading() -> Vec<KnownLine> {
     ]
 }
 
-/// Lines that do not show a cause.
-fn rest() -> Vec<KnownLine> {
+/// Returns the lines that do not show a cause.
+fn symptom_lines() -> Vec<KnownLine> {
     vec![
         KnownLine::new(UNKNOWN, Symptom)
             .text("k-offline")

@@ -12,7 +12,7 @@ use crate::decode::num::pos_of;
 use crate::recovery::Fact;
 use crate::recovery::result::outcome::{OptionsUsed, SettingSource};
 use crate::store::{Store, StorePath};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The effective settings of one recovery, for the broker and for each topic.
 #[derive(Clone, Debug)]
@@ -89,6 +89,9 @@ pub(crate) const REPLICATION_SETTINGS: [&str; 2] =
     ["default.replication.factor", "min.insync.replicas"];
 
 const SEGMENT_INDEX_BYTES: &str = "segment.index.bytes";
+const INDEX_INTERVAL_BYTES: &str = "index.interval.bytes";
+const MAX_MESSAGE_BYTES: &str = "max.message.bytes";
+const PREALLOCATE: &str = "preallocate";
 const OFFSETS_RETENTION: &str = "offsets.retention.minutes";
 const EXPIRATION_SETTINGS: [&str; 2] = [
     "transactional.id.expiration.ms",
@@ -121,64 +124,49 @@ impl TopicSettings {
     };
 
     /// Applies a setting given under its topic-level or broker-level name. Returns false if
-    /// recovery does not use the setting.
+    /// storescope does not use the setting.
     fn apply_setting(&mut self, key: &str, value: &str) -> Result<bool, BadSetting> {
-        let bad = |takes| BadSetting {
-            key: key.to_owned(),
-            value: value.to_owned(),
-            takes,
-        };
-        let size = || {
-            java::parse_int(value.trim())
-                .filter(|size| *size >= 0)
-                .ok_or_else(|| bad("a whole number from 0 to 2147483647"))
-        };
-        let time = |unit: i64| {
-            let number = java::parse_long(value.trim());
-            let number = number.ok_or_else(|| bad("a whole number, or -1 for no limit"))?;
-            Ok(match number {
-                ..0 => -1,
-                number => number.saturating_mul(unit),
-            })
-        };
+        let size = || parse_size(key, value);
+        let limit = |unit| parse_limit(key, value, unit);
         self.retention.is_ms_overridden |= key == "retention.ms";
         self.retention.is_bytes_overridden |= key == "retention.bytes";
         match key {
-            // These identify the node and its role, and are checked when the directory is opened.
-            "process.roles" | "node.id" | "broker.id" | file::VOTERS | file::ZOOKEEPER => {}
-            file::CLEANER_ENABLED => {}
-            "log.dirs" | "log.dir" | "metadata.log.dir" => {}
-            _ if REPLICATION_SETTINGS.contains(&key) => {}
-            _ if constraints::KEYS.contains(&key) => {}
             "segment.bytes" | "internal.segment.bytes" | "log.segment.bytes" => {
                 self.segment_bytes = size()?.into();
             }
             SEGMENT_INDEX_BYTES | "log.index.size.max.bytes" => {
                 self.segment_index_bytes = size()?.into();
             }
-            "index.interval.bytes" | "log.index.interval.bytes" => {
+            INDEX_INTERVAL_BYTES | "log.index.interval.bytes" => {
                 self.index_interval_bytes = size()?.into();
             }
             // Settings arrive sorted by name, so the finest unit is applied last and wins, as it
             // does in the broker.
-            "log.retention.hours" => self.retention.ms = time(HOUR)?,
-            "log.retention.minutes" => self.retention.ms = time(MINUTE)?,
-            "retention.ms" | "log.retention.ms" => self.retention.ms = time(1)?,
-            "retention.bytes" | "log.retention.bytes" => self.retention.bytes = time(1)?,
+            "log.retention.hours" => self.retention.ms = limit(HOUR)?,
+            "log.retention.minutes" => self.retention.ms = limit(MINUTE)?,
+            "retention.ms" | "log.retention.ms" => self.retention.ms = limit(1)?,
+            "retention.bytes" | "log.retention.bytes" => self.retention.bytes = limit(1)?,
             "cleanup.policy" | "log.cleanup.policy" => {
-                self.retention.deletes = value.split(',').any(|word| word.trim() == "delete");
+                self.retention.deletes = value.split(',').any(|policy| policy.trim() == "delete");
             }
-            "max.message.bytes" | "message.max.bytes" => self.max_message_bytes = size()?,
-            "preallocate" | "log.preallocate" => {
-                self.preallocate = match value.trim().to_ascii_lowercase().as_str() {
-                    "true" => true,
-                    "false" => false,
-                    _ => return Err(bad("true or false")),
-                };
-            }
-            _ => return Ok(false),
+            MAX_MESSAGE_BYTES | "message.max.bytes" => self.max_message_bytes = size()?,
+            PREALLOCATE | "log.preallocate" => self.preallocate = parse_flag(key, value)?,
+            _ => return Ok(is_used_outside_recovery(key)),
         }
         Ok(true)
+    }
+
+    /// Returns the settings that the report lists, under their topic-level names.
+    fn reported_values(&self) -> BTreeMap<String, Fact> {
+        [
+            (SEGMENT_INDEX_BYTES, self.segment_index_bytes.to_string()),
+            (INDEX_INTERVAL_BYTES, self.index_interval_bytes.to_string()),
+            (MAX_MESSAGE_BYTES, self.max_message_bytes.to_string()),
+            (PREALLOCATE, self.preallocate.to_string()),
+        ]
+        .into_iter()
+        .map(|(key, value)| (key.to_owned(), Fact::word(value)))
+        .collect()
     }
 
     fn segment_config(&self, policy: &ReleaseBehavior) -> SegmentConfig {
@@ -205,6 +193,26 @@ pub(super) struct ResolvedSettings {
 }
 
 impl Settings {
+    const KAFKA_DEFAULTS: Self = Self {
+        default: TopicSettings::DEFAULT,
+        topics: BTreeMap::new(),
+        offsets_retention: None,
+        expirations: BTreeMap::new(),
+        producers_since: None,
+    };
+
+    /// Applies a broker setting. Returns false if storescope does not use it.
+    fn apply_broker_setting(&mut self, key: &str, value: &str) -> Result<bool, BadSetting> {
+        if key == OFFSETS_RETENTION {
+            self.offsets_retention = Some(parse_positive(key, value)?);
+        } else if let Some(name) = EXPIRATION_SETTINGS.into_iter().find(|name| *name == key) {
+            self.expirations.insert(name, parse_positive(key, value)?);
+        } else {
+            return self.default.apply_setting(key, value);
+        }
+        Ok(true)
+    }
+
     fn topic_settings(&self, topic: &str) -> TopicSettings {
         let known = self.topics.get(topic).copied();
         known.unwrap_or_else(|| self.default.for_topic(topic))
@@ -225,25 +233,26 @@ impl Settings {
     /// configs.
     pub(super) fn apply_cluster_configs(
         &mut self,
-        of_broker: &BTreeMap<String, String>,
-        of_topics: &BTreeMap<String, BTreeMap<String, String>>,
+        broker_configs: &BTreeMap<String, String>,
+        topic_configs: &BTreeMap<String, BTreeMap<String, String>>,
         options: &RecoveryOptions,
     ) {
-        let mut running = self.default;
-        for (key, value) in of_broker {
+        let mut running_broker = self.default;
+        for (key, value) in broker_configs {
             if !options.settings.contains_key(key) {
-                let _ = running.apply_setting(key, value);
+                let _ = running_broker.apply_setting(key, value);
             }
         }
         // Take only the retention settings from the dynamic broker configs, because the broker
         // applies those configs after it has loaded its logs.
-        self.default.retention = running.retention;
-        self.default.retention.is_ms_overridden |= of_broker.contains_key("log.retention.ms");
-        self.default.retention.is_bytes_overridden |= of_broker.contains_key("log.retention.bytes");
-        for topic in of_topics.keys().chain(options.topics.keys()) {
+        self.default.retention = running_broker.retention;
+        self.default.retention.is_ms_overridden |= broker_configs.contains_key("log.retention.ms");
+        self.default.retention.is_bytes_overridden |=
+            broker_configs.contains_key("log.retention.bytes");
+        for topic in topic_configs.keys().chain(options.topics.keys()) {
             let mut settings = self.default.for_topic(topic);
-            let set = [of_topics.get(topic), options.topics.get(topic)];
-            for (key, value) in set.into_iter().flatten().flatten() {
+            let overrides = [topic_configs.get(topic), options.topics.get(topic)];
+            for (key, value) in overrides.into_iter().flatten().flatten() {
                 let _ = settings.apply_setting(key, value);
             }
             self.topics.insert(topic.clone(), settings);
@@ -293,108 +302,119 @@ pub(super) fn resolve_settings(
     options: &RecoveryOptions,
     store: &Store,
 ) -> Result<ResolvedSettings, BadSetting> {
-    let mut default = TopicSettings::DEFAULT;
-    let mut assumed = BTreeMap::from([
-        (SEGMENT_INDEX_BYTES.to_owned(), SettingSource::Default),
-        ("index.interval.bytes".to_owned(), SettingSource::Default),
-        ("max.message.bytes".to_owned(), SettingSource::Default),
-        ("preallocate".to_owned(), SettingSource::Default),
-    ]);
+    let mut settings = Settings::KAFKA_DEFAULTS;
+    let mut assumed = BTreeMap::from(
+        [
+            SEGMENT_INDEX_BYTES,
+            INDEX_INTERVAL_BYTES,
+            MAX_MESSAGE_BYTES,
+            PREALLOCATE,
+        ]
+        .map(|key| (key.to_owned(), SettingSource::Default)),
+    );
     if let Some(size) = preallocated_index_size(store) {
-        default.segment_index_bytes = size;
+        settings.default.segment_index_bytes = size;
         assumed.insert(SEGMENT_INDEX_BYTES.to_owned(), SettingSource::Files);
     }
-    let (mut ignored, mut offsets_retention) = (Vec::new(), None);
-    let mut expirations = BTreeMap::new();
+    let mut ignored = BTreeSet::new();
     for (key, value) in &options.settings {
-        // Skip lines of `server.properties` that are unused, unknown or invalid, and simulate
-        // startup without them. An invalid line would make the broker exit, which is reported
-        // separately.
-        let is_used = SETTINGS.contains(&key.as_str());
-        if options.is_set_by_config_file(key)
-            && (!is_used
-                || value == file::PROVIDED
-                || file::violated_constraint(key, value, options).is_some())
-        {
+        if is_skipped_config_line(key, value, options) {
             continue;
         }
-        if key == OFFSETS_RETENTION {
-            offsets_retention = Some(parse_positive(key, value)?);
-            continue;
-        }
-        if let Some(known) = EXPIRATION_SETTINGS.iter().find(|known| *known == key) {
-            expirations.insert(*known, parse_positive(key, value)?);
-            continue;
-        }
-        if default.apply_setting(key, value)? {
-            let topic_key = key.strip_prefix("log.").unwrap_or(key);
-            assumed.remove(topic_key);
-            match key.as_str() {
-                "log.index.size.max.bytes" => assumed.remove(SEGMENT_INDEX_BYTES),
-                "message.max.bytes" => assumed.remove("max.message.bytes"),
-                _ => None,
-            };
+        if settings.apply_broker_setting(key, value)? {
+            assumed.remove(topic_level_name(key));
         } else {
-            ignored.push(key.clone());
+            ignored.insert(key.clone());
         }
     }
-    let mut topics = BTreeMap::new();
-    for (topic, given) in &options.topics {
-        let mut settings = default.for_topic(topic);
-        for (key, value) in given {
-            if !settings.apply_setting(key, value)?
-                && !IRRELEVANT_TOPIC_SETTINGS.contains(&key.as_str())
-            {
-                ignored.push(key.clone());
+    for (topic, overrides) in &options.topics {
+        let mut topic_settings = settings.default.for_topic(topic);
+        for (key, value) in overrides {
+            let is_used = topic_settings.apply_setting(key, value)?;
+            if !is_used && !IRRELEVANT_TOPIC_SETTINGS.contains(&key.as_str()) {
+                ignored.insert(key.clone());
             }
         }
-        topics.insert(topic.clone(), settings);
+        settings.topics.insert(topic.clone(), topic_settings);
     }
-    let shown = |value: i64| Fact::word(value.to_string());
-    let settings = BTreeMap::from([
-        (
-            SEGMENT_INDEX_BYTES.to_owned(),
-            shown(default.segment_index_bytes),
-        ),
-        (
-            "index.interval.bytes".to_owned(),
-            shown(default.index_interval_bytes),
-        ),
-        (
-            "max.message.bytes".to_owned(),
-            shown(default.max_message_bytes.into()),
-        ),
-        (
-            "preallocate".to_owned(),
-            Fact::word(default.preallocate.to_string()),
-        ),
-    ]);
-    ignored.sort();
-    ignored.dedup();
     Ok(ResolvedSettings {
-        settings: Settings {
-            default,
-            topics,
-            offsets_retention,
-            expirations,
-            producers_since: None,
-        },
         used: OptionsUsed {
-            settings,
+            settings: settings.default.reported_values(),
             assumed,
             at: None,
         },
-        ignored,
+        settings,
+        ignored: ignored.into_iter().collect(),
     })
+}
+
+/// Returns true for a line of `server.properties` that is unused, unknown or invalid. Startup is
+/// simulated without it. An invalid line would make the broker exit, which is reported separately.
+fn is_skipped_config_line(key: &str, value: &str, options: &RecoveryOptions) -> bool {
+    options.is_set_by_config_file(key)
+        && (!SETTINGS.contains(&key)
+            || value == file::PROVIDED
+            || file::violated_constraint(key, value, options).is_some())
+}
+
+/// Returns true for a setting that is checked when the directory is opened, such as the node's id
+/// and role, or that affects only the advice.
+fn is_used_outside_recovery(key: &str) -> bool {
+    matches!(key, "process.roles" | "node.id" | "broker.id")
+        || matches!(key, "log.dirs" | "log.dir" | "metadata.log.dir")
+        || matches!(key, file::VOTERS | file::ZOOKEEPER | file::CLEANER_ENABLED)
+        || REPLICATION_SETTINGS.contains(&key)
+        || constraints::KEYS.contains(&key)
+}
+
+/// Returns the topic-level name of a broker setting that the report lists.
+fn topic_level_name(key: &str) -> &str {
+    match key {
+        "log.index.size.max.bytes" => SEGMENT_INDEX_BYTES,
+        "message.max.bytes" => MAX_MESSAGE_BYTES,
+        _ => key.strip_prefix("log.").unwrap_or(key),
+    }
+}
+
+fn bad_setting(key: &str, value: &str, takes: &'static str) -> BadSetting {
+    BadSetting {
+        key: key.to_owned(),
+        value: value.to_owned(),
+        takes,
+    }
 }
 
 fn parse_positive(key: &str, value: &str) -> Result<i64, BadSetting> {
     let number = java::parse_int(value.trim()).filter(|number| *number > 0);
-    number.map(i64::from).ok_or_else(|| BadSetting {
-        key: key.to_owned(),
-        value: value.to_owned(),
-        takes: "a whole number from 1 to 2147483647",
-    })
+    number
+        .map(i64::from)
+        .ok_or_else(|| bad_setting(key, value, "a whole number from 1 to 2147483647"))
+}
+
+fn parse_size(key: &str, value: &str) -> Result<i32, BadSetting> {
+    let size = java::parse_int(value.trim()).filter(|size| *size >= 0);
+    size.ok_or_else(|| bad_setting(key, value, "a whole number from 0 to 2147483647"))
+}
+
+/// Parses a retention limit in multiples of `unit`. Any negative number means no limit, or -1.
+fn parse_limit(key: &str, value: &str, unit: i64) -> Result<i64, BadSetting> {
+    match java::parse_long(value.trim()) {
+        Some(..0) => Ok(-1),
+        Some(number) => Ok(number.saturating_mul(unit)),
+        None => Err(bad_setting(
+            key,
+            value,
+            "a whole number, or -1 for no limit",
+        )),
+    }
+}
+
+fn parse_flag(key: &str, value: &str) -> Result<bool, BadSetting> {
+    match value.trim().to_ascii_lowercase().as_str() {
+        "true" => Ok(true),
+        "false" => Ok(false),
+        _ => Err(bad_setting(key, value, "true or false")),
+    }
 }
 
 /// Infers `segment.index.bytes` from the files. After a crash, the active segment's index still has

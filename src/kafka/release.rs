@@ -460,6 +460,8 @@ impl release::ReleaseRuleSet for SupportedRelease {
     ];
     const NEWEST: Self = Self::R4_4_0;
 
+    /// Returns the tested version of this rule set, the first version that it covers, and the other
+    /// versions that are known to behave the same.
     fn row(self) -> RuleSetVersions {
         let row = |name, begins, also| RuleSetVersions { name, begins, also };
         match self {
@@ -536,350 +538,405 @@ impl release::ReleaseRuleSet for SupportedRelease {
 impl SupportedRelease {
     /// Returns the flags and modes that describe how this release's recovery behaves.
     pub(crate) fn recovery_behavior(self) -> ReleaseBehavior {
-        let of_2_8 = ReleaseBehavior {
+        let behavior = match self {
+            Self::R0_8_2 => KAFKA_0_8,
+            Self::R0_9_0 => KAFKA_0_9,
+            Self::R0_10_0_0 => KAFKA_0_10_0_0,
+            Self::R0_10_0 => KAFKA_0_10_0,
+            Self::R0_10_1 => KAFKA_0_10_1,
+            Self::R0_10_2_1 => KAFKA_0_10_2_1,
+            Self::R0_10_2 => KAFKA_0_10,
+            Self::R0_11_0_0 => KAFKA_0_11_0_0,
+            Self::R0_11_0 => KAFKA_0_11,
+            Self::R1_0_2 => KAFKA_1_0,
+            Self::R1_1_0 => KAFKA_1_1_0,
+            Self::R1_1_1 => KAFKA_1_1,
+            Self::R2_0_0 => KAFKA_2_0_0,
+            Self::R2_0_1 => KAFKA_2_0,
+            Self::R2_1_0 => KAFKA_2_1_0,
+            Self::R2_1_1 => KAFKA_2_1,
+            Self::R2_2_1 | Self::R2_2_2 => KAFKA_2_2,
+            Self::R2_3_1 => KAFKA_2_3,
+            Self::R2_4_0 => KAFKA_2_4,
+            Self::R2_5_1 => KAFKA_2_5,
+            Self::R2_6_0 => KAFKA_2_6_0,
+            Self::R2_6_3 => KAFKA_2_6,
+            Self::R2_7_2 => KAFKA_2_7,
+            Self::R2_8_2 => KAFKA_2_8,
+            Self::R3_0_2 => KAFKA_3_0,
+            Self::R3_1_2 => KAFKA_3_1,
+            Self::R3_2_0 => KAFKA_3_2_0,
+            Self::R3_4_1 => KAFKA_3_4,
+            Self::R3_5_2 => KAFKA_3_5,
+            Self::R3_6_2 => KAFKA_3_6,
+            Self::R3_7_2 => KAFKA_3_7,
+            Self::R3_9_2 => KAFKA_3_9,
+            Self::R4_0_2 => KAFKA_4_0,
+            Self::R4_3_2 => KAFKA_4_3,
+            Self::R4_4_0 => KAFKA_4_4,
+        };
+        ReleaseBehavior {
             release: self,
-            old: None,
-            read_mode: SegmentReadMode::BatchesWithLenientZstd,
-            entries: OffsetIndexMode::LastFromEnd,
-            producer_quirks: ProducerQuirks {
-                counts_own_transactions: false,
-                counts_sequences: false,
-                shortens_snapshots: false,
-                empty_marker_throws: false,
-                replay: ReplaySnapshotPolicy::Complete,
-                keeps_one_batch: false,
-                bad_snapshot_is_fatal: false,
-                loads_placeholder_batch: false,
-                reads_each_segment_to_offset: false,
-            },
-            begins_at_log_start: true,
-            epochs: LeaderEpochLoadingMode::OneByOne,
-            split_leaves_files: false,
-            tolerates_invalid_utf8: false,
-            knows_future: true,
-            takes_directories_offline: true,
-            reads_end_of_deleted: false,
-            removes_shutdown_file_after_loading: false,
-            advances_recovery_point: false,
-            clears_state_with_segments: true,
-            checks_max_message_size: false,
-            swap: SwapFileHandling::Recovered,
-            epochs_begin_at_first_segment: true,
-            epochs_from_rebuilds: false,
-            marks_snapshots: false,
-            marks_all_snapshots: false,
-            indexes: IndexMmapTiming::Lazy,
-            first_epoch: 0,
-            replays_by_segment: false,
-            ends_empty_transactions: false,
-            table: ProducerHashTableKind::Scala2_13,
-            markers_keep_producers: true,
-            logs_every_missing_index: true,
-            bad_number_is_malformed: true,
-            continues_after_storage_exception: false,
-            reads_check_offline: false,
-            searches_by_base: false,
-            reads_from_base: false,
-            reads_only_first_version_byte: true,
-            index_by_batch: false,
-            always_flushes: false,
-            clean_shutdown_content: "",
-            metadata_topic: Some("@metadata"),
-            epochs_flush_later: false,
-            knows_remote_cache: false,
-            knows_stray: false,
-            renames_strays: false,
-            has_local_log_start: false,
-            coordinator: GroupCoordinatorBehavior::Manager,
-        };
-        let of_3_9 = ReleaseBehavior {
-            table: ProducerHashTableKind::Java,
-            read_mode: SegmentReadMode::Batches,
-            swap: SwapFileHandling::Renamed,
-            epochs_begin_at_first_segment: false,
-            epochs_from_rebuilds: true,
-            marks_snapshots: true,
-            logs_every_missing_index: false,
-            bad_number_is_malformed: false,
-            continues_after_storage_exception: true,
-            reads_check_offline: true,
-            index_by_batch: true,
-            always_flushes: true,
-            clean_shutdown_content: r#"{"version":0,"brokerEpoch":-1}"#,
-            metadata_topic: Some("__cluster_metadata"),
-            epochs_flush_later: true,
-            knows_remote_cache: true,
-            knows_stray: true,
-            renames_strays: true,
-            has_local_log_start: true,
-            coordinator: GroupCoordinatorBehavior::ManagerSkippingUnknown,
-            ..of_2_8
-        };
-        let of_3_6 = ReleaseBehavior {
-            clean_shutdown_content: "",
-            epochs_flush_later: false,
-            renames_strays: false,
-            ..of_3_9
-        };
-        let of_3_5 = ReleaseBehavior {
-            knows_stray: false,
-            ..of_3_6
-        };
-        let of_3_4 = ReleaseBehavior {
-            table: ProducerHashTableKind::Scala2_13,
-            read_mode: SegmentReadMode::BatchesWithLenientZstd,
-            knows_remote_cache: false,
-            coordinator: GroupCoordinatorBehavior::Manager,
-            ..of_3_5
-        };
-        let of_3_1 = ReleaseBehavior {
-            logs_every_missing_index: true,
-            continues_after_storage_exception: false,
-            ..of_3_4
-        };
-        let of_4_3 = ReleaseBehavior {
-            searches_by_base: true,
-            reads_from_base: true,
-            coordinator: GroupCoordinatorBehavior::Shards,
-            ..of_3_9
-        };
-        let of_2_7 = ReleaseBehavior {
-            removes_shutdown_file_after_loading: true,
-            advances_recovery_point: true,
-            clears_state_with_segments: false,
-            metadata_topic: None,
-            replays_by_segment: true,
-            ends_empty_transactions: true,
-            ..of_2_8
-        };
-        let of_2_6 = ReleaseBehavior {
-            epochs: LeaderEpochLoadingMode::FileUnchecked,
-            ..of_2_7
-        };
-        let of_2_6_0 = ReleaseBehavior {
-            first_epoch: 1,
-            ..of_2_6
-        };
-        let of_2_5 = ReleaseBehavior {
-            indexes: IndexMmapTiming::LazyOrOnClose,
-            ..of_2_6_0
-        };
-        let of_2_4 = ReleaseBehavior {
-            markers_keep_producers: false,
-            producer_quirks: ProducerQuirks {
-                loads_placeholder_batch: true,
-                ..of_2_5.producer_quirks
-            },
-            ..of_2_5
-        };
-        let of_2_3 = ReleaseBehavior {
-            table: ProducerHashTableKind::Scala2_12,
-            producer_quirks: ProducerQuirks {
-                reads_each_segment_to_offset: true,
-                ..of_2_4.producer_quirks
-            },
-            ..of_2_4
-        };
-        let of_2_2 = ReleaseBehavior {
-            indexes: IndexMmapTiming::AtOnce,
-            ..of_2_3
-        };
-        let of_2_1 = ReleaseBehavior {
-            begins_at_log_start: false,
-            producer_quirks: ProducerQuirks {
-                counts_own_transactions: true,
-                ..of_2_2.producer_quirks
-            },
-            ..of_2_2
-        };
-        let of_2_1_0 = ReleaseBehavior {
-            first_epoch: 0,
-            producer_quirks: ProducerQuirks {
-                counts_sequences: true,
-                ..of_2_1.producer_quirks
-            },
-            ..of_2_1
-        };
-        let of_2_0 = ReleaseBehavior {
-            read_mode: SegmentReadMode::BatchesWithoutZstd,
-            entries: OffsetIndexMode::Last,
-            tolerates_invalid_utf8: true,
-            producer_quirks: ProducerQuirks {
-                shortens_snapshots: true,
-                ..of_2_1_0.producer_quirks
-            },
-            coordinator: GroupCoordinatorBehavior::PerCommitExpiry,
-            ..of_2_1_0
-        };
-        let of_2_0_0 = ReleaseBehavior {
-            epochs: LeaderEpochLoadingMode::Appended,
-            split_leaves_files: true,
-            producer_quirks: ProducerQuirks {
-                empty_marker_throws: true,
-                ..of_2_0.producer_quirks
-            },
-            ..of_2_0
-        };
-        let of_1_1 = ReleaseBehavior {
-            entries: OffsetIndexMode::First,
-            producer_quirks: ProducerQuirks {
-                replay: ReplaySnapshotPolicy::WithoutLogEnd,
-                ..of_2_0_0.producer_quirks
-            },
-            ..of_2_0_0
-        };
-        let of_1_1_0 = ReleaseBehavior {
-            read_mode: SegmentReadMode::BatchesOfAnySize,
-            ..of_1_1
-        };
-        let of_1_0 = ReleaseBehavior {
-            indexes: IndexMmapTiming::AtOnceOrRebuilt,
-            knows_future: false,
-            ..of_1_1_0
-        };
-        let of_0_11 = ReleaseBehavior {
-            takes_directories_offline: false,
-            reads_end_of_deleted: true,
-            advances_recovery_point: false,
-            producer_quirks: ProducerQuirks {
-                replay: ReplaySnapshotPolicy::WithoutLast,
-                keeps_one_batch: true,
-                ..of_1_0.producer_quirks
-            },
-            ..of_1_0
-        };
-        let old_of_0_10 = LegacyReleaseBehavior {
-            rebuilds_missing_index: true,
-            has_time_index: true,
-            creates_empty_time_index: true,
-            deleted: DeletedDirParsing::ToLastDot,
-            checks_size_first: true,
-            replaces_swapped: true,
-            checks_indexes_first: true,
-            bad_checkpoint_is_fatal: false,
-        };
-        let of_0_10 = ReleaseBehavior {
-            old: Some(old_of_0_10),
-            read_mode: SegmentReadMode::Messages,
-            entries: OffsetIndexMode::First,
-            tolerates_invalid_utf8: true,
-            takes_directories_offline: false,
-            checks_max_message_size: true,
-            removes_shutdown_file_after_loading: true,
-            metadata_topic: None,
-            coordinator: GroupCoordinatorBehavior::PerCommitExpiry,
-            ..of_2_8
-        };
-        let old_of_0_10_1 = LegacyReleaseBehavior {
-            creates_empty_time_index: false,
-            deleted: DeletedDirParsing::Unknown,
-            ..old_of_0_10
-        };
-        let of_0_10_1 = ReleaseBehavior {
-            old: Some(old_of_0_10_1),
-            read_mode: SegmentReadMode::MessagesUntilShortLength,
-            ..of_0_10
-        };
-        let old_of_0_10_0 = LegacyReleaseBehavior {
-            rebuilds_missing_index: false,
-            has_time_index: false,
-            checks_size_first: false,
-            ..old_of_0_10_1
-        };
-        match self {
-            Self::R0_8_2 => ReleaseBehavior {
-                old: Some(LegacyReleaseBehavior {
-                    rebuilds_missing_index: true,
-                    replaces_swapped: false,
-                    checks_indexes_first: false,
-                    bad_checkpoint_is_fatal: true,
-                    ..old_of_0_10_0
-                }),
-                read_mode: SegmentReadMode::EagerV0Messages,
-                coordinator: GroupCoordinatorBehavior::Offsets,
-                ..of_0_10_1
-            },
-            Self::R0_9_0 => ReleaseBehavior {
-                old: Some(old_of_0_10_0),
-                read_mode: SegmentReadMode::LazyV0Messages,
-                coordinator: GroupCoordinatorBehavior::OffsetsAndGroups,
-                ..of_0_10_1
-            },
-            Self::R0_10_0_0 => ReleaseBehavior {
-                old: Some(old_of_0_10_0),
-                read_mode: SegmentReadMode::MessagesWithLazyV0,
-                coordinator: GroupCoordinatorBehavior::OffsetsAndGroups,
-                ..of_0_10_1
-            },
-            Self::R0_10_0 => ReleaseBehavior {
-                old: Some(old_of_0_10_0),
-                read_mode: SegmentReadMode::MessagesOfOneMagic,
-                coordinator: GroupCoordinatorBehavior::OffsetsAndGroups,
-                ..of_0_10_1
-            },
-            Self::R0_10_1 => of_0_10_1,
-            Self::R0_10_2_1 => ReleaseBehavior {
-                old: Some(LegacyReleaseBehavior {
-                    deleted: DeletedDirParsing::ToFirstDot,
-                    ..old_of_0_10
-                }),
-                read_mode: SegmentReadMode::MessagesAcceptingTruncation,
-                ..of_0_10
-            },
-            Self::R0_10_2 => of_0_10,
-            Self::R0_11_0_0 => ReleaseBehavior {
-                producer_quirks: ProducerQuirks {
-                    bad_snapshot_is_fatal: true,
-                    ..of_0_11.producer_quirks
-                },
-                ..of_0_11
-            },
-            Self::R0_11_0 => of_0_11,
-            Self::R1_0_2 => of_1_0,
-            Self::R1_1_0 => of_1_1_0,
-            Self::R1_1_1 => of_1_1,
-            Self::R2_0_0 => of_2_0_0,
-            Self::R2_0_1 => of_2_0,
-            Self::R2_1_0 => of_2_1_0,
-            Self::R2_1_1 => of_2_1,
-            Self::R2_2_1 | Self::R2_2_2 => of_2_2,
-            Self::R2_3_1 => of_2_3,
-            Self::R2_4_0 => of_2_4,
-            Self::R2_5_1 => of_2_5,
-            Self::R2_6_0 => of_2_6_0,
-            Self::R2_6_3 => of_2_6,
-            Self::R2_7_2 => of_2_7,
-            Self::R2_8_2 => of_2_8,
-            Self::R3_0_2 => ReleaseBehavior {
-                marks_all_snapshots: true,
-                bad_number_is_malformed: true,
-                ..of_3_1
-            },
-            Self::R3_1_2 => of_3_1,
-            Self::R3_2_0 => ReleaseBehavior {
-                continues_after_storage_exception: false,
-                ..of_3_4
-            },
-            Self::R3_4_1 => of_3_4,
-            Self::R3_5_2 => of_3_5,
-            Self::R3_6_2 => of_3_6,
-            Self::R3_7_2 => ReleaseBehavior {
-                epochs_flush_later: false,
-                ..of_3_9
-            },
-            Self::R3_9_2 => of_3_9,
-            Self::R4_0_2 => ReleaseBehavior {
-                searches_by_base: false,
-                ..of_4_3
-            },
-            Self::R4_3_2 => of_4_3,
-            Self::R4_4_0 => ReleaseBehavior {
-                reads_only_first_version_byte: false,
-                ..of_4_3
-            },
+            ..behavior
         }
     }
 }
+
+/// The behaviour of Kafka 2.8. Every other release below is described by how it differs from
+/// another one.
+const KAFKA_2_8: ReleaseBehavior = ReleaseBehavior {
+    release: SupportedRelease::R2_8_2,
+    old: None,
+    read_mode: SegmentReadMode::BatchesWithLenientZstd,
+    entries: OffsetIndexMode::LastFromEnd,
+    producer_quirks: ProducerQuirks {
+        counts_own_transactions: false,
+        counts_sequences: false,
+        shortens_snapshots: false,
+        empty_marker_throws: false,
+        replay: ReplaySnapshotPolicy::Complete,
+        keeps_one_batch: false,
+        bad_snapshot_is_fatal: false,
+        loads_placeholder_batch: false,
+        reads_each_segment_to_offset: false,
+    },
+    begins_at_log_start: true,
+    epochs: LeaderEpochLoadingMode::OneByOne,
+    split_leaves_files: false,
+    tolerates_invalid_utf8: false,
+    knows_future: true,
+    takes_directories_offline: true,
+    reads_end_of_deleted: false,
+    removes_shutdown_file_after_loading: false,
+    advances_recovery_point: false,
+    clears_state_with_segments: true,
+    checks_max_message_size: false,
+    swap: SwapFileHandling::Recovered,
+    epochs_begin_at_first_segment: true,
+    epochs_from_rebuilds: false,
+    marks_snapshots: false,
+    marks_all_snapshots: false,
+    indexes: IndexMmapTiming::Lazy,
+    first_epoch: 0,
+    replays_by_segment: false,
+    ends_empty_transactions: false,
+    table: ProducerHashTableKind::Scala2_13,
+    markers_keep_producers: true,
+    logs_every_missing_index: true,
+    bad_number_is_malformed: true,
+    continues_after_storage_exception: false,
+    reads_check_offline: false,
+    searches_by_base: false,
+    reads_from_base: false,
+    reads_only_first_version_byte: true,
+    index_by_batch: false,
+    always_flushes: false,
+    clean_shutdown_content: "",
+    metadata_topic: Some("@metadata"),
+    epochs_flush_later: false,
+    knows_remote_cache: false,
+    knows_stray: false,
+    renames_strays: false,
+    has_local_log_start: false,
+    coordinator: GroupCoordinatorBehavior::Manager,
+};
+
+const KAFKA_3_0: ReleaseBehavior = ReleaseBehavior {
+    marks_all_snapshots: true,
+    bad_number_is_malformed: true,
+    ..KAFKA_3_1
+};
+
+const KAFKA_3_1: ReleaseBehavior = ReleaseBehavior {
+    logs_every_missing_index: true,
+    continues_after_storage_exception: false,
+    ..KAFKA_3_4
+};
+
+const KAFKA_3_2_0: ReleaseBehavior = ReleaseBehavior {
+    continues_after_storage_exception: false,
+    ..KAFKA_3_4
+};
+
+const KAFKA_3_4: ReleaseBehavior = ReleaseBehavior {
+    table: ProducerHashTableKind::Scala2_13,
+    read_mode: SegmentReadMode::BatchesWithLenientZstd,
+    knows_remote_cache: false,
+    coordinator: GroupCoordinatorBehavior::Manager,
+    ..KAFKA_3_5
+};
+
+const KAFKA_3_5: ReleaseBehavior = ReleaseBehavior {
+    knows_stray: false,
+    ..KAFKA_3_6
+};
+
+const KAFKA_3_6: ReleaseBehavior = ReleaseBehavior {
+    clean_shutdown_content: "",
+    epochs_flush_later: false,
+    renames_strays: false,
+    ..KAFKA_3_9
+};
+
+const KAFKA_3_7: ReleaseBehavior = ReleaseBehavior {
+    epochs_flush_later: false,
+    ..KAFKA_3_9
+};
+
+const KAFKA_3_9: ReleaseBehavior = ReleaseBehavior {
+    table: ProducerHashTableKind::Java,
+    read_mode: SegmentReadMode::Batches,
+    swap: SwapFileHandling::Renamed,
+    epochs_begin_at_first_segment: false,
+    epochs_from_rebuilds: true,
+    marks_snapshots: true,
+    logs_every_missing_index: false,
+    bad_number_is_malformed: false,
+    continues_after_storage_exception: true,
+    reads_check_offline: true,
+    index_by_batch: true,
+    always_flushes: true,
+    clean_shutdown_content: r#"{"version":0,"brokerEpoch":-1}"#,
+    metadata_topic: Some("__cluster_metadata"),
+    epochs_flush_later: true,
+    knows_remote_cache: true,
+    knows_stray: true,
+    renames_strays: true,
+    has_local_log_start: true,
+    coordinator: GroupCoordinatorBehavior::ManagerSkippingUnknown,
+    ..KAFKA_2_8
+};
+
+const KAFKA_4_0: ReleaseBehavior = ReleaseBehavior {
+    searches_by_base: false,
+    ..KAFKA_4_3
+};
+
+const KAFKA_4_3: ReleaseBehavior = ReleaseBehavior {
+    searches_by_base: true,
+    reads_from_base: true,
+    coordinator: GroupCoordinatorBehavior::Shards,
+    ..KAFKA_3_9
+};
+
+const KAFKA_4_4: ReleaseBehavior = ReleaseBehavior {
+    reads_only_first_version_byte: false,
+    ..KAFKA_4_3
+};
+
+const KAFKA_2_7: ReleaseBehavior = ReleaseBehavior {
+    removes_shutdown_file_after_loading: true,
+    advances_recovery_point: true,
+    clears_state_with_segments: false,
+    metadata_topic: None,
+    replays_by_segment: true,
+    ends_empty_transactions: true,
+    ..KAFKA_2_8
+};
+
+const KAFKA_2_6: ReleaseBehavior = ReleaseBehavior {
+    epochs: LeaderEpochLoadingMode::FileUnchecked,
+    ..KAFKA_2_7
+};
+
+const KAFKA_2_6_0: ReleaseBehavior = ReleaseBehavior {
+    first_epoch: 1,
+    ..KAFKA_2_6
+};
+
+const KAFKA_2_5: ReleaseBehavior = ReleaseBehavior {
+    indexes: IndexMmapTiming::LazyOrOnClose,
+    ..KAFKA_2_6_0
+};
+
+const KAFKA_2_4: ReleaseBehavior = ReleaseBehavior {
+    markers_keep_producers: false,
+    producer_quirks: ProducerQuirks {
+        loads_placeholder_batch: true,
+        ..KAFKA_2_5.producer_quirks
+    },
+    ..KAFKA_2_5
+};
+
+const KAFKA_2_3: ReleaseBehavior = ReleaseBehavior {
+    table: ProducerHashTableKind::Scala2_12,
+    producer_quirks: ProducerQuirks {
+        reads_each_segment_to_offset: true,
+        ..KAFKA_2_4.producer_quirks
+    },
+    ..KAFKA_2_4
+};
+
+const KAFKA_2_2: ReleaseBehavior = ReleaseBehavior {
+    indexes: IndexMmapTiming::AtOnce,
+    ..KAFKA_2_3
+};
+
+const KAFKA_2_1: ReleaseBehavior = ReleaseBehavior {
+    begins_at_log_start: false,
+    producer_quirks: ProducerQuirks {
+        counts_own_transactions: true,
+        ..KAFKA_2_2.producer_quirks
+    },
+    ..KAFKA_2_2
+};
+
+const KAFKA_2_1_0: ReleaseBehavior = ReleaseBehavior {
+    first_epoch: 0,
+    producer_quirks: ProducerQuirks {
+        counts_sequences: true,
+        ..KAFKA_2_1.producer_quirks
+    },
+    ..KAFKA_2_1
+};
+
+const KAFKA_2_0: ReleaseBehavior = ReleaseBehavior {
+    read_mode: SegmentReadMode::BatchesWithoutZstd,
+    entries: OffsetIndexMode::Last,
+    tolerates_invalid_utf8: true,
+    producer_quirks: ProducerQuirks {
+        shortens_snapshots: true,
+        ..KAFKA_2_1_0.producer_quirks
+    },
+    coordinator: GroupCoordinatorBehavior::PerCommitExpiry,
+    ..KAFKA_2_1_0
+};
+
+const KAFKA_2_0_0: ReleaseBehavior = ReleaseBehavior {
+    epochs: LeaderEpochLoadingMode::Appended,
+    split_leaves_files: true,
+    producer_quirks: ProducerQuirks {
+        empty_marker_throws: true,
+        ..KAFKA_2_0.producer_quirks
+    },
+    ..KAFKA_2_0
+};
+
+const KAFKA_1_1: ReleaseBehavior = ReleaseBehavior {
+    entries: OffsetIndexMode::First,
+    producer_quirks: ProducerQuirks {
+        replay: ReplaySnapshotPolicy::WithoutLogEnd,
+        ..KAFKA_2_0_0.producer_quirks
+    },
+    ..KAFKA_2_0_0
+};
+
+const KAFKA_1_1_0: ReleaseBehavior = ReleaseBehavior {
+    read_mode: SegmentReadMode::BatchesOfAnySize,
+    ..KAFKA_1_1
+};
+
+const KAFKA_1_0: ReleaseBehavior = ReleaseBehavior {
+    indexes: IndexMmapTiming::AtOnceOrRebuilt,
+    knows_future: false,
+    ..KAFKA_1_1_0
+};
+
+const KAFKA_0_11: ReleaseBehavior = ReleaseBehavior {
+    takes_directories_offline: false,
+    reads_end_of_deleted: true,
+    advances_recovery_point: false,
+    producer_quirks: ProducerQuirks {
+        replay: ReplaySnapshotPolicy::WithoutLast,
+        keeps_one_batch: true,
+        ..KAFKA_1_0.producer_quirks
+    },
+    ..KAFKA_1_0
+};
+
+const KAFKA_0_11_0_0: ReleaseBehavior = ReleaseBehavior {
+    producer_quirks: ProducerQuirks {
+        bad_snapshot_is_fatal: true,
+        ..KAFKA_0_11.producer_quirks
+    },
+    ..KAFKA_0_11
+};
+
+const LEGACY_0_10: LegacyReleaseBehavior = LegacyReleaseBehavior {
+    rebuilds_missing_index: true,
+    has_time_index: true,
+    creates_empty_time_index: true,
+    deleted: DeletedDirParsing::ToLastDot,
+    checks_size_first: true,
+    replaces_swapped: true,
+    checks_indexes_first: true,
+    bad_checkpoint_is_fatal: false,
+};
+
+const KAFKA_0_10: ReleaseBehavior = ReleaseBehavior {
+    old: Some(LEGACY_0_10),
+    read_mode: SegmentReadMode::Messages,
+    entries: OffsetIndexMode::First,
+    tolerates_invalid_utf8: true,
+    takes_directories_offline: false,
+    checks_max_message_size: true,
+    removes_shutdown_file_after_loading: true,
+    metadata_topic: None,
+    coordinator: GroupCoordinatorBehavior::PerCommitExpiry,
+    ..KAFKA_2_8
+};
+
+const KAFKA_0_10_2_1: ReleaseBehavior = ReleaseBehavior {
+    old: Some(LegacyReleaseBehavior {
+        deleted: DeletedDirParsing::ToFirstDot,
+        ..LEGACY_0_10
+    }),
+    read_mode: SegmentReadMode::MessagesAcceptingTruncation,
+    ..KAFKA_0_10
+};
+
+const LEGACY_0_10_1: LegacyReleaseBehavior = LegacyReleaseBehavior {
+    creates_empty_time_index: false,
+    deleted: DeletedDirParsing::Unknown,
+    ..LEGACY_0_10
+};
+
+const KAFKA_0_10_1: ReleaseBehavior = ReleaseBehavior {
+    old: Some(LEGACY_0_10_1),
+    read_mode: SegmentReadMode::MessagesUntilShortLength,
+    ..KAFKA_0_10
+};
+
+const LEGACY_0_10_0: LegacyReleaseBehavior = LegacyReleaseBehavior {
+    rebuilds_missing_index: false,
+    has_time_index: false,
+    checks_size_first: false,
+    ..LEGACY_0_10_1
+};
+
+const KAFKA_0_10_0: ReleaseBehavior = ReleaseBehavior {
+    old: Some(LEGACY_0_10_0),
+    read_mode: SegmentReadMode::MessagesOfOneMagic,
+    coordinator: GroupCoordinatorBehavior::OffsetsAndGroups,
+    ..KAFKA_0_10_1
+};
+
+const KAFKA_0_10_0_0: ReleaseBehavior = ReleaseBehavior {
+    old: Some(LEGACY_0_10_0),
+    read_mode: SegmentReadMode::MessagesWithLazyV0,
+    coordinator: GroupCoordinatorBehavior::OffsetsAndGroups,
+    ..KAFKA_0_10_1
+};
+
+const KAFKA_0_9: ReleaseBehavior = ReleaseBehavior {
+    old: Some(LEGACY_0_10_0),
+    read_mode: SegmentReadMode::LazyV0Messages,
+    coordinator: GroupCoordinatorBehavior::OffsetsAndGroups,
+    ..KAFKA_0_10_1
+};
+
+const KAFKA_0_8: ReleaseBehavior = ReleaseBehavior {
+    old: Some(LegacyReleaseBehavior {
+        rebuilds_missing_index: true,
+        replaces_swapped: false,
+        checks_indexes_first: false,
+        bad_checkpoint_is_fatal: true,
+        ..LEGACY_0_10_0
+    }),
+    read_mode: SegmentReadMode::EagerV0Messages,
+    coordinator: GroupCoordinatorBehavior::Offsets,
+    ..KAFKA_0_10_1
+};
 
 /// How a release reads a segment file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -8,19 +8,20 @@
 
 use super::analysis::metadata;
 use super::contents::next_batch::IntactBatchFinder;
+use super::contents::walk::none_if_thrown;
+use super::format::batch::{CRC_POSITION, INT_BYTES, LEGACY_CRC_POSITION};
 use super::format::index::{ABORTED_TXN, OFFSET_ENTRY, TIME_ENTRY, aborted_txn};
 use super::format::layout;
 use super::format::snapshot;
 use super::rules;
-use super::startup::BrokerException;
 use super::startup::batches::{BatchReader, LocatedBatchHeader, read_small_file};
 use crate::decode::Cursor;
-use crate::decode::num::{pos_of, u64_of};
+use crate::decode::num::{pos_of, u64_of, usize_of};
 use crate::facts;
 use crate::kafka::ids;
 use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::result::check_report::{CheckReport, CheckTotals};
-use crate::recovery::{Finding, Location, Outcome, Progress, Severity};
+use crate::recovery::{Facts, Finding, Location, Outcome, Progress, Severity};
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 
@@ -36,10 +37,10 @@ pub fn audit(store: &Store, outcome: &Outcome, progress: &mut dyn FnMut(Progress
         progress,
         read: Progress { bytes: 0, of },
         totals: CheckTotals::default(),
-        notes: FindingCollector::default(),
+        findings: FindingCollector::default(),
     };
     let unread = audit.check_all_files().err();
-    let mut findings = audit.notes.finish();
+    let mut findings = audit.findings.finish();
     for finding in &mut findings {
         finding.decisive = affects_recovery_decision(finding, outcome);
     }
@@ -55,7 +56,7 @@ struct IntegrityCheck<'s> {
     progress: &'s mut dyn FnMut(Progress),
     read: Progress,
     totals: CheckTotals,
-    notes: FindingCollector,
+    findings: FindingCollector,
 }
 
 /// The position and offsets of a batch, for checking index entries.
@@ -67,6 +68,22 @@ struct BatchSpan {
 
 fn is_segment(path: &StorePath) -> bool {
     path.as_str().ends_with(layout::LOG) && !path.parent().as_str().is_empty()
+}
+
+/// Returns true if a batch begins at `position`, and an index entry for it may hold `offset`.
+fn is_valid_index_entry(batches: &[BatchSpan], offset: i64, position: u64) -> bool {
+    let index = batches.binary_search_by_key(&position, |batch| batch.position);
+    let Some(batch) = index.ok().and_then(|index| batches.get(index)) else {
+        return false;
+    };
+    // Up to 0.10, an index entry holds the batch's first offset. Later releases store the last
+    // offset of the append, which may span several batches.
+    if offset <= batch.base {
+        return offset == batch.base;
+    }
+    batches
+        .binary_search_by_key(&offset, |batch| batch.last)
+        .is_ok()
 }
 
 /// Returns true if a recovery step made a decision based on the bytes that the finding is about.
@@ -96,7 +113,7 @@ impl IntegrityCheck<'_> {
                 if let Err(bad) = snapshot::read(&bytes) {
                     let facts = facts! { path = path, why = format!("{bad:?}") };
                     let place = Location::whole(path, file.size());
-                    self.notes
+                    self.findings
                         .add(ids::K_SNAPSHOT_BAD, Severity::Warning, place, facts);
                 }
             }
@@ -104,40 +121,36 @@ impl IntegrityCheck<'_> {
         Ok(())
     }
 
-    /// Checks all batches of a segment, continuing at the next intact batch after damage.
+    /// Checks all batches of a segment, continuing at the next intact batch after damage. Returns
+    /// the batches with a valid checksum.
     fn check_segment(
         &mut self,
         path: &StorePath,
         file: &dyn ReadAt,
     ) -> Result<Vec<BatchSpan>, ReadError> {
-        let base = layout::offset_from_name(path.name()).unwrap_or(0);
+        const PROGRESS_INTERVAL_BYTES: u64 = 4 << 20;
         let mut spans = Vec::new();
-        let mut expected = base;
-        let mut at = 0;
-        let mut unreported = 0u64;
-        let mut search = IntactBatchFinder::new(file, path);
-        while at < file.size() {
-            let mut batches = BatchReader::new(file, path, at, file.size());
-            let stop = loop {
-                match batches.next() {
-                    Ok(Some(batch)) => {
-                        self.check_batch(path, &mut batches, &batch, &mut expected, &mut spans)?;
-                        unreported = unreported.saturating_add(batch.size);
-                        if unreported >= 4 << 20 {
-                            self.report_progress(unreported);
-                            unreported = 0;
-                        }
-                    }
-                    Err(BrokerException::Read(error)) => return Err(error),
-                    Ok(None) | Err(_) => break batches.position(),
-                }
+        let mut expected_offset = layout::offset_from_name(path.name()).unwrap_or(0);
+        let mut unreported_bytes = 0u64;
+        let mut finder = IntactBatchFinder::new(file, path);
+        let mut batches = BatchReader::new(file, path, 0, file.size());
+        while batches.position() < file.size() {
+            let Some(batch) = none_if_thrown(batches.next())?.flatten() else {
+                let next_position =
+                    self.report_bytes_between_batches(path, file, &mut finder, batches.position())?;
+                batches = BatchReader::new(file, path, next_position, file.size());
+                continue;
             };
-            if stop >= file.size() {
-                break;
+            if let Some(span) = self.check_batch(path, &mut batches, &batch, expected_offset)? {
+                expected_offset = span.last.wrapping_add(1);
+                spans.push(span);
             }
-            at = self.report_bytes_between_batches(path, file, &mut search, stop)?;
+            unreported_bytes = unreported_bytes.saturating_add(batch.size);
+            if unreported_bytes >= PROGRESS_INTERVAL_BYTES {
+                self.report_progress(std::mem::take(&mut unreported_bytes));
+            }
         }
-        self.report_progress(unreported);
+        self.report_progress(unreported_bytes);
         Ok(spans)
     }
 
@@ -160,121 +173,124 @@ impl IntegrityCheck<'_> {
         let place = Location::before(path, at, len);
         let facts = facts! { path = path, at = at, bytes = len };
         if end_of_data(file, at)? == at {
-            self.notes
+            self.findings
                 .add(ids::K_ZEROS, Severity::Warning, place, facts);
         } else {
-            self.notes
+            self.findings
                 .add(ids::K_NO_BATCH, Severity::Error, place, facts);
         }
         Ok(next)
     }
 
+    /// Checks a batch's checksum and records, and that it does not begin below `expected_offset`.
+    /// Returns `None` if the batch cannot be trusted.
     fn check_batch(
         &mut self,
         path: &StorePath,
         batches: &mut BatchReader<'_>,
         batch: &LocatedBatchHeader,
-        expected: &mut i64,
-        spans: &mut Vec<BatchSpan>,
-    ) -> Result<(), ReadError> {
-        let place = Location::before(path, batch.position, batch.size);
-        let last = batch.last_offset(path).unwrap_or(batch.offset);
-        let about = |why: &'static str| facts! { path = path, at = batch.position, offset = batch.offset, last = last, why = why };
-        match batches.ensure_valid(batch) {
-            Ok(()) => {}
-            Err(BrokerException::Read(error)) => return Err(error),
-            Err(_) => {
-                self.notes
-                    .add(ids::K_CHECKSUM, Severity::Error, place, about(""));
-                return Ok(());
+        expected_offset: i64,
+    ) -> Result<Option<BatchSpan>, ReadError> {
+        let last_offset = batch.last_offset(path).unwrap_or(batch.offset);
+        let location = || Location::before(path, batch.position, batch.size);
+        let facts_with_reason = |reason: &'static str| {
+            facts! {
+                path = path,
+                at = batch.position,
+                offset = batch.offset,
+                last = last_offset,
+                why = reason,
             }
-        }
-        let records = match batches.records(batch) {
-            Ok(records) => records,
-            Err(BrokerException::Read(error)) => return Err(error),
-            Err(_) => return Ok(()),
         };
-        if let Some(fault) = records.fault {
-            self.notes.add(
-                ids::K_RECORDS,
-                Severity::Error,
-                place.clone(),
-                about(fault.why()),
-            );
+        if none_if_thrown(batches.ensure_valid(batch))?.is_none() {
+            self.report_error(ids::K_CHECKSUM, location(), facts_with_reason(""));
+            return Ok(None);
         }
-        let first = match records.records.first() {
-            Some(record) => record.offset,
-            None => batch.offset,
+        let Some(decoded) = none_if_thrown(batches.records(batch))? else {
+            return Ok(None);
         };
-        if first < *expected {
-            let mut facts = about("");
-            facts.insert("expected".into(), (*expected).into());
-            facts.insert("first".into(), first.into());
-            self.notes
-                .add(ids::K_OFFSET_BACK, Severity::Error, place, facts);
+        if let Some(error) = decoded.fault {
+            self.report_error(ids::K_RECORDS, location(), facts_with_reason(error.why()));
         }
-        *expected = last.wrapping_add(1);
-        let covered = if batch.is_v2() { 21 } else { 16 };
-        self.totals.messages = self
-            .totals
-            .messages
-            .saturating_add(u64_of(records.records.len()));
-        self.totals.message_bytes = self.totals.message_bytes.saturating_add(batch.size);
-        self.totals.covered_bytes = self
-            .totals
-            .covered_bytes
-            .saturating_add(batch.size.saturating_sub(covered));
-        spans.push(BatchSpan {
+        let first_record = decoded.records.first();
+        let first_offset = first_record.map_or(batch.offset, |record| record.offset);
+        if first_offset < expected_offset {
+            let mut facts = facts_with_reason("");
+            facts.insert("expected".into(), expected_offset.into());
+            facts.insert("first".into(), first_offset.into());
+            self.report_error(ids::K_OFFSET_BACK, location(), facts);
+        }
+        self.count_batch(batch, u64_of(decoded.records.len()));
+        Ok(Some(BatchSpan {
             position: batch.position,
-            base: first,
-            last,
-        });
-        Ok(())
+            base: first_offset,
+            last: last_offset,
+        }))
+    }
+
+    fn report_error(&mut self, id: &'static str, location: Location, facts: Facts) {
+        self.findings.add(id, Severity::Error, location, facts);
+    }
+
+    /// Adds a batch with a valid checksum to the totals.
+    fn count_batch(&mut self, batch: &LocatedBatchHeader, records: u64) {
+        // A checksum covers the bytes after it.
+        let crc_position = if batch.is_v2() {
+            CRC_POSITION
+        } else {
+            LEGACY_CRC_POSITION
+        };
+        let covered_bytes = batch
+            .size
+            .saturating_sub(crc_position.saturating_add(INT_BYTES));
+        let totals = &mut self.totals;
+        totals.messages = totals.messages.saturating_add(records);
+        totals.message_bytes = totals.message_bytes.saturating_add(batch.size);
+        totals.covered_bytes = totals.covered_bytes.saturating_add(covered_bytes);
     }
 
     /// Checks the three indexes of a segment against its batches.
-    fn check_indexes(&mut self, log: &StorePath, batches: &[BatchSpan]) -> Result<(), ReadError> {
-        let base = layout::offset_from_name(log.name()).unwrap_or(0);
-        let dir = log.parent();
-        let sibling = |extension| layout::segment_file_path(&dir, base, extension, "");
-        let path = sibling(layout::INDEX);
-        match self.store.get(&path) {
-            Some(file) => {
-                let bytes = read_small_file(&**file)?;
-                self.check_offset_index(&path, &bytes, base, batches);
-            }
-            None => {
-                let facts = facts! { path = &path };
-                self.notes.add(
-                    ids::K_INDEX_MISSING,
-                    Severity::Warning,
-                    Location::missing(&path),
-                    facts,
-                );
-            }
-        }
-        let path = sibling(layout::TIME_INDEX);
+    fn check_indexes(
+        &mut self,
+        log_path: &StorePath,
+        batches: &[BatchSpan],
+    ) -> Result<(), ReadError> {
+        let base_offset = layout::offset_from_name(log_path.name()).unwrap_or(0);
+        let dir = log_path.parent();
+        let index_path =
+            |extension| layout::segment_file_path(&dir, base_offset, extension, layout::NO_SUFFIX);
+        let path = index_path(layout::INDEX);
         if let Some(file) = self.store.get(&path) {
-            let bytes = read_small_file(&**file)?;
-            self.check_time_index(&path, &bytes);
+            self.check_offset_index(&path, &read_small_file(&**file)?, base_offset, batches);
+        } else {
+            let location = Location::missing(&path);
+            let facts = facts! { path = &path };
+            self.findings
+                .add(ids::K_INDEX_MISSING, Severity::Warning, location, facts);
         }
-        let path = sibling(layout::TXN_INDEX);
+        let path = index_path(layout::TIME_INDEX);
         if let Some(file) = self.store.get(&path) {
-            let bytes = read_small_file(&**file)?;
-            for (no, entry) in bytes.chunks(34).enumerate() {
-                let at = u64_of(no).saturating_mul(ABORTED_TXN);
-                let read = aborted_txn(&mut Cursor::whole(entry), &mut ());
-                self.totals.entries = self.totals.entries.saturating_add(1);
-                if read.is_ok_and(|txn| txn.version == 0 && txn.last_offset >= base) {
-                    continue;
-                }
-                let facts = facts! { path = &path, at = at };
-                let place = Location::before(&path, at, u64_of(entry.len()));
-                self.notes
-                    .add(ids::K_TXN_INDEX, Severity::Error, place, facts);
-            }
+            self.check_time_index(&path, &read_small_file(&**file)?);
+        }
+        let path = index_path(layout::TXN_INDEX);
+        if let Some(file) = self.store.get(&path) {
+            self.check_txn_index(&path, &read_small_file(&**file)?, base_offset);
         }
         Ok(())
+    }
+
+    /// Checks that each entry is complete, has version 0, and does not end before the segment.
+    fn check_txn_index(&mut self, path: &StorePath, bytes: &[u8], base_offset: i64) {
+        for (slot, entry) in bytes.chunks(usize_of(ABORTED_TXN)).enumerate() {
+            self.totals.entries = self.totals.entries.saturating_add(1);
+            let txn = aborted_txn(&mut Cursor::whole(entry), &mut ());
+            if !txn.is_ok_and(|txn| txn.version == 0 && txn.last_offset >= base_offset) {
+                let position = u64_of(slot).saturating_mul(ABORTED_TXN);
+                let location = Location::before(path, position, u64_of(entry.len()));
+                let facts = facts! { path = path, at = position };
+                self.report_error(ids::K_TXN_INDEX, location, facts);
+            }
+        }
     }
 
     /// Checks that each entry holds a batch's position and a matching offset. Trailing zeros are
@@ -283,37 +299,31 @@ impl IntegrityCheck<'_> {
         &mut self,
         path: &StorePath,
         bytes: &[u8],
-        base: i64,
+        base_offset: i64,
         batches: &[BatchSpan],
     ) {
-        for (no, entry) in bytes.chunks(8).enumerate() {
+        for (slot, entry) in bytes.chunks(usize_of(OFFSET_ENTRY)).enumerate() {
             if entry.iter().all(|byte| *byte == 0) {
                 break;
             }
-            let at = u64_of(no).saturating_mul(OFFSET_ENTRY);
-            let mut cursor = Cursor::whole(entry);
-            let read = cursor.i32().and_then(|offset| Ok((offset, cursor.i32()?)));
-            let (relative, position) = read.unwrap_or((-1, -1));
-            let offset = base.wrapping_add(i64::from(relative));
             self.totals.entries = self.totals.entries.saturating_add(1);
-            let found = batches
-                .binary_search_by_key(&pos_of(i64::from(position)), |batch| batch.position)
-                .ok()
-                .and_then(|no| batches.get(no));
-            // Up to 0.10, an index entry holds the batch's first offset.
-            // Later releases store the last offset of the append, which may span several batches.
-            let is_last = || {
-                batches
-                    .binary_search_by_key(&offset, |batch| batch.last)
-                    .is_ok()
+            let mut cursor = Cursor::whole(entry);
+            let (relative_offset, log_position) = match (cursor.i32(), cursor.i32()) {
+                (Ok(relative_offset), Ok(log_position)) => (relative_offset, log_position),
+                // An incomplete entry is reported with placeholder values.
+                _ => (-1, -1),
             };
-            let fits =
-                found.is_some_and(|batch| offset == batch.base || offset > batch.base && is_last());
-            if !fits {
-                let facts = facts! { path = path, at = at, offset = offset, position = position };
-                let place = Location::before(path, at, u64_of(entry.len()));
-                self.notes
-                    .add(ids::K_INDEX_ENTRY, Severity::Error, place, facts);
+            let offset = base_offset.wrapping_add(relative_offset.into());
+            if !is_valid_index_entry(batches, offset, pos_of(log_position.into())) {
+                let entry_position = u64_of(slot).saturating_mul(OFFSET_ENTRY);
+                let location = Location::before(path, entry_position, u64_of(entry.len()));
+                let facts = facts! {
+                    path = path,
+                    at = entry_position,
+                    offset = offset,
+                    position = log_position,
+                };
+                self.report_error(ids::K_INDEX_ENTRY, location, facts);
             }
         }
     }
@@ -333,7 +343,7 @@ impl IntegrityCheck<'_> {
                 _ => {
                     let facts = facts! { path = path, at = at };
                     let place = Location::before(path, at, u64_of(entry.len()));
-                    self.notes
+                    self.findings
                         .add(ids::K_TIME_INDEX, Severity::Error, place, facts);
                 }
             }

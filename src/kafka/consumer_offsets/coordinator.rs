@@ -13,7 +13,7 @@
 //! [`super::load`] decides which batches the coordinator receives.
 
 use crate::decode::Cursor;
-use crate::kafka::format::batch::TRANSACTIONAL;
+use crate::kafka::format::batch::{NO_PRODUCER_ID, NO_TIMESTAMP};
 use crate::kafka::format::group_record::{self, GroupRecord, GroupValue};
 use crate::kafka::format::record::Record;
 use crate::kafka::format::schema::{self, Members, SchemaValue};
@@ -105,41 +105,49 @@ impl CoordinatorState {
         batch: &LocatedBatchHeader,
         records: &[Record],
     ) -> Result<(), RejectedRecord> {
-        let producer = batch.header.producer_id().unwrap_or(-1);
+        let producer_id = batch.header.producer_id().unwrap_or(NO_PRODUCER_ID);
         if batch.is_control() {
-            return self.end_transaction(producer, records);
+            return self.end_transaction(producer_id, records);
         }
-        let attributes = batch.header.attributes().unwrap_or(0);
-        let is_pending = match self.by {
-            _ if !batch.is_v2() => false,
-            GroupCoordinatorBehavior::Shards => producer != -1,
-            _ => attributes & TRANSACTIONAL != 0,
+        let is_kafka_4 = self.is_kafka_4();
+        let is_in_transaction = if is_kafka_4 {
+            batch.is_v2() && producer_id != NO_PRODUCER_ID
+        } else {
+            batch.is_transactional()
         };
-        let transaction = is_pending.then_some(producer);
-        let first = records.first().map_or(0, |record| record.offset);
+        let transaction = is_in_transaction.then_some(producer_id);
+        let batch_offset = records.first().map_or(0, |record| record.offset);
         for record in records {
             // Commits are ordered by record offset from 4.0, and by the offset of their batch up to
             // 3.9.
-            let at = if self.by == GroupCoordinatorBehavior::Shards {
+            let ordering_offset = if is_kafka_4 {
                 record.offset
             } else {
-                first
+                batch_offset
             };
-            self.apply_record(record, at, transaction)?;
+            self.apply_record(record, ordering_offset, transaction)?;
         }
         Ok(())
     }
 
+    fn is_kafka_4(&self) -> bool {
+        self.by == GroupCoordinatorBehavior::Shards
+    }
+
     /// Applies a transaction marker. A commit makes the producer's pending offsets visible, unless
     /// a later record has replaced them. An abort discards them.
-    fn end_transaction(&mut self, producer: i64, records: &[Record]) -> Result<(), RejectedRecord> {
+    fn end_transaction(
+        &mut self,
+        producer_id: i64,
+        records: &[Record],
+    ) -> Result<(), RejectedRecord> {
         const ABORT: i16 = 0;
         const COMMIT: i16 = 1;
         let Some(marker) = records.first() else {
             return Ok(());
         };
         let mut key = Cursor::whole(marker.key.as_deref().unwrap_or_default());
-        let (Ok(version), Ok(kind)) = (key.i16(), key.i16()) else {
+        let (Ok(version), Ok(marker_type)) = (key.i16(), key.i16()) else {
             return Err(RejectedRecord("a transaction marker without a type"));
         };
         if version < 0 {
@@ -147,83 +155,62 @@ impl CoordinatorState {
                 "a transaction marker with an invalid version",
             ));
         }
-        if self.by == GroupCoordinatorBehavior::Shards && kind != ABORT && kind != COMMIT {
+        // Kafka 4 ignores a marker of an unknown type. Earlier releases treat it as an abort.
+        if self.is_kafka_4() && !matches!(marker_type, ABORT | COMMIT) {
             return Ok(());
         }
-        let ended = self.pending.remove(&producer).unwrap_or_default();
-        if kind != COMMIT {
+        let pending_commits = self.pending.remove(&producer_id).unwrap_or_default();
+        if marker_type != COMMIT {
             return Ok(());
         }
-        for (commit_key, commit) in ended {
-            let known = self.commits.get(&commit_key);
-            if known.is_none_or(|known| known.record < commit.record) {
+        for (commit_key, commit) in pending_commits {
+            let current = self.commits.get(&commit_key);
+            if current.is_none_or(|current| current.record < commit.record) {
                 self.commits.insert(commit_key, commit);
             }
         }
         Ok(())
     }
 
+    /// Applies a commit, a group's metadata, or the tombstone of either. `ordering_offset` orders
+    /// commits, and `transaction` is the id of the producer whose transaction contains the record.
     fn apply_record(
         &mut self,
         record: &Record,
-        at: i64,
+        ordering_offset: i64,
         transaction: Option<i64>,
     ) -> Result<(), RejectedRecord> {
-        let Some(key) = record.key.as_deref() else {
+        let Some(key_bytes) = record.key.as_deref() else {
             return Err(RejectedRecord("a record without a key"));
         };
-        let kind = Cursor::whole(key).i16().unwrap_or(i16::MIN);
-        if !self.by.knows_record_type(kind) {
-            return if self.by.skips_unknown_records() {
-                Ok(())
-            } else {
-                Err(RejectedRecord(
-                    "a record of a kind that the release does not know",
-                ))
-            };
+        // A key that is too short for a type counts as one of an unknown type.
+        let record_type = Cursor::whole(key_bytes).i16().unwrap_or(i16::MIN);
+        if !self.by.knows_record_type(record_type) {
+            if self.by.skips_unknown_records() {
+                return Ok(());
+            }
+            return Err(RejectedRecord(
+                "a record of a kind that the release does not know",
+            ));
         }
-        let read = group_record::read(key, record.value.as_deref());
         let GroupRecord { name, key, value } =
-            read.ok_or(RejectedRecord("a key that ends too early"))?;
-        let members = match value {
-            GroupValue::Tombstone => None,
-            GroupValue::Decoded { version, members }
-                if version <= self.by.newest_value_version() =>
-            {
-                Some(members)
-            }
-            GroupValue::Other { .. } if !matches!(name, "OffsetCommit" | "GroupMetadata") => {
-                Some(Members::new())
-            }
-            GroupValue::Decoded { .. } | GroupValue::Other { .. } => {
-                return Err(RejectedRecord(
-                    "a value of a version that the release does not know",
-                ));
-            }
-            GroupValue::Short { .. } => return Err(RejectedRecord("a value that ends too early")),
-        };
-        if members.as_ref().is_some_and(has_null_required_field) {
-            return Err(RejectedRecord("a value with a null in a required field"));
-        }
-        let group = schema::text(&key, "group").or_else(|| schema::text(&key, "groupId"));
-        let group = group
+            group_record::read(key_bytes, record.value.as_deref())
+                .ok_or(RejectedRecord("a key that ends too early"))?;
+        let value_fields = self.accepted_value_fields(name, value)?;
+        let group = schema::text(&key, "group")
+            .or_else(|| schema::text(&key, "groupId"))
             .ok_or(RejectedRecord("a key without a group"))?
             .to_owned();
-        match (name, members) {
-            ("OffsetCommit", members) => {
-                let topic =
-                    schema::text(&key, "topic").ok_or(RejectedRecord("a key without a topic"))?;
-                let partition = schema::number(&key, "partition").unwrap_or(0);
-                let read = CommitKey {
-                    group,
-                    topic: topic.to_owned(),
-                    partition: i32::try_from(partition).unwrap_or(0),
-                };
-                let commit = members.map(|members| parse_commit(&members, at));
-                self.apply_commit(read, commit, transaction);
+        match (name, value_fields) {
+            ("OffsetCommit", fields) => {
+                let commit_key = parse_commit_key(group, &key)?;
+                match fields.map(|fields| parse_commit(&fields, ordering_offset)) {
+                    Some(commit) => self.store_commit(commit_key, commit, transaction),
+                    None => self.delete_commit(&commit_key, transaction),
+                }
             }
-            ("GroupMetadata", Some(members)) => {
-                self.groups.insert(group, GroupState::from_record(&members));
+            ("GroupMetadata", Some(fields)) => {
+                self.groups.insert(group, GroupState::from_record(&fields));
             }
             ("GroupMetadata" | "ConsumerGroupMetadata" | "StreamsGroupMetadata", None) => {
                 self.groups.remove(&group);
@@ -233,40 +220,64 @@ impl CoordinatorState {
         Ok(())
     }
 
-    /// Stores a committed offset, or deletes it if `commit` is `None`. `transaction` is the id of
-    /// the producer whose open transaction contains the record.
-    fn apply_commit(
-        &mut self,
-        key: CommitKey,
-        commit: Option<OffsetCommit>,
-        transaction: Option<i64>,
-    ) {
-        let shards = self.by == GroupCoordinatorBehavior::Shards;
-        let Some(commit) = commit else {
-            match transaction {
-                Some(producer) if !shards => {
-                    let of_producer = self.pending.entry(producer).or_default();
-                    of_producer.remove(&key);
-                }
-                _ => {
-                    self.commits.remove(&key);
-                }
+    /// Returns the fields of a record's value if the release accepts it, or `None` for a tombstone.
+    fn accepted_value_fields(
+        &self,
+        record_name: &str,
+        value: GroupValue,
+    ) -> Result<Option<Members>, RejectedRecord> {
+        let fields = match value {
+            GroupValue::Tombstone => return Ok(None),
+            GroupValue::Decoded { version, members }
+                if version <= self.by.newest_value_version() =>
+            {
+                members
             }
-            if shards {
-                for pending in self.pending.values_mut() {
-                    pending.remove(&key);
-                }
+            // The values of other record types do not affect committed offsets.
+            GroupValue::Other { .. }
+                if !matches!(record_name, "OffsetCommit" | "GroupMetadata") =>
+            {
+                Members::new()
             }
-            return;
+            GroupValue::Decoded { .. } | GroupValue::Other { .. } => {
+                return Err(RejectedRecord(
+                    "a value of a version that the release does not know",
+                ));
+            }
+            GroupValue::Short { .. } => return Err(RejectedRecord("a value that ends too early")),
         };
-        if shards && !self.groups.contains_key(&key.group) {
+        if has_null_required_field(&fields) {
+            return Err(RejectedRecord("a value with a null in a required field"));
+        }
+        Ok(Some(fields))
+    }
+
+    /// Stores a committed offset. `transaction` is the id of the producer whose open transaction
+    /// contains the record.
+    fn store_commit(&mut self, key: CommitKey, commit: OffsetCommit, transaction: Option<i64>) {
+        if self.is_kafka_4() && !self.groups.contains_key(&key.group) {
             self.groups.insert(key.group.clone(), GroupState::default());
         }
-        let to = match transaction {
-            Some(producer) => self.pending.entry(producer).or_default(),
+        let commits = match transaction {
+            Some(producer_id) => self.pending.entry(producer_id).or_default(),
             None => &mut self.commits,
         };
-        to.insert(key, commit);
+        commits.insert(key, commit);
+    }
+
+    /// Applies the tombstone of a committed offset. Kafka 4 also deletes the offset from every open
+    /// transaction. In earlier releases, a tombstone in a `transaction` affects only that one.
+    fn delete_commit(&mut self, key: &CommitKey, transaction: Option<i64>) {
+        if self.is_kafka_4() {
+            self.commits.remove(key);
+            for pending_commits in self.pending.values_mut() {
+                pending_commits.remove(key);
+            }
+        } else if let Some(producer_id) = transaction {
+            self.pending.entry(producer_id).or_default().remove(key);
+        } else {
+            self.commits.remove(key);
+        }
     }
 
     /// Returns true if the coordinator's next expiry run, within ten minutes, deletes this
@@ -278,38 +289,39 @@ impl CoordinatorState {
         now: i64,
         retention: i64,
     ) -> bool {
-        let is_over = |since: i64| now.wrapping_sub(since) >= retention;
         match self.by {
             GroupCoordinatorBehavior::Offsets => now.wrapping_sub(commit.committed_at) > retention,
             GroupCoordinatorBehavior::OffsetsAndGroups
             | GroupCoordinatorBehavior::PerCommitExpiry => {
-                let end = commit.committed_at.wrapping_add(retention);
-                commit.expires_at.unwrap_or(end) < now
+                let default_expiry = commit.committed_at.wrapping_add(retention);
+                commit.expires_at.unwrap_or(default_expiry) < now
             }
             GroupCoordinatorBehavior::Manager
             | GroupCoordinatorBehavior::ManagerSkippingUnknown
             | GroupCoordinatorBehavior::Shards => {
-                let simple = GroupState::default();
-                let group = match self.groups.get(&key.group) {
-                    Some(group) => group,
-                    // The group's metadata record was deleted, so a 4.x coordinator never expires
-                    // the group's remaining commits.
-                    None if self.by == GroupCoordinatorBehavior::Shards => return false,
-                    None => &simple,
-                };
-                if self.by == GroupCoordinatorBehavior::Shards
-                    && self.has_pending_transactional_commit(key)
-                {
-                    return false;
-                }
-                let Some(since) = group.offset_retention_start_time(&key.topic, commit) else {
+                let Some(retention_start) = self.retention_start_time(key, commit) else {
                     return false;
                 };
                 match commit.expires_at {
-                    Some(end) => now >= end,
-                    None => is_over(since),
+                    Some(expiry) => now >= expiry,
+                    None => now.wrapping_sub(retention_start) >= retention,
                 }
             }
+        }
+    }
+
+    /// Returns the time from which the retention of a commit counts, in releases where that depends
+    /// on the group's state. Returns `None` if the commit cannot expire.
+    fn retention_start_time(&self, key: &CommitKey, commit: &OffsetCommit) -> Option<i64> {
+        if self.is_kafka_4() && self.has_pending_transactional_commit(key) {
+            return None;
+        }
+        match self.groups.get(&key.group) {
+            Some(group) => group.offset_retention_start_time(&key.topic, commit),
+            // The group's metadata record was deleted, so a 4.x coordinator never expires the
+            // group's remaining commits.
+            None if self.is_kafka_4() => None,
+            None => Some(commit.committed_at),
         }
     }
 
@@ -332,6 +344,16 @@ fn has_null_required_field(members: &Members) -> bool {
     })
 }
 
+fn parse_commit_key(group: String, key: &Members) -> Result<CommitKey, RejectedRecord> {
+    let topic = schema::text(key, "topic").ok_or(RejectedRecord("a key without a topic"))?;
+    let partition = schema::number(key, "partition").unwrap_or(0);
+    Ok(CommitKey {
+        group,
+        topic: topic.to_owned(),
+        partition: i32::try_from(partition).unwrap_or(0),
+    })
+}
+
 fn parse_commit(members: &Members, record: i64) -> OffsetCommit {
     const NONE: i64 = -1;
     let number = |name| schema::number(members, name);
@@ -351,30 +373,24 @@ const CONSUMER: &str = "consumer";
 impl GroupState {
     /// Reads a group's state from its metadata record. The subscribed topics are known only if it
     /// uses the consumer protocol and every subscription can be decoded.
-    fn from_record(members: &Members) -> Self {
-        let nodes = match schema::get(members, "members") {
-            Some(SchemaValue::List(nodes)) => nodes.as_slice(),
-            _ => &[],
-        };
-        let text = |name| schema::text(members, name).map(str::to_owned);
-        let protocol = text("protocolType").filter(|protocol| !protocol.is_empty());
-        let is_read = protocol.as_deref() == Some(CONSUMER);
-        let topics = match nodes {
-            _ if !is_read => None,
-            [] => Some(BTreeSet::new()),
-            _ if text("protocol").is_none() => None,
-            nodes => {
-                let topics = nodes
-                    .iter()
-                    .map(subscribed_topics)
-                    .collect::<Option<Vec<_>>>();
-                topics.map(|topics| topics.into_iter().flatten().collect())
-            }
+    fn from_record(fields: &Members) -> Self {
+        let group_members = schema::get_list_field(fields, "members").unwrap_or_default();
+        let protocol_type = schema::text(fields, "protocolType").filter(|name| !name.is_empty());
+        let has_selected_protocol = schema::text(fields, "protocol").is_some();
+        let topics = if protocol_type == Some(CONSUMER)
+            && (group_members.is_empty() || has_selected_protocol)
+        {
+            let subscriptions: Option<Vec<_>> =
+                group_members.iter().map(subscribed_topics).collect();
+            subscriptions.map(|topics| topics.into_iter().flatten().collect())
+        } else {
+            None
         };
         Self {
-            protocol,
-            has_members: !nodes.is_empty(),
-            since: schema::number(members, "currentStateTimestamp").filter(|since| *since != -1),
+            protocol: protocol_type.map(str::to_owned),
+            has_members: !group_members.is_empty(),
+            since: schema::number(fields, "currentStateTimestamp")
+                .filter(|time| *time != NO_TIMESTAMP),
             topics,
         }
     }

@@ -81,46 +81,66 @@ fn totals_by_group(
 /// Reports the committed offsets in one partition of `__consumer_offsets` that startup rewinds or
 /// loses, or that expire soon afterwards.
 pub(super) fn report_lost_or_expiring_commits(
-    notes: &mut FindingCollector,
+    findings: &mut FindingCollector,
     dir: &StorePath,
     rows: &[GroupProgress],
 ) {
-    let place = || Location::whole(dir, 0);
-    let again = |row: &GroupProgress| row.next.again.map(|again| again.messages);
-    for (group, totals) in totals_by_group(rows, again) {
-        let facts = facts! { group = Fact::group(group), path = dir, partitions = totals.partitions, messages = totals.messages };
-        notes.add(ids::K_COMMITS_CUT, Severity::Warning, place(), facts);
+    let location = || Location::whole(dir, 0);
+    let redelivered_messages = |row: &GroupProgress| row.next.again.map(|span| span.messages);
+    for (group, totals) in totals_by_group(rows, redelivered_messages) {
+        let facts = facts! {
+            group = Fact::group(group),
+            path = dir,
+            partitions = totals.partitions,
+            messages = totals.messages,
+        };
+        findings.add(ids::K_COMMITS_CUT, Severity::Warning, location(), facts);
     }
-    let is = |id: &'static str| move |row: &GroupProgress| (row.next.why.id == id).then_some(0);
-    for (group, totals) in totals_by_group(rows, is("k-no-position")) {
+    // Only partitions are counted for a lost commit, so each row adds no messages.
+    let lost_commit = |row: &GroupProgress| (row.next.why.id == "k-no-position").then_some(0);
+    for (group, totals) in totals_by_group(rows, lost_commit) {
         let facts =
             facts! { group = Fact::group(group), path = dir, partitions = totals.partitions };
-        notes.add(ids::K_POSITIONS_GONE, Severity::Warning, place(), facts);
+        findings.add(ids::K_POSITIONS_GONE, Severity::Warning, location(), facts);
     }
-    // A group that resets to the log start receives `again` messages twice, and one that resets to
-    // the log end misses `skipped` messages.
-    let expiry_count = |name: &'static str| {
-        move |row: &GroupProgress| {
-            let is_over = row.next.why.id.starts_with("k-expires");
-            let number = row.next.why.facts.get(name).and_then(Fact::as_number);
-            is_over.then(|| pos_of(number.unwrap_or(0)))
-        }
-    };
-    let skipped = totals_by_group(rows, expiry_count("skipped"));
-    for (group, totals) in totals_by_group(rows, expiry_count("again")) {
-        let skipped = skipped.get(group).map_or(0, |totals| totals.messages);
-        if totals.messages == 0 && skipped == 0 {
+    report_expiring_commits(findings, dir, rows);
+}
+
+/// Reports the groups whose committed offsets expire. A group that then resets to the log start
+/// receives `again` messages twice, and one that resets to the log end misses `skipped` messages.
+fn report_expiring_commits(
+    findings: &mut FindingCollector,
+    dir: &StorePath,
+    rows: &[GroupProgress],
+) {
+    let skipped_by_group = totals_by_group(rows, |row| count_if_expiring(row, "skipped"));
+    for (group, redelivered) in totals_by_group(rows, |row| count_if_expiring(row, "again")) {
+        let skipped = skipped_by_group
+            .get(group)
+            .map_or(0, |totals| totals.messages);
+        if redelivered.messages == 0 && skipped == 0 {
             continue; // Skip the group, because `earliest` and `latest` resume at the same offset.
         }
         let facts = facts! {
             group = Fact::group(group),
             path = dir,
-            partitions = totals.partitions,
-            again = totals.messages,
+            partitions = redelivered.partitions,
+            again = redelivered.messages,
             skipped = skipped,
         };
-        notes.add(ids::K_POSITIONS_EXPIRE, Severity::Warning, place(), facts);
+        let location = Location::whole(dir, 0);
+        findings.add(ids::K_POSITIONS_EXPIRE, Severity::Warning, location, facts);
     }
+}
+
+/// Returns the message count in the fact `name`, or `None` unless the row's commit expires.
+fn count_if_expiring(row: &GroupProgress, name: &str) -> Option<u64> {
+    let explanation = &row.next.why;
+    if !explanation.id.starts_with("k-expires") {
+        return None;
+    }
+    let count = explanation.facts.get(name).and_then(Fact::as_number);
+    Some(pos_of(count.unwrap_or(0)))
 }
 
 /// Reports that some partitions of `__consumer_offsets` are on other brokers, so groups may be
@@ -158,32 +178,39 @@ pub(super) fn report_out_of_range_commits(notes: &mut FindingCollector, rows: &[
 /// Reports hanging transactions: those that have been open for longer than the coordinator allows
 /// any transaction to be.
 pub(super) fn report_hanging_transactions<'l>(
-    notes: &mut FindingCollector,
+    findings: &mut FindingCollector,
     logs: impl Iterator<Item = &'l ServedPartition>,
-    ends: &[QueueEnds],
+    offset_ranges: &[QueueEnds],
 ) {
-    let newest = ends.iter().filter_map(|ends| ends.last_update).max();
+    // The newest record in the directory takes the place of the current time.
+    let Some(newest_timestamp) = offset_ranges
+        .iter()
+        .filter_map(|range| range.last_update)
+        .max()
+    else {
+        return;
+    };
     for log in logs {
-        let Some((open, newest)) = log.oldest_open_transaction().zip(newest) else {
+        let Some(transaction) = log.oldest_open_transaction() else {
             continue;
         };
-        if newest.saturating_sub(open.last_timestamp) <= MAX_TRANSACTION_MS {
+        if newest_timestamp.saturating_sub(transaction.last_timestamp) <= MAX_TRANSACTION_MS {
             continue;
         }
         let name = &log.name;
         let mut facts = facts! {
             queue = partition_name_argument(&name.topic, name.partition),
             topic = Fact::topic(name.topic.clone()),
-            offset = open.first_offset,
+            offset = transaction.first_offset,
             // Pass the numbers as text, so that they are printed without digit separators and can
             // be pasted into a command or a search.
             partition = Fact::word(name.partition.to_string()),
-            start = Fact::word(open.first_offset.to_string()),
-            producer = Fact::word(open.producer.to_string()),
-            since = open.last_timestamp,
-            messages = log.end.saturating_sub(open.first_offset),
+            start = Fact::word(transaction.first_offset.to_string()),
+            producer = Fact::word(transaction.producer.to_string()),
+            since = transaction.last_timestamp,
+            messages = log.end.saturating_sub(transaction.first_offset),
         };
-        let place = Location::whole(&log.dir, 0);
+        let location = Location::whole(&log.dir, 0);
         let id = match name.topic.as_str() {
             layout::GROUPS_TOPIC => {
                 // A transaction in `__consumer_offsets` blocks offset commits and not messages, so
@@ -193,7 +220,7 @@ pub(super) fn report_hanging_transactions<'l>(
             }
             _ => ids::K_TRANSACTION_HANGS,
         };
-        notes.add(id, Severity::Warning, place, facts);
+        findings.add(id, Severity::Warning, location, facts);
     }
 }
 

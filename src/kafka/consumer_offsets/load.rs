@@ -33,6 +33,11 @@ struct CoordinatorSavePoints {
 }
 
 impl CoordinatorSavePoints {
+    const INITIAL: Self = Self {
+        written: 0,
+        committed: -1,
+    };
+
     /// Records that a batch ending before offset `next` was loaded, and saves the coordinator's
     /// state if a save is due. `end` is the log end offset. Fails if the saved offset does not
     /// increase.
@@ -64,28 +69,28 @@ pub(super) fn load_as_coordinator(
     broker: &mut StartupContext<'_>,
     log: &mut ServedPartition,
 ) -> Result<(CoordinatorState, Option<CoordinatorFailure>), ReadError> {
-    let by = broker.policy.coordinator;
-    let mut groups = CoordinatorState::new(by);
-    let mut at = None;
-    let failed = match replay_log_into_coordinator(&mut groups, &mut at, broker, log) {
-        Ok(()) => return Ok((groups, None)),
-        Err(LoadError::Exception(BrokerException::Read(error))) => return Err(error),
-        Err(LoadError::Exception(
-            BrokerException::Corrupt(failure) | BrokerException::Fatal(failure),
-        )) => CoordinatorFailure {
-            place: failure.place,
-            why: "a batch that cannot be read",
-        },
-        Err(LoadError::Exception(_)) => CoordinatorFailure {
-            place: at,
-            why: "a segment that cannot be read",
-        },
-        Err(LoadError::Rejected(RejectedRecord(why))) => CoordinatorFailure { place: at, why },
+    let behavior = broker.policy.coordinator;
+    let mut state = CoordinatorState::new(behavior);
+    let mut last_batch = None;
+    let Err(error) = replay_log_into_coordinator(&mut state, &mut last_batch, broker, log) else {
+        return Ok((state, None));
     };
-    if !by.keeps_commits_before_damage() {
-        groups = CoordinatorState::new(by);
+    let (location, reason) = match error {
+        LoadError::Exception(BrokerException::Read(error)) => return Err(error),
+        LoadError::Exception(
+            BrokerException::Corrupt(details) | BrokerException::Fatal(details),
+        ) => (details.place, "a batch that cannot be read"),
+        LoadError::Exception(_) => (last_batch, "a segment that cannot be read"),
+        LoadError::Rejected(RejectedRecord(reason)) => (last_batch, reason),
+    };
+    if !behavior.keeps_commits_before_damage() {
+        state = CoordinatorState::new(behavior);
     }
-    Ok((groups, Some(failed)))
+    let failure = CoordinatorFailure {
+        place: location,
+        why: reason,
+    };
+    Ok((state, Some(failure)))
 }
 
 enum LoadError {
@@ -105,57 +110,65 @@ impl From<RejectedRecord> for LoadError {
     }
 }
 
+/// Fetches the log from its start to its end and applies each batch to `state`. `last_batch` ends
+/// up at the last batch that was read, also on an error.
 fn replay_log_into_coordinator(
-    groups: &mut CoordinatorState,
-    at: &mut Option<Location>,
+    state: &mut CoordinatorState,
+    last_batch: &mut Option<Location>,
     broker: &mut StartupContext<'_>,
     log: &mut ServedPartition,
 ) -> Result<(), LoadError> {
-    let mut position = log.start;
-    let end = log.end;
-    let mut kept = CoordinatorSavePoints {
-        written: 0,
-        committed: -1,
-    };
-    let mut visited = BTreeSet::new();
-    while position < end {
+    let mut next_offset = log.start;
+    let log_end = log.end;
+    let mut save_points = CoordinatorSavePoints::INITIAL;
+    let mut fetched_offsets = BTreeSet::new();
+    while next_offset < log_end {
         // Decreasing offsets would make the real coordinator loop forever.
-        if !visited.insert(position) {
+        if !fetched_offsets.insert(next_offset) {
             return Err(RejectedRecord("an offset that leads back to an earlier one").into());
         }
-        let Some(fetched) = fetch(broker, log, position, LOAD_BUFFER_BYTES)? else {
-            // The fetch returned nothing. Releases before 0.11 throw a `ClassCastException` in this
-            // case.
-            return if broker.policy.read_mode.is_legacy() {
-                Err(RejectedRecord("no record reaches the log end offset").into())
-            } else {
-                Ok(())
-            };
+        let Some(response) = fetch(broker, log, next_offset, LOAD_BUFFER_BYTES)? else {
+            // Releases before 0.11 throw a `ClassCastException` if a fetch returns nothing.
+            if broker.policy.read_mode.is_legacy() {
+                return Err(RejectedRecord("no record reaches the log end offset").into());
+            }
+            return Ok(());
         };
-        let path = &fetched.path;
-        let mut batches = fetched.batches(&broker.policy);
+        let path = &response.path;
+        let mut batches = response.batches(&broker.policy);
         while let Some(batch) = batches.next()? {
-            *at = Some(Location::before(path, batch.position, batch.size));
+            *last_batch = Some(Location::before(path, batch.position, batch.size));
             if !batch.has_known_magic() {
-                return Err(RejectedRecord("a batch with an unknown magic").into());
+                return Err(UNKNOWN_MAGIC.into());
             }
-            decode_and_apply(groups, &mut batches, &batch, path)?;
-            position = batch.last_offset(path)?.wrapping_add(1);
-            if groups.by == GroupCoordinatorBehavior::Shards {
-                kept.record_loaded_batch(position, end)?;
-            }
-        }
-        // The coordinator also validates the header of an incomplete batch at the end of the fetch.
-        let left = fetched.end.saturating_sub(batches.position());
-        if let Some(torn) = batches.peek(fetched.end)? {
-            let has_magic = batches.is_legacy() || (0..=2).contains(&torn.magic);
-            if left >= HEADER_TO_MAGIC && !has_magic {
-                return Err(RejectedRecord("a batch with an unknown magic").into());
-            }
-            if torn.size < MIN_MESSAGE_BYTES {
-                return Err(RejectedRecord("a message that is too short").into());
+            decode_and_apply(state, &mut batches, &batch, path)?;
+            next_offset = batch.last_offset(path)?.wrapping_add(1);
+            if state.by == GroupCoordinatorBehavior::Shards {
+                save_points.record_loaded_batch(next_offset, log_end)?;
             }
         }
+        validate_incomplete_batch(&mut batches, response.end)?;
+    }
+    Ok(())
+}
+
+const UNKNOWN_MAGIC: RejectedRecord = RejectedRecord("a batch with an unknown magic");
+
+/// Validates the header of an incomplete batch at the end of a fetch, as the coordinator does.
+fn validate_incomplete_batch(
+    batches: &mut BatchReader<'_>,
+    fetch_end: u64,
+) -> Result<(), LoadError> {
+    let Some(batch) = batches.peek(fetch_end)? else {
+        return Ok(());
+    };
+    let includes_magic = fetch_end.saturating_sub(batch.position) >= HEADER_TO_MAGIC;
+    let is_known_magic = batches.is_legacy() || (0..=2).contains(&batch.magic);
+    if includes_magic && !is_known_magic {
+        return Err(UNKNOWN_MAGIC.into());
+    }
+    if batch.size < MIN_MESSAGE_BYTES {
+        return Err(RejectedRecord("a message that is too short").into());
     }
     Ok(())
 }

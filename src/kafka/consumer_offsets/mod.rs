@@ -38,53 +38,46 @@ use std::collections::{BTreeMap, BTreeSet};
 /// does not start.
 pub fn consumer_offsets(
     original: &Store,
-    started: &RecoveryResult,
+    recovery: &RecoveryResult,
     options: &RecoveryOptions,
 ) -> Result<ConsumerOffsets, ReadError> {
-    let loaded = started.memory.downcast_ref::<LoadedBroker>();
-    let (Some(stage), Some(loaded), true) = (
-        started.stages.first(),
-        loaded,
-        started.outcome.end.gets_ready(),
-    ) else {
-        return Ok(ConsumerOffsets {
-            at: options.at,
-            ..ConsumerOffsets::default()
-        });
-    };
-    let progress = &mut |_| {};
-    let served = loaded.partitions.iter();
-    let served = served.filter(|log| log.name.mark == DirSuffix::None);
-    let name = |log: &ServedPartition| (log.name.topic.clone(), log.name.partition);
-    let fates = &started.outcome.partitions;
-    let cut = fates.iter().filter(|fate| fate.cut_bytes() > 0);
-    let mut analysis = ConsumerOffsetAnalysis {
-        broker: loaded.context_for_reading(original, &stage.after, progress),
-        logs: served.map(|log| (name(log), log.clone())).collect(),
+    let empty = ConsumerOffsets {
         at: options.at,
-        retention: loaded.settings.offsets_retention_ms(&loaded.policy),
-        truncated: cut.map(|fate| fate.name.as_str()).collect(),
-        notes: FindingCollector::default(),
+        ..ConsumerOffsets::default()
     };
-    let topics = analysis.partition_offset_ranges(fates)?;
+    let outcome = &recovery.outcome;
+    if !outcome.end.gets_ready() {
+        return Ok(empty);
+    }
+    let loaded_broker = recovery.memory.downcast_ref::<LoadedBroker>();
+    let Some((startup, loaded_broker)) = recovery.stages.first().zip(loaded_broker) else {
+        return Ok(empty);
+    };
+    let ignore_progress = &mut |_| {};
+    let context = loaded_broker.context_for_reading(original, &startup.after, ignore_progress);
+    let mut analysis =
+        ConsumerOffsetAnalysis::new(context, loaded_broker, &outcome.partitions, options.at);
+
+    let topics = analysis.partition_offset_ranges(&outcome.partitions)?;
     let mut input_segments = list_segment_files(original, options);
     input_segments.retain(|segment| segment.path.as_str().starts_with(GROUPS_TOPIC));
     let groups = analysis.group_progress_rows(&input_segments)?;
-    incidents::report_stray_partitions(&mut analysis.notes, loaded.partitions.iter());
-    incidents::report_hanging_transactions(&mut analysis.notes, analysis.logs.values(), &topics);
-    let startup_findings = started.outcome.findings.iter();
-    let mut findings: Vec<Finding> = startup_findings
-        .filter(|finding| FINDING_IDS.contains(&&*finding.id))
+    incidents::report_stray_partitions(&mut analysis.findings, loaded_broker.partitions.iter());
+    incidents::report_hanging_transactions(&mut analysis.findings, analysis.logs.values(), &topics);
+
+    let mut findings: Vec<Finding> = outcome
+        .findings
+        .iter()
+        .filter(|finding| FINDING_IDS.contains(&finding.id.as_str()))
         .cloned()
         .collect();
-    findings.extend(analysis.notes.finish());
+    findings.extend(analysis.findings.finish());
     findings.sort_by_key(incidents::predates_this_startup);
     Ok(ConsumerOffsets {
-        at: options.at,
         topics,
         groups,
         findings,
-        ..ConsumerOffsets::default()
+        ..empty
     })
 }
 
@@ -93,30 +86,28 @@ pub fn consumer_offsets(
 pub(crate) fn committed_offset_ranges(
     original: &Store,
     options: &RecoveryOptions,
-    by: GroupCoordinatorBehavior,
+    behavior: GroupCoordinatorBehavior,
 ) -> Result<CommittedOffsetRanges, ReadError> {
-    let mut offsets_segments = list_segment_files(original, options);
-    offsets_segments.retain(|segment| {
+    let mut segments = list_segment_files(original, options);
+    segments.retain(|segment| {
         parse_dir_name(segment.path.parent().as_str(), &[])
             .is_some_and(|name| name.topic == GROUPS_TOPIC)
     });
-    let mut committed = CommittedOffsetRanges::new();
-    for partition in
-        offsets_segments.chunk_by(|one, other| one.path.parent() == other.path.parent())
-    {
-        for (read, commit) in load::replay_intact_batches(partition.iter(), by)?
-            .commits()
-            .iter()
-            .filter(|(_, commit)| commit.offset >= 0)
-        {
+    let mut ranges = CommittedOffsetRanges::new();
+    for partition in segments.chunk_by(|left, right| left.path.parent() == right.path.parent()) {
+        let state = load::replay_intact_batches(partition.iter(), behavior)?;
+        for (key, commit) in state.commits() {
             let offset = commit.offset;
-            let known = committed
-                .entry(format!("{}-{}", read.topic, read.partition))
+            if offset < 0 {
+                continue;
+            }
+            let range = ranges
+                .entry(format!("{}-{}", key.topic, key.partition))
                 .or_insert(offset..=offset);
-            *known = offset.min(*known.start())..=offset.max(*known.end());
+            *range = offset.min(*range.start())..=offset.max(*range.end());
         }
     }
-    Ok(committed)
+    Ok(ranges)
 }
 
 struct ConsumerOffsetAnalysis<'s> {
@@ -127,50 +118,81 @@ struct ConsumerOffsetAnalysis<'s> {
     retention: i64,
     /// The partitions that startup truncates.
     truncated: BTreeSet<&'s str>,
-    notes: FindingCollector,
+    findings: FindingCollector,
 }
 
-impl ConsumerOffsetAnalysis<'_> {
+/// Returns the offset range that a partition had before recovery, if recovery changed it.
+fn range_before_recovery(fate: &PartitionFate, log: &ServedPartition) -> Option<LogEnds> {
+    let min_offset = fate.log_start.before.unwrap_or(log.start);
+    let max_offset = fate.log_end.before?;
+    let has_changed = min_offset != log.start || max_offset != log.end;
+    has_changed.then_some(LogEnds {
+        min_offset,
+        max_offset,
+    })
+}
+
+impl<'s> ConsumerOffsetAnalysis<'s> {
+    fn new(
+        context: StartupContext<'s>,
+        loaded_broker: &LoadedBroker,
+        fates: &'s [PartitionFate],
+        startup_time: Option<i64>,
+    ) -> Self {
+        let logs = loaded_broker
+            .partitions
+            .iter()
+            .filter(|log| log.name.mark == DirSuffix::None)
+            .map(|log| ((log.name.topic.clone(), log.name.partition), log.clone()));
+        let truncated = fates.iter().filter(|fate| fate.cut_bytes() > 0);
+        Self {
+            broker: context,
+            logs: logs.collect(),
+            at: startup_time,
+            retention: loaded_broker
+                .settings
+                .offsets_retention_ms(&loaded_broker.policy),
+            truncated: truncated.map(|fate| fate.name.as_str()).collect(),
+            findings: FindingCollector::default(),
+        }
+    }
     /// Returns the offsets that each partition serves, together with its former range if recovery
     /// changed it.
     fn partition_offset_ranges(
         &mut self,
         fates: &[PartitionFate],
     ) -> Result<Vec<QueueEnds>, ReadError> {
-        let fates: BTreeMap<&str, &PartitionFate> = fates
+        let fates_by_dir: BTreeMap<&str, &PartitionFate> = fates
             .iter()
             .map(|fate| (fate.name.as_str(), fate))
             .collect();
-        let mut ends = Vec::new();
+        let mut ranges = Vec::new();
         for ((topic, partition), log) in &mut self.logs {
-            let last = log.end.saturating_sub(1);
-            let last_update = match last >= log.start {
-                true => batch_timestamp_at_offset(&mut self.broker, log, last)?,
-                false => None,
+            let last_offset = log.end.saturating_sub(1);
+            let last_update = if last_offset >= log.start {
+                batch_timestamp_at_offset(&mut self.broker, log, last_offset)?
+            } else {
+                None
             };
-            let fate = fates.get(log.dir.as_str());
-            let before = fate.and_then(|fate| {
-                let before = LogEnds {
-                    min_offset: fate.log_start.before.unwrap_or(log.start),
-                    max_offset: fate.log_end.before?,
-                };
-                ((before.min_offset, before.max_offset) != (log.start, log.end)).then_some(before)
-            });
-            let high_watermark = fate.and_then(|fate| fate.high_watermark.after);
-            ends.push(QueueEnds {
+            let fate = fates_by_dir.get(log.dir.as_str());
+            let before = fate.and_then(|fate| range_before_recovery(fate, log));
+            // A leader without followers moves its high watermark to the log end at once.
+            let has_followers = log.replication != ReplicationRole::OnlyCopy;
+            let high_watermark = fate
+                .and_then(|fate| fate.high_watermark.after)
+                .filter(|offset| has_followers && *offset < log.end);
+            ranges.push(QueueEnds {
                 topic: topic.clone(),
                 queue_id: *partition,
                 min_offset: log.start,
                 max_offset: log.end,
                 last_update,
-                // A leader without followers moves its high watermark to the log end at once.
-                high_watermark: high_watermark
-                    .filter(|at| *at < log.end && log.replication != ReplicationRole::OnlyCopy),
+                high_watermark,
                 last_stable_offset: last_stable_offset(&mut self.broker, log)?,
                 before,
             });
         }
-        Ok(ends)
+        Ok(ranges)
     }
 
     /// Returns the committed offset and resume point of each group in each partition.
@@ -182,110 +204,129 @@ impl ConsumerOffsetAnalysis<'_> {
         let offsets_logs = self.logs.range((GROUPS_TOPIC.to_owned(), i32::MIN)..);
         let offsets_logs = offsets_logs.take_while(|((topic, _), _)| topic == GROUPS_TOPIC);
         let offsets_logs: Vec<ServedPartition> = offsets_logs.map(|(_, log)| log.clone()).collect();
-        incidents::report_remote_groups(&mut self.notes, &offsets_logs);
+        incidents::report_remote_groups(&mut self.findings, &offsets_logs);
         let mut rows = Vec::new();
         for mut log in offsets_logs {
             let dir = log.dir.clone();
-            let own = input_segments.iter();
-            let own = own.filter(|segment| segment.path.parent() == dir);
-            let of_partition = self.rows_for_offsets_partition(&mut log, own)?;
-            incidents::report_lost_or_expiring_commits(&mut self.notes, &log.dir, &of_partition);
-            incidents::report_out_of_range_commits(&mut self.notes, &of_partition);
-            rows.extend(of_partition);
+            let segments = input_segments.iter();
+            let segments = segments.filter(|segment| segment.path.parent() == dir);
+            let partition_rows = self.rows_for_offsets_partition(&mut log, segments)?;
+            incidents::report_lost_or_expiring_commits(
+                &mut self.findings,
+                &log.dir,
+                &partition_rows,
+            );
+            incidents::report_out_of_range_commits(&mut self.findings, &partition_rows);
+            rows.extend(partition_rows);
         }
         let key = |row: &GroupProgress| (row.group.clone(), row.topic.clone(), row.queue_id);
         rows.sort_by_cached_key(key);
         Ok(rows)
     }
 
+    /// Returns the rows of the groups in one partition of `__consumer_offsets`: one for each
+    /// partition that a group has committed, had committed in `input_segments`, or subscribes to.
     fn rows_for_offsets_partition<'d>(
         &mut self,
         log: &mut ServedPartition,
         input_segments: impl Iterator<Item = &'d SegmentFile<'d>>,
     ) -> Result<Vec<GroupProgress>, ReadError> {
-        let by = self.broker.policy.coordinator;
-        let (groups, failed) = load::load_as_coordinator(&mut self.broker, log)?;
-        let before = match failed.is_some() || self.truncated.contains(log.dir.as_str()) {
-            true => load::replay_intact_batches(input_segments, by)?,
-            false => CoordinatorState::new(by),
+        let behavior = self.broker.policy.coordinator;
+        let (state, failure) = load::load_as_coordinator(&mut self.broker, log)?;
+        let may_lose_commits = failure.is_some() || self.truncated.contains(log.dir.as_str());
+        let input_state = if may_lose_commits {
+            load::replay_intact_batches(input_segments, behavior)?
+        } else {
+            CoordinatorState::new(behavior)
         };
-        if let Some(failed) = &failed {
-            incidents::report_load_failure(&mut self.notes, by, &log.dir, failed, before.commits());
+        let input_commits = input_state.commits();
+        if let Some(failure) = &failure {
+            incidents::report_load_failure(
+                &mut self.findings,
+                behavior,
+                &log.dir,
+                failure,
+                input_commits,
+            );
         }
-        let is_served = failed.is_none() || by != GroupCoordinatorBehavior::Shards;
-        let after = groups.commits();
-        let mut reads: BTreeSet<CommitKey> = after
-            .keys()
-            .chain(before.commits().keys())
-            .cloned()
-            .collect();
-        let partitions = self.logs.keys();
-        reads.extend(
-            partitions.flat_map(|(topic, partition)| {
-                groups.commit_keys_of_subscribers(topic, *partition)
-            }),
-        );
+        // A 4.x coordinator that fails to load answers no requests.
+        let is_served = failure.is_none() || behavior != GroupCoordinatorBehavior::Shards;
+
         let mut rows = Vec::new();
-        for read in reads {
-            let commit = after.get(&read);
-            let lost_commit = before.commits().get(&read);
-            let lost_commit = lost_commit.filter(|lost_commit| {
-                commit.is_none_or(|commit| commit.record < lost_commit.record)
-            });
-            let is_expired = |commit: &OffsetCommit| {
-                let expires = |now| groups.is_expired(&read, commit, now, self.retention);
-                self.at.is_some_and(expires)
-            };
-            let is_expired = commit.is_some_and(is_expired);
-            let mut row = self.group_progress_row(&read, commit, lost_commit)?;
-            if let Some(offset) = row.consumer_offset.filter(|_| is_expired) {
-                let log = self.logs.get(&(read.topic.clone(), read.partition));
-                row.next = resume::next_delivery_after_commit_expiry(row.next, offset, log);
-            }
-            if !is_served {
-                row.next = resume::next_delivery_without_coordinator();
-            }
-            let log = self.logs.get(&(read.topic, read.partition));
-            if log.is_some_and(|log| log.is_stray) {
+        for key in self.reported_commit_keys(&state, &input_state) {
+            let commit = state.commits().get(&key);
+            let lost_commit = input_commits
+                .get(&key)
+                .filter(|input| commit.is_none_or(|commit| commit.record < input.record));
+            let mut row = self.group_progress_row(&key, commit, lost_commit)?;
+            let consumed_log = self.logs.get(&(key.topic.clone(), key.partition));
+            if consumed_log.is_some_and(|log| log.is_stray) {
                 row.next = resume::next_delivery_for_stray_partition();
+            } else if !is_served {
+                row.next = resume::next_delivery_without_coordinator();
+            } else if let Some((commit, now)) = commit.zip(self.at)
+                && state.is_expired(&key, commit, now, self.retention)
+            {
+                row.next = resume::next_delivery_after_commit_expiry(
+                    row.next,
+                    commit.offset,
+                    consumed_log,
+                );
             }
             rows.push(row);
         }
         Ok(rows)
     }
 
+    /// Returns the keys of the commits in either state, and of the local partitions that the groups
+    /// in `state` subscribe to.
+    fn reported_commit_keys(
+        &self,
+        state: &CoordinatorState,
+        input_state: &CoordinatorState,
+    ) -> BTreeSet<CommitKey> {
+        let mut keys: BTreeSet<CommitKey> = state.commits().keys().cloned().collect();
+        keys.extend(input_state.commits().keys().cloned());
+        for (topic, partition) in self.logs.keys() {
+            keys.extend(state.commit_keys_of_subscribers(topic, *partition));
+        }
+        keys
+    }
+
     /// Returns a group's committed offset, lag and next delivery for one partition. `lost_commit`
     /// is a newer commit that recovery removed.
     fn group_progress_row(
         &mut self,
-        read: &CommitKey,
+        key: &CommitKey,
         commit: Option<&OffsetCommit>,
         lost_commit: Option<&OffsetCommit>,
     ) -> Result<GroupProgress, ReadError> {
-        let offset = commit.map(|commit| commit.offset);
-        let log = self.logs.get_mut(&(read.topic.clone(), read.partition));
-        let end = log.as_ref().map(|log| log.end);
+        let committed_offset = commit.map(|commit| commit.offset);
+        let log = self.logs.get_mut(&(key.topic.clone(), key.partition));
+        let log_end = log.as_ref().map(|log| log.end);
+        let lag = log_end
+            .zip(committed_offset)
+            .map(|(end, offset)| end.saturating_sub(offset));
         let mut last_time = None;
         let next = match (commit, log) {
             (None, log) => resume::next_delivery_without_commit(log.as_deref(), lost_commit),
             (Some(_), None) => resume::next_delivery_on_other_broker(),
             (Some(commit), Some(log)) => {
-                let had = commit.offset.saturating_sub(1);
-                if (log.start..log.end).contains(&had) {
-                    last_time = batch_timestamp_at_offset(&mut self.broker, log, had)?;
+                let last_consumed_offset = commit.offset.saturating_sub(1);
+                if (log.start..log.end).contains(&last_consumed_offset) {
+                    last_time =
+                        batch_timestamp_at_offset(&mut self.broker, log, last_consumed_offset)?;
                 }
                 resume::resume_point(&mut self.broker, log, commit, lost_commit)?
             }
         };
         Ok(GroupProgress {
-            group: read.group.clone(),
-            topic: read.topic.clone(),
-            queue_id: read.partition,
-            broker_offset: end,
-            consumer_offset: offset,
-            diff: end
-                .zip(offset)
-                .map(|(end, offset)| end.saturating_sub(offset)),
+            group: key.group.clone(),
+            topic: key.topic.clone(),
+            queue_id: key.partition,
+            broker_offset: log_end,
+            consumer_offset: committed_offset,
+            diff: lag,
             last_time,
             is_clients_own: false,
             log_offset: None,

@@ -24,62 +24,73 @@ pub(super) fn resume_point(
     commit: &OffsetCommit,
     lost_commit: Option<&OffsetCommit>,
 ) -> Result<NextDelivery, ReadError> {
-    let (start, end) = (log.start, log.end);
     // A client that knows the leader epoch of its last record first asks for that epoch's end
     // offset, to detect truncation.
-    let known = commit
-        .leader_epoch
-        .map(|epoch| epoch_end_offset(log, epoch));
-    let offset = known.map_or(commit.offset, |end| end.min(commit.offset));
-    if offset < start {
-        let messages = start.saturating_sub(offset);
-        let left = end.saturating_sub(start);
-        let facts = facts! { offset = offset, start = start, messages = messages, left = left };
-        return Ok(NextDelivery {
+    let fetch_offset = match commit.leader_epoch {
+        Some(epoch) => commit.offset.min(epoch_end_offset(log, epoch)),
+        None => commit.offset,
+    };
+    if let Some(delivery) = next_delivery_if_out_of_range(log, fetch_offset) {
+        return Ok(delivery);
+    }
+    let Some(next_offset) = first_delivered_offset(broker, log, fetch_offset)? else {
+        let facts = facts! { offset = fetch_offset };
+        return Ok(next_delivery_with_unknown_offset("k-stops", facts));
+    };
+    let consumed_end = lost_commit.map_or(fetch_offset, |lost| lost.offset.min(log.end));
+    let redelivered = if consumed_end > fetch_offset {
+        Some(message_span_with_timestamps(
+            broker,
+            log,
+            fetch_offset,
+            consumed_end,
+        )?)
+    } else {
+        None
+    };
+    let explanation = if fetch_offset < commit.offset {
+        let facts = facts! { offset = commit.offset, end = fetch_offset };
+        Explanation::new("k-cut-back", facts)
+    } else if let Some(span) = &redelivered {
+        let facts = facts! { offset = next_offset, messages = span.messages, had = consumed_end };
+        Explanation::new("k-again", facts)
+    } else if next_offset == log.end {
+        Explanation::new("k-waits", facts! { offset = next_offset })
+    } else {
+        let remaining = log.end.saturating_sub(next_offset).max(0);
+        let facts = facts! { offset = next_offset, messages = remaining };
+        Explanation::new("k-goes-on", facts)
+    };
+    Ok(NextDelivery {
+        offset: Some(next_offset),
+        why: explanation,
+        again: redelivered,
+        skipped: None,
+    })
+}
+
+/// Returns the next delivery for a fetch at `offset` if that is outside the log's offset range.
+fn next_delivery_if_out_of_range(log: &ServedPartition, offset: i64) -> Option<NextDelivery> {
+    let retained = log.end.saturating_sub(log.start);
+    if offset < log.start {
+        let skipped = log.start.saturating_sub(offset);
+        let facts =
+            facts! { offset = offset, start = log.start, messages = skipped, left = retained };
+        return Some(NextDelivery {
             skipped: Some(MessageSpan {
                 from_offset: offset,
-                messages: pos_of(messages),
+                messages: pos_of(skipped),
                 first_time: None,
                 last_time: None,
             }),
             ..next_delivery_with_unknown_offset("k-before-log", facts)
         });
     }
-    if offset > end {
-        let left = end.saturating_sub(start);
-        let facts = facts! { offset = offset, start = start, end = end, left = left };
-        return Ok(next_delivery_with_unknown_offset("k-behind-log", facts));
+    if offset > log.end {
+        let facts = facts! { offset = offset, start = log.start, end = log.end, left = retained };
+        return Some(next_delivery_with_unknown_offset("k-behind-log", facts));
     }
-    let Some(next) = first_delivered_offset(broker, log, offset)? else {
-        return Ok(next_delivery_with_unknown_offset(
-            "k-stops",
-            facts! { offset = offset },
-        ));
-    };
-    let had = lost_commit.map(|lost_commit| lost_commit.offset.min(end));
-    let had = had.filter(|had| *had > offset);
-    let again = had
-        .map(|had| message_span_with_timestamps(broker, log, offset, had))
-        .transpose()?;
-    let messages = end.saturating_sub(next).max(0);
-    let why = match &again {
-        _ if offset < commit.offset => Explanation::new(
-            "k-cut-back",
-            facts! { offset = commit.offset, end = offset },
-        ),
-        Some(again) => {
-            let facts = facts! { offset = next, messages = again.messages, had = had.unwrap_or(0) };
-            Explanation::new("k-again", facts)
-        }
-        None if next == end => Explanation::new("k-waits", facts! { offset = next }),
-        None => Explanation::new("k-goes-on", facts! { offset = next, messages = messages }),
-    };
-    Ok(NextDelivery {
-        offset: Some(next),
-        why,
-        again,
-        skipped: None,
-    })
+    None
 }
 
 /// Returns the end offset of a leader epoch once the partition has a new leader

@@ -23,6 +23,15 @@ use crate::decode::{Fields, Value, num};
 
 /// The size of the offset and length fields, which begin a batch in every format.
 pub const LOG_OVERHEAD: u64 = 12;
+
+/// The position of the length field, in every format.
+pub(crate) const LENGTH_POSITION: u64 = 8;
+/// The position of the checksum of a v2 batch.
+pub(crate) const CRC_POSITION: u64 = 17;
+/// The position of the checksum of a v0 or v1 message.
+pub(crate) const LEGACY_CRC_POSITION: u64 = 12;
+/// The size of the length field and of a checksum.
+pub(crate) const INT_BYTES: u64 = 4;
 /// The size of the header up to and including the magic byte, which identifies the format.
 pub const HEADER_TO_MAGIC: u64 = 17;
 /// The size of a v2 header.
@@ -171,28 +180,28 @@ impl BatchHeader {
     /// Reports each field of a v2 header to the visitor `fields`, under Kafka's name for the field.
     /// Stops at the first missing field.
     pub fn visit_fields(&self, fields: &mut impl Fields) -> Result<(), TruncatedFieldError> {
-        let mut at = 0usize;
-        let mut field = |name, bytes, value| {
-            fields.field(name, at, bytes, || value);
-            at = at.saturating_add(bytes);
+        let mut position = 0usize;
+        let mut visit = |name, size, value| {
+            fields.field(name, position, size, || value);
+            position = position.saturating_add(size);
         };
-        field("baseOffset", 8, Value::Int(self.offset()?));
-        field("batchLength", 4, Value::Int(self.length()?.into()));
-        let epoch = self.leader_epoch()?;
-        field("partitionLeaderEpoch", 4, Value::Int(epoch.into()));
-        field("magic", 1, Value::Int(self.magic()?.into()));
-        field("crc", 4, Value::Hex(self.crc()?));
+        visit("baseOffset", 8, Value::Int(self.offset()?));
+        visit("batchLength", 4, Value::Int(self.length()?.into()));
+        let leader_epoch = self.leader_epoch()?;
+        visit("partitionLeaderEpoch", 4, Value::Int(leader_epoch.into()));
+        visit("magic", 1, Value::Int(self.magic()?.into()));
+        visit("crc", 4, Value::Hex(self.crc()?));
         let attributes = attributes_text(self.attributes()?);
-        field("attributes", 2, Value::Text(attributes));
-        let delta = self.last_offset_delta()?;
-        field("lastOffsetDelta", 4, Value::Int(delta.into()));
-        field("baseTimestamp", 8, Value::Time(self.base_timestamp()?));
-        field("maxTimestamp", 8, Value::Time(self.max_timestamp()?));
-        field("producerId", 8, Value::Int(self.producer_id()?));
-        let epoch = self.producer_epoch()?;
-        field("producerEpoch", 2, Value::Int(epoch.into()));
-        field("baseSequence", 4, Value::Int(self.base_sequence()?.into()));
-        field("recordCount", 4, Value::Int(self.count()?.into()));
+        visit("attributes", 2, Value::Text(attributes));
+        let last_offset_delta = self.last_offset_delta()?;
+        visit("lastOffsetDelta", 4, Value::Int(last_offset_delta.into()));
+        visit("baseTimestamp", 8, Value::Time(self.base_timestamp()?));
+        visit("maxTimestamp", 8, Value::Time(self.max_timestamp()?));
+        visit("producerId", 8, Value::Int(self.producer_id()?));
+        let producer_epoch = self.producer_epoch()?;
+        visit("producerEpoch", 2, Value::Int(producer_epoch.into()));
+        visit("baseSequence", 4, Value::Int(self.base_sequence()?.into()));
+        visit("recordCount", 4, Value::Int(self.count()?.into()));
         Ok(())
     }
 
@@ -220,6 +229,12 @@ pub const NO_TIMESTAMP: i64 = -1;
 
 /// The sequence number of a batch whose producer is not idempotent.
 pub const NO_SEQUENCE: i32 = -1;
+
+/// The producer id of a batch whose producer is not idempotent.
+pub(crate) const NO_PRODUCER_ID: i64 = -1;
+
+/// The leader epoch of a batch that has none.
+pub(crate) const NO_LEADER_EPOCH: i32 = -1;
 
 /// Adds to a sequence number, wrapping from `i32::MAX` to 0
 /// (`DefaultRecordBatch.incrementSequence`).

@@ -75,45 +75,48 @@ pub fn entries<T>(
 }
 
 /// Parses a checkpoint file like [`entries`], but lets the caller count the entries. The result of
-/// `count` must equal the number that the file states on its second line.
+/// `count_entries` must equal the number that the file states on its second line. `parse_entry`
+/// returns `None` for a wrong number of fields, and an error for an invalid number.
 pub fn counted_entries<T>(
     bytes: &[u8],
-    entry: impl Fn(&[&str]) -> Option<Result<T, ()>>,
-    count: impl Fn(&[T]) -> usize,
+    parse_entry: impl Fn(&[&str]) -> Option<Result<T, ()>>,
+    count_entries: impl Fn(&[T]) -> usize,
 ) -> Result<Vec<T>, TextFileError> {
+    const VERSION_LINE: usize = 1;
+    const COUNT_LINE: usize = 2;
+    const FIRST_ENTRY_LINE: usize = 3;
     let text = std::str::from_utf8(bytes).map_err(|_| TextFileError::Encoding)?;
-    let mut lines = lines(text).into_iter().enumerate();
-    let Some((_, version)) = lines.next() else {
+    let mut lines = lines(text).into_iter();
+    let Some(version) = lines.next() else {
         return Ok(Vec::new());
     };
-    let version = java::parse_int(version).ok_or(TextFileError::Line(1))?;
+    let version = java::parse_int(version).ok_or(TextFileError::Line(VERSION_LINE))?;
     if version != 0 {
         return Err(TextFileError::Version { found: version });
     }
-    let Some((_, stated)) = lines.next() else {
+    let Some(stated_count) = lines.next() else {
         return Ok(Vec::new());
     };
-    let stated = java::parse_int(stated).ok_or(TextFileError::Line(2))?;
-    if stated < 0 {
-        return Err(TextFileError::Number(2));
+    let stated_count = java::parse_int(stated_count).ok_or(TextFileError::Line(COUNT_LINE))?;
+    if stated_count < 0 {
+        return Err(TextFileError::Number(COUNT_LINE));
     }
-    let mut read = Vec::new();
-    for (no, line) in lines {
-        let no = no.saturating_add(1);
-        match entry(&split_fields(line)) {
-            Some(Ok(value)) => read.push(value),
-            Some(Err(())) => return Err(TextFileError::Number(no)),
-            None => return Err(TextFileError::Line(no)),
+    let mut entries = Vec::new();
+    for (line_number, line) in (FIRST_ENTRY_LINE..).zip(lines) {
+        match parse_entry(&split_fields(line)) {
+            Some(Ok(entry)) => entries.push(entry),
+            Some(Err(())) => return Err(TextFileError::Number(line_number)),
+            None => return Err(TextFileError::Line(line_number)),
         }
     }
-    let found = count(&read);
-    if usize::try_from(stated) != Ok(found) {
+    let actual_count = count_entries(&entries);
+    if usize::try_from(stated_count) != Ok(actual_count) {
         return Err(TextFileError::Count {
-            says: stated,
-            found,
+            says: stated_count,
+            found: actual_count,
         });
     }
-    Ok(read)
+    Ok(entries)
 }
 
 /// Parses `topic partition offset`. Returns `None` for a wrong number of fields, and an error for
@@ -161,35 +164,43 @@ pub enum PartitionMetadataError {
     Id,
 }
 
-/// Parses `partition.metadata` and returns the topic id. `later_versions` accepts file versions
-/// above 0.
-pub fn topic_id(bytes: &[u8], later_versions: bool) -> Result<String, PartitionMetadataError> {
-    let text = std::str::from_utf8(bytes)
-        .map_err(|_| PartitionMetadataError::Text(TextFileError::Encoding))?;
+/// Parses `partition.metadata` and returns the topic id. File versions above 0 are an error unless
+/// `accepts_later_versions` is true.
+pub fn topic_id(
+    bytes: &[u8],
+    accepts_later_versions: bool,
+) -> Result<String, PartitionMetadataError> {
+    use PartitionMetadataError::{Id, Text};
+    const VERSION_LINE: usize = 1;
+    const ID_LINE: usize = 2;
+    const ZERO_UUID: [u8; 16] = [0; 16];
+    let text = std::str::from_utf8(bytes).map_err(|_| Text(TextFileError::Encoding))?;
     let lines = lines(text);
-    let value = |no: usize| {
-        let line = lines.get(no).ok_or(PartitionMetadataError::Id)?;
-        match split_key_value(line).as_slice() {
-            [_, value] => Ok((*value).to_owned()),
-            _ => Err(PartitionMetadataError::Text(TextFileError::Line(
-                no.saturating_add(1),
-            ))),
-        }
-    };
-    let version =
-        java::parse_int(&value(0)?).ok_or(PartitionMetadataError::Text(TextFileError::Line(1)))?;
-    if version < 0 || version > 0 && !later_versions {
-        return Err(PartitionMetadataError::Text(TextFileError::Version {
-            found: version,
-        }));
+    let version = java::parse_int(value_on_line(&lines, VERSION_LINE)?)
+        .ok_or(Text(TextFileError::Line(VERSION_LINE)))?;
+    if version < 0 || (version > 0 && !accepts_later_versions) {
+        return Err(Text(TextFileError::Version { found: version }));
     }
-    let id = value(1)?;
-    match decode_uuid(&id) {
-        Some([0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0]) => {
-            Err(PartitionMetadataError::Text(TextFileError::Line(2)))
-        }
-        Some(bytes) => Ok(encode_uuid(bytes)),
-        None => Err(PartitionMetadataError::Id),
+    match decode_uuid(value_on_line(&lines, ID_LINE)?) {
+        Some(ZERO_UUID) => Err(Text(TextFileError::Line(ID_LINE))),
+        Some(uuid) => Ok(encode_uuid(uuid)),
+        None => Err(Id),
+    }
+}
+
+/// Returns the value of a `key: value` line of `partition.metadata`. Lines are counted from 1.
+fn value_on_line<'t>(
+    lines: &[&'t str],
+    line_number: usize,
+) -> Result<&'t str, PartitionMetadataError> {
+    let line = lines
+        .get(line_number.saturating_sub(1))
+        .ok_or(PartitionMetadataError::Id)?;
+    match split_key_value(line).as_slice() {
+        [_, value] => Ok(value),
+        _ => Err(PartitionMetadataError::Text(TextFileError::Line(
+            line_number,
+        ))),
     }
 }
 
@@ -221,31 +232,21 @@ const ALPHABET: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwx
 
 /// Decodes an id as `Uuid.fromString` does: URL-safe base64, with or without padding.
 pub(crate) fn decode_uuid(text: &str) -> Option<[u8; 16]> {
-    if text.len() > 24 {
+    // Sixteen bytes take 22 digits, so the only valid padding is two characters.
+    let digits = text.strip_suffix("==").unwrap_or(text);
+    let (last_digit, leading_digits) = digits.as_bytes().split_last()?;
+    if leading_digits.len() != 21 {
         return None;
     }
-    let plain = text.trim_end_matches('=');
-    let padding = text.len().saturating_sub(plain.len());
-    if padding > 0 && !text.len().is_multiple_of(4) || padding > 2 {
-        return None;
+    let value_of =
+        |digit: &u8| u128::try_from(ALPHABET.iter().position(|known| known == digit)?).ok();
+    let mut uuid = 0u128;
+    for digit in leading_digits {
+        uuid = (uuid << 6) | value_of(digit)?;
     }
-    let mut bits = 0u32;
-    let mut bit_count = 0u32;
-    let mut bytes = Vec::with_capacity(16);
-    for c in plain.bytes() {
-        let value = ALPHABET.iter().position(|known| *known == c)?;
-        bits = bits.checked_shl(6)? | u32::try_from(value).ok()?;
-        bit_count = bit_count.saturating_add(6);
-        if bit_count >= 8 {
-            bit_count = bit_count.saturating_sub(8);
-            bytes.push(u8::try_from(bits.checked_shr(bit_count)? & 0xff).ok()?);
-            bits &= 1u32.checked_shl(bit_count)?.saturating_sub(1);
-        }
-    }
-    if bit_count == 6 {
-        return None;
-    }
-    bytes.try_into().ok()
+    // The last digit holds the remaining two bits. Java ignores its other four.
+    uuid = (uuid << 2) | (value_of(last_digit)? >> 4);
+    Some(uuid.to_be_bytes())
 }
 
 fn encode_uuid(bytes: [u8; 16]) -> String {

@@ -163,29 +163,21 @@ impl CodecChecks {
 
 /// Decompresses `bytes`. On an error, the result still holds the output produced before it.
 pub fn decompress_stream(codec: Codec, bytes: &[u8], checks: CodecChecks) -> DecompressedData {
-    let mut out = DecompressedData::default();
-    let ended = match codec {
+    let mut out = Vec::new();
+    let status = match codec {
         Codec::None => {
-            out.bytes.extend_from_slice(bytes);
+            out.extend_from_slice(bytes);
             Ok(())
         }
-        Codec::Gzip => decompress_gzip(bytes, &mut out.bytes),
-        Codec::Snappy => decompress_snappy(bytes, checks.snappy, &mut out.bytes),
-        Codec::Lz4 => decompress_lz4(bytes, checks.lz4_header, &mut out.bytes),
-        // A stream that is certain to exceed the limit can only show whether its first records are
-        // valid.
-        Codec::Zstd if *zstd_size_bounds(bytes).start() == MAX_OUTPUT_BYTES => {
-            let first = first_zstd_block_as_frame(bytes).unwrap_or_default();
-            decompress_zstd(&first, checks.zstd, &mut out.bytes).and(Err(TOO_LARGE))
-        }
-        Codec::Zstd => decompress_zstd(bytes, checks.zstd, &mut out.bytes).or_else(|fault| {
-            let plain = rewrite_empty_zstd_blocks(bytes).ok_or(fault)?;
-            out.bytes.clear();
-            decompress_zstd(&plain, checks.zstd, &mut out.bytes)
-        }),
+        Codec::Gzip => decompress_gzip(bytes, &mut out),
+        Codec::Snappy => decompress_snappy(bytes, checks.snappy, &mut out),
+        Codec::Lz4 => decompress_lz4(bytes, checks.lz4_header, &mut out),
+        Codec::Zstd => decompress_zstd(bytes, checks.zstd, &mut out),
     };
-    out.fault = ended.err();
-    out
+    DecompressedData {
+        bytes: out,
+        fault: status.err(),
+    }
 }
 
 /// The error for a gzip stream that ends early, where Java throws `EOFException`.
@@ -241,55 +233,51 @@ fn skip_gzip_header(bytes: &[u8]) -> Option<&[u8]> {
 /// one buffer, so that a back-reference that points before the start of the output is an error, as
 /// in zlib.
 fn inflate<'a>(bytes: &'a [u8], out: &mut Vec<u8>) -> Result<&'a [u8], &'static str> {
+    const MIN_BUFFER_BYTES: usize = 4 << 10;
+    const FLAGS: u32 = TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF;
     let mut state = DecompressorOxide::new();
-    let mut decompressed = vec![
-        0;
-        bytes
-            .len()
-            .saturating_mul(2)
-            .clamp(4 << 10, MAX_OUTPUT_BYTES)
-    ];
-    let mut read = 0usize;
-    let mut wrote = 0usize;
-    loop {
-        let rest = bytes.get(read..).unwrap_or(&[]);
-        let flags = TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF;
-        let (status, consumed, made) =
-            decompress(&mut state, rest, &mut decompressed, wrote, flags);
-        read = read.saturating_add(consumed);
-        wrote = wrote.saturating_add(made);
-        let ended = match status {
-            TINFLStatus::Done => Ok(bytes.get(read..).unwrap_or(&[])),
-            TINFLStatus::HasMoreOutput if out.len().saturating_add(wrote) > MAX_OUTPUT_BYTES => {
-                Err(TOO_LARGE)
-            }
-            TINFLStatus::HasMoreOutput => {
-                decompressed.resize(decompressed.len().saturating_mul(2), 0);
-                continue;
-            }
+    let estimated_size = bytes.len().saturating_mul(2);
+    let mut buffer = vec![0; estimated_size.clamp(MIN_BUFFER_BYTES, MAX_OUTPUT_BYTES)];
+    let mut input = bytes;
+    let mut output_len = 0usize;
+    let result = loop {
+        let (status, consumed, produced) =
+            decompress(&mut state, input, &mut buffer, output_len, FLAGS);
+        input = input.get(consumed..).unwrap_or(&[]);
+        output_len = output_len.saturating_add(produced);
+        let exceeds_limit = out.len().saturating_add(output_len) > MAX_OUTPUT_BYTES;
+        match status {
+            TINFLStatus::Done => break Ok(input),
+            TINFLStatus::HasMoreOutput if exceeds_limit => break Err(TOO_LARGE),
+            TINFLStatus::HasMoreOutput => buffer.resize(buffer.len().saturating_mul(2), 0),
             TINFLStatus::NeedsMoreInput | TINFLStatus::FailedCannotMakeProgress => {
-                Err(GZIP_TRUNCATED)
+                break Err(GZIP_TRUNCATED);
             }
-            _ => Err("gzip: broken"),
-        };
-        out.extend_from_slice(decompressed.get(..wrote).unwrap_or(&[]));
-        return ended;
-    }
+            _ => break Err("gzip: broken"),
+        }
+    };
+    // The output before an error is kept too.
+    out.extend_from_slice(buffer.get(..output_len).unwrap_or(&[]));
+    result
 }
 
 const XERIAL: [u8; 8] = [0x82, b'S', b'N', b'A', b'P', b'P', b'Y', 0];
 
+/// The size of the xerial header: the magic and two version fields.
+const XERIAL_HEADER_BYTES: usize = 16;
+
+/// Decompresses a snappy stream as `SnappyInputStream` does. Without a xerial header, the input is
+/// one raw block.
 fn decompress_snappy(
     bytes: &[u8],
     header_check: SnappyHeaderCheck,
     out: &mut Vec<u8>,
 ) -> DecompressionStatus {
-    let Some((header, mut rest)) = bytes.split_first_chunk::<16>() else {
-        return if bytes.is_empty() {
-            Err("snappy: empty")
-        } else {
-            decompress_snappy_block(bytes, out)
-        };
+    if bytes.is_empty() {
+        return Err("snappy: empty");
+    }
+    let Some((header, blocks)) = bytes.split_first_chunk::<XERIAL_HEADER_BYTES>() else {
+        return decompress_snappy_block(bytes, out);
     };
     let is_framed = match header_check {
         SnappyHeaderCheck::FirstByte => header.first() == XERIAL.first(),
@@ -303,25 +291,32 @@ fn decompress_snappy(
     if header_check == SnappyHeaderCheck::MagicAndVersion {
         ensure_snappy_version(header)?;
     }
+    decompress_xerial_blocks(blocks, out)
+}
+
+/// Decompresses the length-prefixed blocks that follow a xerial header.
+fn decompress_xerial_blocks(mut input: &[u8], out: &mut Vec<u8>) -> DecompressionStatus {
     // An incomplete length field ends the stream without an error.
-    while let Some((length, after)) = rest.split_first_chunk::<4>() {
-        if *length == [0x82, b'S', b'N', b'A'] {
-            // Streams may be concatenated.
-            let (header, after) = rest
-                .split_first_chunk::<16>()
+    while let Some((length, after_length)) = input.split_first_chunk() {
+        // Streams may be concatenated, so another header can take the place of a length.
+        if XERIAL.first_chunk() == Some(length) {
+            let (header, after_header) = input
+                .split_first_chunk::<XERIAL_HEADER_BYTES>()
                 .ok_or("snappy: a header is cut off")?;
             if !header.starts_with(&XERIAL) {
                 return Ok(());
             }
             ensure_snappy_version(header)?;
-            rest = after;
+            input = after_header;
             continue;
         }
         let length = usize::try_from(i32::from_be_bytes(*length))
             .map_err(|_| "snappy: a length below zero")?;
-        let block = after.get(..length).ok_or("snappy: a block is cut off")?;
+        let (block, after_block) = after_length
+            .split_at_checked(length)
+            .ok_or("snappy: a block is cut off")?;
         decompress_snappy_block(block, out)?;
-        rest = after.get(length..).unwrap_or(&[]);
+        input = after_block;
     }
     Ok(())
 }
@@ -346,162 +341,237 @@ fn decompress_snappy_block(block: &[u8], out: &mut Vec<u8>) -> DecompressionStat
     Ok(())
 }
 
-/// Decompresses an lz4 frame as `Lz4BlockInputStream` does.
-fn decompress_lz4(bytes: &[u8], checked_header: bool, out: &mut Vec<u8>) -> DecompressionStatus {
-    const TRUNCATED: &str = "lz4: cut off";
-    let (magic, frame) = bytes.split_first_chunk::<4>().ok_or(TRUNCATED)?;
-    if u32::from_le_bytes(*magic) != 0x184d_2204 {
+const LZ4_TRUNCATED: &str = "lz4: cut off";
+
+/// The settings in the header of an lz4 frame.
+struct Lz4FrameHeader {
+    max_block_size: usize,
+    has_block_checksums: bool,
+}
+
+/// Reads the header of an lz4 frame from the front of `input`. Kafka supports only version 1 with
+/// independent blocks and no dictionary.
+fn read_lz4_header(
+    input: &mut &[u8],
+    verifies_checksum: bool,
+) -> Result<Lz4FrameHeader, &'static str> {
+    const MAGIC: u32 = 0x184d_2204;
+    const VERSION_MASK: u8 = 0xc0;
+    const VERSION_1: u8 = 0x40;
+    const INDEPENDENT_BLOCKS: u8 = 0x20;
+    const BLOCK_CHECKSUMS: u8 = 0x10;
+    const CONTENT_SIZE: u8 = 0x08;
+    const RESERVED_OR_DICTIONARY: u8 = 0x03;
+    if read_lz4_u32(input)? != MAGIC {
         return Err("lz4: no frame");
     }
-    let [flags, block, ..] = *frame else {
-        return Err(TRUNCATED);
+    let [flags, block_descriptor, ..] = **input else {
+        return Err(LZ4_TRUNCATED);
     };
-    if flags >> 6 != 1 || flags & 0x20 == 0 || flags & 0x03 != 0 {
+    let checked_flags = flags & (VERSION_MASK | INDEPENDENT_BLOCKS | RESERVED_OR_DICTIONARY);
+    if checked_flags != VERSION_1 | INDEPENDENT_BLOCKS {
         return Err("lz4: a frame of a kind that is not supported");
     }
-    let limit = match block >> 4 {
-        size @ 4..=7 if block & 0x0f == 0 => 1usize
-            .checked_shl(u32::from(size).saturating_mul(2).saturating_add(8))
-            .unwrap_or(0),
+    let max_block_size = match block_descriptor {
+        0x40 => 64 << 10,
+        0x50 => 256 << 10,
+        0x60 => 1 << 20,
+        0x70 => 4 << 20,
         _ => return Err("lz4: a block size that is not supported"),
     };
-    let described = if flags & 0x08 != 0 { 10 } else { 2 };
-    let (descriptor, rest) = frame.split_at_checked(described).ok_or(TRUNCATED)?;
-    let (stored, mut rest) = rest.split_first().ok_or(TRUNCATED)?;
-    let [_, computed, ..] = xxhash(descriptor).to_le_bytes();
-    if checked_header && computed != *stored {
+    // The descriptor is the two bytes above, and an optional content size of eight bytes.
+    let descriptor_len = if flags & CONTENT_SIZE != 0 { 10 } else { 2 };
+    let descriptor = input.split_off(..descriptor_len).ok_or(LZ4_TRUNCATED)?;
+    let stored_checksum = *input.split_off_first().ok_or(LZ4_TRUNCATED)?;
+    let [_, computed_checksum, ..] = xxhash(descriptor).to_le_bytes();
+    if verifies_checksum && computed_checksum != stored_checksum {
         return Err("lz4: header checksum mismatch");
     }
+    Ok(Lz4FrameHeader {
+        max_block_size,
+        has_block_checksums: flags & BLOCK_CHECKSUMS != 0,
+    })
+}
+
+fn read_lz4_u32(input: &mut &[u8]) -> Result<u32, &'static str> {
+    let (bytes, rest) = input.split_first_chunk().ok_or(LZ4_TRUNCATED)?;
+    *input = rest;
+    Ok(u32::from_le_bytes(*bytes))
+}
+
+/// Decompresses an lz4 frame as `Lz4BlockInputStream` does.
+fn decompress_lz4(
+    mut input: &[u8],
+    verifies_header_checksum: bool,
+    out: &mut Vec<u8>,
+) -> DecompressionStatus {
+    const UNCOMPRESSED_FLAG: u32 = 1 << 31;
+    let header = read_lz4_header(&mut input, verifies_header_checksum)?;
+    let max_block_size = header.max_block_size;
     loop {
-        let (length, after) = rest.split_first_chunk::<4>().ok_or(TRUNCATED)?;
-        let length = u32::from_le_bytes(*length);
-        let is_plain = length >> 31 == 1;
-        let length = length & 0x7fff_ffff;
+        let block_header = read_lz4_u32(&mut input)?;
+        let length = num::usize_of(u64::from(block_header & !UNCOMPRESSED_FLAG));
+        // An empty block marks the end of the frame.
         if length == 0 {
             return Ok(());
         }
-        let length = num::usize_of(u64::from(length));
-        if length > limit {
+        if length > max_block_size {
             return Err("lz4: a block larger than its frame allows");
         }
-        let block = after.get(..length).ok_or(TRUNCATED)?;
-        if out.len().saturating_add(limit) > MAX_OUTPUT_BYTES {
+        let block = input.split_off(..length).ok_or(LZ4_TRUNCATED)?;
+        if out.len().saturating_add(max_block_size) > MAX_OUTPUT_BYTES {
             return Err(TOO_LARGE);
         }
-        if is_plain {
+        if block_header & UNCOMPRESSED_FLAG != 0 {
             out.extend_from_slice(block);
         } else {
-            let decompressed = match lz4_flex::block::decompress(block, limit) {
-                Err(DecompressError::OffsetZero) => decompress_lz4_with_zero_distance(block, limit),
-                decompressed => decompressed.ok(),
-            };
-            out.extend(decompressed.ok_or("lz4: broken")?);
+            out.extend(decompress_lz4_block(block, max_block_size).ok_or("lz4: broken")?);
         }
-        rest = after.get(length..).unwrap_or(&[]);
-        if flags & 0x10 != 0 {
-            let (stored, after) = rest.split_first_chunk::<4>().ok_or(TRUNCATED)?;
-            if u32::from_le_bytes(*stored) != xxhash(block) {
-                return Err("lz4: block checksum mismatch");
-            }
-            rest = after;
+        if header.has_block_checksums && read_lz4_u32(&mut input)? != xxhash(block) {
+            return Err("lz4: block checksum mismatch");
         }
+    }
+}
+
+fn decompress_lz4_block(block: &[u8], limit: usize) -> Option<Vec<u8>> {
+    match lz4_flex::block::decompress(block, limit) {
+        Err(DecompressError::OffsetZero) => decompress_lz4_with_zero_distance(block, limit),
+        decompressed => decompressed.ok(),
     }
 }
 
 /// Decompresses an lz4 block that has a back-reference of distance 0. The lz4 format forbids that
 /// distance, but the broker's library accepts it and outputs zeros.
 fn decompress_lz4_with_zero_distance(mut block: &[u8], limit: usize) -> Option<Vec<u8>> {
-    fn read_lz4_length(nibble: u8, block: &mut &[u8]) -> Option<usize> {
-        let mut length = usize::from(nibble);
-        let mut has_more = nibble == 15;
-        while has_more {
-            let more = *block.split_off_first()?;
-            (length, has_more) = (length.checked_add(more.into())?, more == 255);
-        }
-        Some(length)
-    }
+    const MIN_MATCH_LEN: usize = 4;
     let mut out = Vec::new();
     loop {
+        // A token holds the literal length in its high nibble and the match length in its low one.
         let token = *block.split_off_first()?;
-        let literals = read_lz4_length(token >> 4, &mut block)?;
-        out.extend(block.split_off(..literals)?);
+        let literal_len = read_lz4_length(token >> 4, &mut block)?;
+        out.extend(block.split_off(..literal_len)?);
         if block.is_empty() {
             return (out.len() <= limit).then_some(out);
         }
         let distance = u16::from_le_bytes(block.split_off(..2)?.try_into().ok()?);
-        let from = out.len().checked_sub(distance.into())?;
-        let copied = read_lz4_length(token & 15, &mut block)?.checked_add(4)?;
-        for at in from..from.checked_add(copied).filter(|end| *end <= limit)? {
-            out.push(out.get(at).copied().unwrap_or(0));
+        let match_start = out.len().checked_sub(distance.into())?;
+        let match_len = read_lz4_length(token & 0x0f, &mut block)?.checked_add(MIN_MATCH_LEN)?;
+        let match_end = match_start.checked_add(match_len)?;
+        if match_end > limit {
+            return None;
+        }
+        for position in match_start..match_end {
+            out.push(out.get(position).copied().unwrap_or(0));
         }
     }
+}
+
+/// Reads a length that begins in a token's `nibble`. If all its bits are set, the length continues
+/// in `block` up to the first byte below 255.
+fn read_lz4_length(nibble: u8, block: &mut &[u8]) -> Option<usize> {
+    let mut length = usize::from(nibble);
+    let mut has_more = nibble == 0x0f;
+    while has_more {
+        let byte = *block.split_off_first()?;
+        length = length.checked_add(byte.into())?;
+        has_more = byte == u8::MAX;
+    }
+    Some(length)
 }
 
 fn xxhash(bytes: &[u8]) -> u32 {
     twox_hash::XxHash32::oneshot(0, bytes)
 }
 
-/// Appends the content of consecutive zstd frames to `out`. `checks` says which bytes may
-/// follow the last frame.
+/// Decompresses a zstd stream into the empty buffer `out`, as the broker's library does.
 fn decompress_zstd(
     bytes: &[u8],
-    checks: ZstdTrailingBytesHandling,
+    trailing_bytes: ZstdTrailingBytesHandling,
     out: &mut Vec<u8>,
 ) -> DecompressionStatus {
-    let mut rest = bytes;
+    // A stream that is certain to exceed the limit can only show whether its first records are
+    // valid.
+    if *zstd_size_bounds(bytes).start() == MAX_OUTPUT_BYTES {
+        let first_block = first_zstd_block_as_frame(bytes).unwrap_or_default();
+        decompress_zstd_frames(&first_block, trailing_bytes, out)?;
+        return Err(TOO_LARGE);
+    }
+    decompress_zstd_frames(bytes, trailing_bytes, out).or_else(|error| {
+        let rewritten = rewrite_empty_zstd_blocks(bytes).ok_or(error)?;
+        out.clear();
+        decompress_zstd_frames(&rewritten, trailing_bytes, out)
+    })
+}
+
+/// Appends the content of consecutive zstd frames to `out`. `trailing_bytes` says which bytes may
+/// follow the last frame.
+fn decompress_zstd_frames(
+    mut input: &[u8],
+    trailing_bytes: ZstdTrailingBytesHandling,
+    out: &mut Vec<u8>,
+) -> DecompressionStatus {
+    let ignores_trailing_bytes = trailing_bytes == ZstdTrailingBytesHandling::ToTheLastFrame;
     loop {
-        let mut decoder =
-            ruzstd::decoding::StreamingDecoder::new(&mut rest).map_err(|_| "zstd: no frame")?;
-        let limit = num::u64_of(MAX_OUTPUT_BYTES.saturating_sub(out.len())).saturating_add(1);
-        let mut limited = (&mut decoder).take(limit);
-        limited.read_to_end(out).map_err(|_| "zstd: broken")?;
-        if out.len() > MAX_OUTPUT_BYTES {
-            return Err(TOO_LARGE);
-        }
-        let frame = &decoder.decoder;
-        if frame
-            .get_checksum_from_data()
-            .is_some_and(|stored| frame.get_calculated_checksum() != Some(stored))
-        {
-            return Err("zstd: checksum mismatch");
-        }
-        drop(decoder);
-        let is_too_short = rest.len() < ZSTD_HEADER;
-        if is_too_short
-            && (checks == ZstdTrailingBytesHandling::ToTheLastFrame || is_zstd_frame_prefix(rest))
-        {
+        decompress_zstd_frame(&mut input, out)?;
+        if input.len() < ZSTD_HEADER && (ignores_trailing_bytes || is_zstd_frame_prefix(input)) {
             return Ok(());
         }
     }
+}
+
+/// Reads one zstd frame from the front of `input`, and appends its content to `out`.
+fn decompress_zstd_frame(input: &mut &[u8], out: &mut Vec<u8>) -> DecompressionStatus {
+    let mut decoder =
+        ruzstd::decoding::StreamingDecoder::new(input).map_err(|_| "zstd: no frame")?;
+    // One byte more than the limit shows whether the frame exceeds it.
+    let read_limit = num::u64_of(MAX_OUTPUT_BYTES.saturating_sub(out.len())).saturating_add(1);
+    let mut limited = (&mut decoder).take(read_limit);
+    limited.read_to_end(out).map_err(|_| "zstd: broken")?;
+    if out.len() > MAX_OUTPUT_BYTES {
+        return Err(TOO_LARGE);
+    }
+    let frame = &decoder.decoder;
+    if let Some(stored) = frame.get_checksum_from_data()
+        && frame.get_calculated_checksum() != Some(stored)
+    {
+        return Err("zstd: checksum mismatch");
+    }
+    Ok(())
 }
 
 /// Returns a copy of a zstd frame in which empty compressed blocks are marked as raw blocks, or
 /// `None` if the frame has no such block. The broker's library accepts empty compressed blocks, but
 /// `ruzstd` rejects them.
 fn rewrite_empty_zstd_blocks(frame: &[u8]) -> Option<Vec<u8>> {
-    const KIND: u8 = 0b110;
+    // A block header is a little-endian number: a last-block flag, two type bits, and the size.
+    const HEADER_BYTES: usize = 3;
+    const LAST_BLOCK: u8 = 0b001;
+    const TYPE_MASK: u8 = 0b110;
     const ONE_BYTE_REPEATED: u8 = 0b010;
     const COMPRESSED: u8 = 0b100;
+    const SIZE_SHIFT: u32 = 3;
+    // Initialising a decoder advances `blocks` past the frame header.
     let mut blocks = frame;
     ruzstd::decoding::FrameDecoder::new()
         .init(&mut blocks)
         .ok()?;
-    let mut plain = frame.to_vec();
-    let mut at = frame.len().checked_sub(blocks.len())?;
-    while let Some([low, middle, high, ..]) = plain.get_mut(at..) {
-        let mut size = u32::from_le_bytes([*low, *middle, *high, 0]) >> 3;
-        match *low & KIND {
+    let mut rewritten = frame.to_vec();
+    let mut position = frame.len().checked_sub(blocks.len())?;
+    while let Some([low, middle, high, ..]) = rewritten.get_mut(position..) {
+        let mut size = u32::from_le_bytes([*low, *middle, *high, 0]) >> SIZE_SHIFT;
+        match *low & TYPE_MASK {
             ONE_BYTE_REPEATED => size = 1,
-            COMPRESSED if size == 0 => *low &= !KIND,
+            COMPRESSED if size == 0 => *low &= !TYPE_MASK,
             _ => {}
         }
-        let is_last = *low & 1 == 1;
-        if is_last {
+        if *low & LAST_BLOCK != 0 {
             break;
         }
-        at = at.checked_add(3)?.checked_add(size.try_into().ok()?)?;
+        position = position
+            .checked_add(HEADER_BYTES)?
+            .checked_add(size.try_into().ok()?)?;
     }
-    (plain != frame).then_some(plain)
+    (rewritten != frame).then_some(rewritten)
 }
 
 /// The shortest prefix that identifies a zstd frame.

@@ -37,6 +37,9 @@ pub(crate) const TXN_INDEX: &str = ".txnindex";
 pub(crate) const SNAPSHOT: &str = ".snapshot";
 /// The extensions of the files that are deleted with a segment.
 pub(crate) const SEGMENT_EXTENSIONS: [&str; 5] = [LOG, INDEX, TIME_INDEX, TXN_INDEX, SNAPSHOT];
+/// The suffix of a segment file that is in normal use.
+pub(crate) const NO_SUFFIX: &str = "";
+
 pub(crate) const DELETED: &str = ".deleted";
 pub(crate) const CLEANED: &str = ".cleaned";
 pub(crate) const SWAP: &str = ".swap";
@@ -212,20 +215,20 @@ pub(crate) fn file_role(path: &StorePath) -> &'static str {
             _ => "other",
         };
     }
-    let plain = [DELETED, CLEANED, SWAP]
+    let unsuffixed_name = [DELETED, CLEANED, SWAP]
         .iter()
         .find_map(|suffix| name.strip_suffix(suffix))
         .unwrap_or(name);
-    match plain {
+    match unsuffixed_name {
         LEADER_EPOCHS => "leaderEpochs",
         PARTITION_METADATA => "partitionMetadata",
         QUORUM_STATE => "quorumState",
         _ if parse_raft_snapshot_name(name).is_some() => "raftSnapshot",
-        _ if plain.ends_with(LOG) => "segment",
-        _ if plain.ends_with(TIME_INDEX) => "timeIndex",
-        _ if plain.ends_with(TXN_INDEX) => "txnIndex",
-        _ if plain.ends_with(INDEX) => "index",
-        _ if plain.ends_with(SNAPSHOT) => "snapshot",
+        _ if unsuffixed_name.ends_with(LOG) => "segment",
+        _ if unsuffixed_name.ends_with(TIME_INDEX) => "timeIndex",
+        _ if unsuffixed_name.ends_with(TXN_INDEX) => "txnIndex",
+        _ if unsuffixed_name.ends_with(INDEX) => "index",
+        _ if unsuffixed_name.ends_with(SNAPSHOT) => "snapshot",
         _ => "other",
     }
 }

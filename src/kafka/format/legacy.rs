@@ -23,6 +23,11 @@ use crate::decode::{Cursor, CursorError, Fields, Value, num};
 /// The smallest value of the size field, that of a v0 message without key and value.
 pub const MIN_MESSAGE_SIZE: i32 = 14;
 
+const UNKNOWN_CODEC: RecordError = RecordError::Throws("unknown compression type");
+const NESTED_COMPRESSION: RecordError = RecordError::Invalid("an inner message is compressed");
+const FIELD_PAST_END: RecordError =
+    RecordError::Throws("a key or value extends past the end of the message");
+
 /// A v0 or v1 message, without its offset and size fields.
 #[derive(Clone, Copy)]
 pub struct LegacyMessage<'a> {
@@ -188,6 +193,12 @@ impl WrapperDecodingMode {
         matches!(self, Self::OfOneMagic | Self::OneByOneInV0)
     }
 
+    /// Returns true if the release rejects `message` inside a wrapper because it is compressed too.
+    fn rejects_inner_codec(self, message: LegacyMessage<'_>) -> bool {
+        matches!(self, Self::Relative { .. } | Self::Checked)
+            && message.codec() != Some(Codec::None)
+    }
+
     /// Returns true if a gzip stream that ends early is an error. Otherwise it counts as complete.
     fn rejects_truncated_stream(self) -> bool {
         matches!(
@@ -238,7 +249,7 @@ pub fn records(
 ) -> DecodedRecords {
     let message = message.with_wrapper_mode(mode);
     let Some(codec) = message.codec() else {
-        return DecodedRecords::from_error(RecordError::Throws("unknown compression type"));
+        return DecodedRecords::from_error(UNKNOWN_CODEC);
     };
     if codec == Codec::None {
         return match message.to_record(offset, None) {
@@ -246,21 +257,16 @@ pub fn records(
                 records: vec![record],
                 fault: None,
             },
-            None => DecodedRecords::from_error(RecordError::Throws(
-                "a key or value extends past the end of the message",
-            )),
+            None => DecodedRecords::from_error(FIELD_PAST_END),
         };
     }
-    match decompress_inner_messages(message, offset, codec, mode, max_size) {
-        Ok(decoded) => {
-            let read = inner_messages_to_records(message, &decoded.messages, mode);
-            DecodedRecords {
-                fault: read.fault.or(decoded.fault),
-                ..read
-            }
-        }
-        Err(fault) => DecodedRecords::from_error(fault),
-    }
+    let inner = match decompress_inner_messages(message, offset, codec, mode, max_size) {
+        Ok(inner) => inner,
+        Err(error) => return DecodedRecords::from_error(error),
+    };
+    let mut decoded = inner_messages_to_records(message, &inner.messages, mode);
+    decoded.fault = decoded.fault.or(inner.fault);
+    decoded
 }
 
 /// Returns the offset of each contained message, and whether a client accepts that message. In a
@@ -272,7 +278,7 @@ pub fn messages(
 ) -> Result<Vec<(i64, bool)>, RecordError> {
     let message = message.with_wrapper_mode(mode);
     match message.codec() {
-        None => Err(RecordError::Throws("unknown compression type")),
+        None => Err(UNKNOWN_CODEC),
         Some(Codec::None) => Ok(vec![(offset, message.is_decodable())]),
         Some(codec) => {
             let decoded = decompress_inner_messages(message, offset, codec, mode, i32::MAX)?;
@@ -295,27 +301,20 @@ pub fn first_offset(
     mode: WrapperDecodingMode,
 ) -> Result<i64, RecordError> {
     let message = message.with_wrapper_mode(mode);
-    match message.codec() {
-        None => Err(RecordError::Throws("unknown compression type")),
-        Some(Codec::None) => Ok(offset),
-        Some(codec) => {
-            let decoded = decompress_inner_messages(message, offset, codec, mode, i32::MAX)?;
-            match decoded.messages.first() {
-                Some((_, first))
-                    if matches!(
-                        mode,
-                        WrapperDecodingMode::Relative { .. } | WrapperDecodingMode::Checked
-                    ) && first.as_message().codec() != Some(Codec::None) =>
-                {
-                    Err(RecordError::Invalid("an inner message is compressed"))
-                }
-                Some((offset, _)) => Ok(*offset),
-                None => Err(decoded
-                    .fault
-                    .unwrap_or(RecordError::Throws("no inner messages"))),
-            }
-        }
+    let codec = message.codec().ok_or(UNKNOWN_CODEC)?;
+    if codec == Codec::None {
+        return Ok(offset);
     }
+    let inner = decompress_inner_messages(message, offset, codec, mode, i32::MAX)?;
+    let Some((first_offset, first_message)) = inner.messages.first() else {
+        return Err(inner
+            .fault
+            .unwrap_or(RecordError::Throws("no inner messages")));
+    };
+    if mode.rejects_inner_codec(first_message.as_message()) {
+        return Err(NESTED_COMPRESSION);
+    }
+    Ok(*first_offset)
 }
 
 /// The messages inside a compressed message (a wrapper). For releases that decode one message at a
@@ -351,40 +350,43 @@ impl OwnedMessage {
     }
 }
 
-/// Decompresses a wrapper, and returns its inner messages with their absolute offsets. `offset` is
-/// the wrapper's own.
+/// Decompresses a wrapper, and returns its inner messages with their absolute offsets.
 fn decompress_inner_messages(
     wrapper: LegacyMessage<'_>,
-    offset: i64,
+    wrapper_offset: i64,
     codec: Codec,
     mode: WrapperDecodingMode,
     max_size: i32,
 ) -> Result<InnerMessages, RecordError> {
     let magic = wrapper.magic().unwrap_or(0);
     let checks = CodecChecks {
+        // Producers of v0 messages wrote a wrong lz4 header checksum.
         lz4_header: magic != 0,
         snappy: mode.snappy_header_check(),
         ..CodecChecks::NEWEST
     };
     let stream = decompress_stream(codec, compressed_value(wrapper, codec, mode)?, checks);
+    // Kafka 0.10.0.0 reads a v1 wrapper as 0.10.0.1 does.
     let mode = match mode {
         WrapperDecodingMode::OneByOneInV0 if magic != 0 => WrapperDecodingMode::OfOneMagic,
         _ => mode,
     };
-    let stream_error = stream.fault.and_then(|why| mode.stream_error(why));
+    let stream_error = stream.fault.and_then(|reason| mode.stream_error(reason));
     // Kafka 0.8 decompresses everything first. Later releases meet a broken stream only after the
     // messages before it.
-    if let (WrapperDecodingMode::AsTheyStand, Some(error)) = (mode, stream_error) {
+    if mode == WrapperDecodingMode::AsTheyStand
+        && let Some(error) = stream_error
+    {
         return Err(error);
     }
     let mut inner = split_inner_messages(&stream.bytes, wrapper.magic(), mode, max_size)?;
     if let Some(error) = inner.fault.or(stream_error) {
         return InnerMessages::partial_if_lazy(inner.messages, error, mode.is_lazy());
     }
-    let last = inner.messages.last().map(|(last, _)| *last);
-    let base = inner_offset_base(mode, magic, offset, last)?;
+    let last_stored_offset = inner.messages.last().map(|(offset, _)| *offset);
+    let base_offset = inner_offset_base(mode, magic, wrapper_offset, last_stored_offset)?;
     for (offset, _) in &mut inner.messages {
-        *offset = base.wrapping_add(*offset);
+        *offset = base_offset.wrapping_add(*offset);
     }
     Ok(inner)
 }
@@ -404,7 +406,7 @@ fn compressed_value(
         return Err(if is_checked {
             RecordError::Invalid("zstd in a v0 or v1 message")
         } else {
-            RecordError::Throws("unknown compression type")
+            UNKNOWN_CODEC
         });
     }
     match wrapper.value() {
@@ -430,8 +432,8 @@ fn split_inner_messages(
     {
         let size = i32::from_be_bytes(*size);
         if size < MIN_MESSAGE_SIZE {
-            let fault = RecordError::Invalid("an inner message below the minimum size");
-            return InnerMessages::partial_if_lazy(messages, fault, mode.is_lazy());
+            let error = RecordError::Invalid("an inner message below the minimum size");
+            return InnerMessages::partial_if_lazy(messages, error, mode.is_lazy());
         }
         if messages.len() == record::MAX_RECORDS {
             return Err(RecordError::TooLarge);
@@ -444,8 +446,8 @@ fn split_inner_messages(
             break;
         };
         if mode.requires_one_magic() && LegacyMessage::new(bytes).magic() != wrapper_magic {
-            let fault = RecordError::Throws("an inner message of another magic");
-            return InnerMessages::partial_if_lazy(messages, fault, mode.is_lazy());
+            let error = RecordError::Throws("an inner message of another magic");
+            return InnerMessages::partial_if_lazy(messages, error, mode.is_lazy());
         }
         messages.push((i64::from_be_bytes(*offset), OwnedMessage(bytes.to_vec())));
         rest = after_message;
@@ -457,18 +459,18 @@ fn split_inner_messages(
 }
 
 /// Returns the number to add to the stored offsets of inner messages. In v1 they are relative, and
-/// the wrapper has the absolute offset of the last one. `last` is the stored offset of the last
-/// inner message, if there is any.
+/// the wrapper has the absolute offset of the last one. `last_stored_offset` is `None` if there are
+/// no inner messages.
 fn inner_offset_base(
     mode: WrapperDecodingMode,
     magic: i8,
     wrapper_offset: i64,
-    last: Option<i64>,
+    last_stored_offset: Option<i64>,
 ) -> Result<i64, RecordError> {
     use WrapperDecodingMode::{
         AsTheyStand, Checked, OfAnyMagic, OfOneMagic, OneByOne, OneByOneInV0, Relative,
     };
-    let Some(last) = last else {
+    let Some(last_stored_offset) = last_stored_offset else {
         return match mode {
             Relative { .. } | Checked => Err(mode.malformed_wrapper_error("no inner messages")),
             _ => Ok(0),
@@ -477,14 +479,14 @@ fn inner_offset_base(
     if magic <= 0 {
         return Ok(0);
     }
-    let base = wrapper_offset.wrapping_sub(last);
+    let base = wrapper_offset.wrapping_sub(last_stored_offset);
     match mode {
         AsTheyStand | OneByOne | OneByOneInV0 => Ok(0),
         OfOneMagic | OfAnyMagic => Ok(base),
         Relative { .. } => Ok(base.max(0)),
         // Some clients leave the wrapper's offset at 0.
         Checked if wrapper_offset == 0 => Ok(0),
-        Checked if wrapper_offset < last => {
+        Checked if wrapper_offset < last_stored_offset => {
             Err(RecordError::Invalid("a wrapper's offset is too low"))
         }
         Checked => Ok(base),
@@ -498,63 +500,59 @@ fn inner_messages_to_records(
     messages: &[(i64, OwnedMessage)],
     mode: WrapperDecodingMode,
 ) -> DecodedRecords {
-    let append_time = wrapper
-        .attributes()
-        .filter(|attributes| attributes & 0x08 != 0)
-        .and_then(|_| wrapper.timestamp());
-    let mut read = DecodedRecords::default();
-    for (offset, decoded) in messages {
-        let message = decoded.as_message().with_wrapper_mode(mode);
-        let checks_codec = matches!(
-            mode,
-            WrapperDecodingMode::Relative { .. } | WrapperDecodingMode::Checked
-        );
-        if checks_codec && message.codec() != Some(Codec::None) {
-            read.fault = Some(RecordError::Invalid("an inner message is compressed"));
-            return read;
+    let attributes = i16::from(wrapper.attributes().unwrap_or(0));
+    let append_time = if attributes & batch::LOG_APPEND_TIME != 0 {
+        wrapper.timestamp()
+    } else {
+        None
+    };
+    let mut decoded = DecodedRecords::default();
+    for (offset, owned_message) in messages {
+        let message = owned_message.as_message().with_wrapper_mode(mode);
+        if mode.rejects_inner_codec(message) {
+            decoded.fault = Some(NESTED_COMPRESSION);
+            break;
         }
-        match message.to_record(*offset, append_time) {
-            Some(record) => read.records.push(record),
-            None => {
-                read.fault = Some(RecordError::Throws(
-                    "a key or value extends past the end of the message",
-                ));
-                return read;
-            }
-        }
+        let Some(record) = message.to_record(*offset, append_time) else {
+            decoded.fault = Some(FIELD_PAST_END);
+            break;
+        };
+        decoded.records.push(record);
     }
-    read
+    decoded
 }
 
 /// Reads a v0 or v1 message, including its offset and size, and reports each field to the visitor
 /// `fields` under Kafka's name.
 pub fn read_fields(cursor: &mut Cursor<'_>, fields: &mut impl Fields) -> Result<(), CursorError> {
-    let mut at = cursor.pos();
-    let mut note = |cursor: &Cursor<'_>, name, value: Value| {
-        fields.field(name, at, cursor.pos().saturating_sub(at), || value);
-        at = cursor.pos();
+    const LEGACY_ATTRIBUTES: i16 = batch::CODEC_MASK | batch::LOG_APPEND_TIME;
+    let mut field_start = cursor.pos();
+    let mut visit = |cursor: &Cursor<'_>, name, value: Value| {
+        let size = cursor.pos().saturating_sub(field_start);
+        fields.field(name, field_start, size, || value);
+        field_start = cursor.pos();
     };
-    let v = cursor.i64()?;
-    note(cursor, "offset", Value::Int(v));
-    let v = cursor.i32()?;
-    note(cursor, "size", Value::Int(v.into()));
-    let v = cursor.i32()?;
-    note(cursor, "crc", Value::Hex(num::u32_bits(v)));
+    let offset = cursor.i64()?;
+    visit(cursor, "offset", Value::Int(offset));
+    let size = cursor.i32()?;
+    visit(cursor, "size", Value::Int(size.into()));
+    let crc = num::u32_bits(cursor.i32()?);
+    visit(cursor, "crc", Value::Hex(crc));
     let magic = cursor.i8()?;
-    note(cursor, "magic", Value::Int(magic.into()));
-    let v = cursor.i8()?;
-    let text = batch::attributes_text(i16::from(v) & 0x0f);
-    note(cursor, "attributes", Value::Text(text));
+    visit(cursor, "magic", Value::Int(magic.into()));
+    let attributes = batch::attributes_text(i16::from(cursor.i8()?) & LEGACY_ATTRIBUTES);
+    visit(cursor, "attributes", Value::Text(attributes));
     if magic != 0 {
-        let v = cursor.i64()?;
-        note(cursor, "timestamp", Value::Time(v));
+        let timestamp = cursor.i64()?;
+        visit(cursor, "timestamp", Value::Time(timestamp));
     }
-    for (length, bytes) in [("keyLength", "key"), ("valueLength", "value")] {
-        let v = cursor.i32()?;
-        note(cursor, length, Value::Int(v.into()));
-        if let Ok(count) = usize::try_from(v) {
-            cursor.take(count)?;
-            note(cursor, bytes, Value::Bytes(num::u64_of(count)));
+    for (length_name, name) in [("keyLength", "key"), ("valueLength", "value")] {
+        let length = cursor.i32()?;
+        visit(cursor, length_name, Value::Int(length.into()));
+        // A negative length means null.
+        if let Ok(length) = usize::try_from(length) {
+            cursor.take(length)?;
+            visit(cursor, name, Value::Bytes(num::u64_of(length)));
         }
     }
     Ok(())

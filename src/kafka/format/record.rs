@@ -14,7 +14,7 @@ use super::compression::{
     Codec, CodecChecks, TOO_LARGE, ZstdTrailingBytesHandling, decompress_stream,
 };
 use super::varint::{VarintError, varint, varlong};
-use crate::decode::num;
+use crate::decode::{Cursor, num};
 
 /// A decoded record of a v2 batch, or a v0 or v1 message.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -122,30 +122,36 @@ pub fn decode_records_until_error(batch: &[u8], zstd: ZstdTrailingBytesHandling)
 /// no record. It returns false for a batch that may expand very much, which is left to a reader
 /// with a budget for decompression.
 pub(crate) fn has_record_for_every_offset(batch: &[u8]) -> bool {
+    const MAX_EXPANSION_BYTES: u64 = 4 << 20;
     let header = BatchHeader::new(batch);
-    let check = || {
-        let count = header.count().ok()?;
-        let last_delta = header.last_offset_delta().ok()?;
-        let codec = Codec::from_id(i64::from(header.attributes().ok()? & batch::CODEC_MASK))?;
-        header.offset().ok()?.checked_add(last_delta.into())?;
-        let is_candidate = last_delta.checked_add(1) == Some(count)
-            && (1..=MAX_RECORDS).contains(&usize::try_from(count).ok()?)
-            && zstd_expansion(batch) <= 4 << 20;
-        let payload = batch.get(batch::HEADER..).filter(|_| is_candidate)?;
-        // Use the strictest zstd mode, so that an accepted batch is valid for every release that
-        // supports zstd.
-        let zstd = ZstdTrailingBytesHandling::ToTheEnd;
-        Some(with_reader(&header, codec, payload, zstd, |mut reader| {
-            let is_at = |fields: RecordFields<'_>, delta| fields.offset_delta == delta;
-            (0..count).all(|delta| {
-                reader
-                    .next_fields()
-                    .is_ok_and(|fields| is_at(fields, delta))
-            }) && reader.remaining().is_empty()
-                && reader.fault.is_none()
-        }))
+    let Some(count) = count_if_one_per_offset(&header) else {
+        return false;
     };
-    check().unwrap_or(false)
+    let codec_id = header.attributes().unwrap_or(0) & batch::CODEC_MASK;
+    let Some(codec) = Codec::from_id(codec_id.into()) else {
+        return false;
+    };
+    if zstd_expansion(batch) > MAX_EXPANSION_BYTES {
+        return false;
+    }
+    let payload = batch.get(batch::HEADER..).unwrap_or(&[]);
+    // Use the strictest zstd mode, so that an accepted batch is valid for every release that
+    // supports zstd.
+    let zstd = ZstdTrailingBytesHandling::ToTheEnd;
+    with_reader(&header, codec, payload, zstd, |reader| {
+        reader.has_only_consecutive_records(count)
+    })
+}
+
+/// Returns the record count of a complete header, if it is within storescope's limit and equals the
+/// number of offsets.
+fn count_if_one_per_offset(header: &BatchHeader) -> Option<i32> {
+    let count = header.count().ok()?;
+    let last_delta = header.last_offset_delta().ok()?;
+    let last_offset = header.offset().ok()?.checked_add(last_delta.into());
+    let is_within_limit = (1..=MAX_RECORDS).contains(&usize::try_from(count).ok()?);
+    let matches_offsets = last_offset.is_some() && last_delta.checked_add(1) == Some(count);
+    (is_within_limit && matches_offsets).then_some(count)
 }
 
 /// Passes a reader for the records in `payload` to `read`, after decompressing them if necessary.
@@ -214,22 +220,32 @@ impl<'a> RecordReader<'a> {
         self.bytes.get(self.at..).unwrap_or(&[])
     }
 
+    /// Returns true if the input is exactly `count` valid records with the offset deltas
+    /// `0..count`.
+    fn has_only_consecutive_records(mut self, count: i32) -> bool {
+        let are_consecutive = (0..count).all(|delta| {
+            self.next_fields()
+                .is_ok_and(|fields| fields.offset_delta == delta)
+        });
+        are_consecutive && self.remaining().is_empty() && self.fault.is_none()
+    }
+
     /// Decodes `count` records, and keeps those before the first error. Kafka checks for trailing
     /// bytes before it returns the last record, so such an error removes that record too.
     fn read_records(mut self, count: i32) -> DecodedRecords {
-        let mut read = DecodedRecords::default();
+        let mut decoded = DecodedRecords::default();
         if count < 0 {
             return DecodedRecords::from_error(RecordError::Invalid("a record count below zero"));
         }
         for _ in 0..count {
-            if read.records.len() == MAX_RECORDS {
+            if decoded.records.len() == MAX_RECORDS {
                 return DecodedRecords::from_error(RecordError::TooLarge);
             }
             match self.next_fields() {
-                Ok(fields) => read.records.push(self.to_record(&fields)),
-                Err(fault) => {
-                    read.fault = Some(fault);
-                    return read;
+                Ok(fields) => decoded.records.push(self.to_record(&fields)),
+                Err(error) => {
+                    decoded.fault = Some(error);
+                    return decoded;
                 }
             }
         }
@@ -238,10 +254,10 @@ impl<'a> RecordReader<'a> {
         } else {
             Some(RecordError::Invalid("bytes after the last record"))
         };
-        if trailing_error.is_some() && read.records.pop().is_some() {
-            read.fault = trailing_error;
+        if trailing_error.is_some() && decoded.records.pop().is_some() {
+            decoded.fault = trailing_error;
         }
-        read
+        decoded
     }
 
     /// Returns the error for input that ends too early: the decompression error if decompression
@@ -256,65 +272,60 @@ impl<'a> RecordReader<'a> {
     /// Builds a record by adding its deltas to the batch's base offset, timestamp and sequence. The
     /// sums wrap, as they do in Java.
     fn to_record(&self, fields: &RecordFields<'_>) -> Record {
-        let mut headers = RecordFieldReader {
+        let mut header_reader = RecordFieldReader {
             bytes: fields.headers,
             at: 0,
         };
-        let headers = std::iter::from_fn(|| headers.read_header());
+        let headers = std::iter::from_fn(|| header_reader.read_header())
+            .map(|(name, value)| (name.to_vec(), value.map(<[u8]>::to_vec)))
+            .collect();
+        let create_time = self.base_timestamp.wrapping_add(fields.timestamp_delta);
+        let sequence = if self.base_sequence >= 0 {
+            batch::increment_sequence(self.base_sequence, fields.offset_delta)
+        } else {
+            batch::NO_SEQUENCE
+        };
         Record {
-            offset: self
-                .base_offset
-                .wrapping_add(i64::from(fields.offset_delta)),
-            timestamp: self
-                .append_time
-                .unwrap_or(self.base_timestamp.wrapping_add(fields.timestamp_delta)),
-            sequence: if self.base_sequence >= 0 {
-                batch::increment_sequence(self.base_sequence, fields.offset_delta)
-            } else {
-                batch::NO_SEQUENCE
-            },
+            offset: self.base_offset.wrapping_add(fields.offset_delta.into()),
+            timestamp: self.append_time.unwrap_or(create_time),
+            sequence,
             key: fields.key.map(<[u8]>::to_vec),
             value: fields.value.map(<[u8]>::to_vec),
-            headers: headers
-                .map(|(name, value)| (name.to_vec(), value.map(<[u8]>::to_vec)))
-                .collect(),
+            headers,
         }
     }
 
     /// Reads the next record's length and fields, and fails with the kind of error that Kafka
     /// throws.
     fn next_fields(&mut self) -> Result<RecordFields<'a>, RecordError> {
-        let (size, len) = match varint(self.remaining()) {
-            Ok(read) => read,
-            Err(VarintError::Ends) => return Err(self.end_of_input_error("the records end early")),
+        let (length, varint_len) = varint(self.remaining()).map_err(|error| match error {
+            VarintError::Ends => self.end_of_input_error("the records end early"),
             // Kafka converts this error to corruption only when it reads from a compressed stream.
-            Err(VarintError::TooLong) if self.is_stream => {
-                return Err(RecordError::Invalid("a length is too long"));
-            }
-            Err(VarintError::TooLong) => return Err(RecordError::Throws("a length is too long")),
+            VarintError::TooLong if self.is_stream => RecordError::Invalid("a length is too long"),
+            VarintError::TooLong => RecordError::Throws("a length is too long"),
+        })?;
+        self.at = self.at.saturating_add(varint_len);
+        let Ok(length) = usize::try_from(length) else {
+            return Err(RecordError::Invalid("a record length below zero"));
         };
-        self.at = self.at.saturating_add(len);
         let rest = self.remaining();
-        let body = match usize::try_from(size) {
-            Ok(size) => rest
-                .get(..size)
-                .ok_or_else(|| self.end_of_input_error("a record is longer than what is left"))?,
-            Err(_) => return Err(RecordError::Invalid("a record length below zero")),
+        let Some(body) = rest.get(..length) else {
+            return Err(self.end_of_input_error("a record is longer than what is left"));
         };
         // In an uncompressed batch, Kafka lets a record's fields run past the record's stated
         // length, and checks that length only afterwards.
-        let from = if self.is_stream { body } else { rest };
-        let mut fields = RecordFieldReader { bytes: from, at: 0 };
-        let record = fields
+        let bytes = if self.is_stream { body } else { rest };
+        let mut reader = RecordFieldReader { bytes, at: 0 };
+        let fields = reader
             .read_record()
             .ok_or(RecordError::Invalid("invalid record fields"))?;
-        if fields.at != body.len() {
+        if reader.at != length {
             return Err(RecordError::Invalid(
                 "a record's fields do not fit its length",
             ));
         }
-        self.at = self.at.saturating_add(body.len());
-        Ok(record)
+        self.at = self.at.saturating_add(length);
+        Ok(fields)
     }
 }
 
@@ -396,41 +407,31 @@ pub struct EndMarker {
 /// Decodes a marker as `EndTransactionMarker.deserialize` does. The key holds a version and the
 /// type, and the value a version and the coordinator epoch.
 pub fn end_marker(record: &Record) -> Result<EndMarker, RecordError> {
-    let key = record.key.as_deref().ok_or(RecordError::Throws("no key"))?;
-    let (version, rest) = key
-        .split_first_chunk::<2>()
-        .ok_or(RecordError::Invalid("a control key too short"))?;
-    let kind = rest
-        .first_chunk::<2>()
-        .ok_or(RecordError::Invalid("a control key too short"))?;
-    if i16::from_be_bytes(*version) < 0 {
-        return Err(RecordError::Invalid("an invalid control key version"));
-    }
-    let aborts = match i16::from_be_bytes(*kind) {
-        0 => true,
-        1 => false,
-        _ => {
-            return Err(RecordError::Throws(
-                "a control record that is not a transaction marker",
-            ));
-        }
+    use RecordError::{Invalid, Throws};
+    const ABORT: i16 = 0;
+    const COMMIT: i16 = 1;
+    let mut key = Cursor::whole(record.key.as_deref().ok_or(Throws("no key"))?);
+    let (Ok(key_version), Ok(marker_type)) = (key.i16(), key.i16()) else {
+        return Err(Invalid("a control key too short"));
     };
-    let value = record
-        .value
-        .as_deref()
-        .ok_or(RecordError::Throws("no value"))?;
-    let (version, rest) = value
-        .split_first_chunk::<2>()
-        .ok_or(RecordError::Invalid("a control value too short"))?;
-    let epoch = rest
-        .first_chunk::<4>()
-        .ok_or(RecordError::Invalid("a control value too short"))?;
-    if i16::from_be_bytes(*version) < 0 {
-        return Err(RecordError::Invalid("an invalid control value version"));
+    if key_version < 0 {
+        return Err(Invalid("an invalid control key version"));
+    }
+    let aborts = match marker_type {
+        ABORT => true,
+        COMMIT => false,
+        _ => return Err(Throws("a control record that is not a transaction marker")),
+    };
+    let mut value = Cursor::whole(record.value.as_deref().ok_or(Throws("no value"))?);
+    let (Ok(value_version), Ok(coordinator_epoch)) = (value.i16(), value.i32()) else {
+        return Err(Invalid("a control value too short"));
+    };
+    if value_version < 0 {
+        return Err(Invalid("an invalid control value version"));
     }
     Ok(EndMarker {
         aborts,
-        coordinator_epoch: i32::from_be_bytes(*epoch),
+        coordinator_epoch,
     })
 }
 

@@ -157,38 +157,35 @@ fn read_value(
             Ok(uuid) => SchemaValue::Uuid(uuid_text(uuid)),
             Err(_) => SchemaValue::Null,
         },
-        FieldType::Text => match read_length(cursor, version, true)? {
+        FieldType::Text => match read_length(cursor, kind, version)? {
             None => SchemaValue::Null,
             Some(len) => SchemaValue::Text(String::from_utf8_lossy(cursor.take(len)?).into_owned()),
         },
-        FieldType::Bytes => match read_length(cursor, version, false)? {
+        FieldType::Bytes => match read_length(cursor, kind, version)? {
             None => SchemaValue::Null,
             Some(len) => SchemaValue::Bytes(cursor.take(len)?.to_vec()),
         },
         FieldType::Struct(fields) => SchemaValue::Struct(read_struct(cursor, fields, version)?),
-        FieldType::List(of) => match read_length(cursor, version, false)? {
+        FieldType::List(element_type) => match read_length(cursor, kind, version)? {
             None => SchemaValue::Null,
             Some(count) => {
-                let mut nodes = Vec::new();
-                for _ in 0..count {
-                    nodes.push(read_value(cursor, *of, version)?);
-                }
-                SchemaValue::List(nodes)
+                let elements = (0..count).map(|_| read_value(cursor, *element_type, version));
+                SchemaValue::List(elements.collect::<Result<_, _>>()?)
             }
         },
     })
 }
 
-/// Reads a length prefix. Returns `None` for null.
+/// Reads the length prefix of a field of the type `kind`. Returns `None` for null.
 fn read_length(
     cursor: &mut Cursor<'_>,
+    kind: FieldType,
     version: Version,
-    is_text: bool,
 ) -> Result<Option<usize>, CursorError> {
     if version.is_flexible {
         return Ok(unsigned_varint(cursor)?.checked_sub(1));
     }
-    let len = if is_text {
+    let len = if matches!(kind, FieldType::Text) {
         i32::from(cursor.i16()?)
     } else {
         cursor.i32()?

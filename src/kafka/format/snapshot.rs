@@ -72,7 +72,7 @@ fn read_entry(
     cursor: &mut Cursor<'_>,
     fields: &mut impl Fields,
 ) -> Result<SnapshotEntry, CursorError> {
-    let at = cursor.pos();
+    let mut position = cursor.pos();
     let entry = SnapshotEntry {
         producer_id: cursor.i64()?,
         epoch: cursor.i16()?,
@@ -83,25 +83,26 @@ fn read_entry(
         coordinator_epoch: cursor.i32()?,
         current_txn_first_offset: cursor.i64()?,
     };
-    let int = |value: i64| Value::Int(value);
-    let mut place = at;
-    for (name, len, value) in [
-        ("producerId", 8, int(entry.producer_id)),
-        ("epoch", 2, int(entry.epoch.into())),
-        ("lastSequence", 4, int(entry.last_sequence.into())),
-        ("lastOffset", 8, int(entry.last_offset)),
-        ("offsetDelta", 4, int(entry.offset_delta.into())),
-        ("timestamp", 8, Value::Time(entry.timestamp)),
-        ("coordinatorEpoch", 4, int(entry.coordinator_epoch.into())),
-        (
-            "currentTxnFirstOffset",
-            8,
-            int(entry.current_txn_first_offset),
-        ),
-    ] {
-        fields.field(name, place, len, || value);
-        place = place.saturating_add(len);
-    }
+    let mut visit = |name, size, value: Value| {
+        fields.field(name, position, size, || value);
+        position = position.saturating_add(size);
+    };
+    visit("producerId", 8, Value::Int(entry.producer_id));
+    visit("epoch", 2, Value::Int(entry.epoch.into()));
+    visit("lastSequence", 4, Value::Int(entry.last_sequence.into()));
+    visit("lastOffset", 8, Value::Int(entry.last_offset));
+    visit("offsetDelta", 4, Value::Int(entry.offset_delta.into()));
+    visit("timestamp", 8, Value::Time(entry.timestamp));
+    visit(
+        "coordinatorEpoch",
+        4,
+        Value::Int(entry.coordinator_epoch.into()),
+    );
+    visit(
+        "currentTxnFirstOffset",
+        8,
+        Value::Int(entry.current_txn_first_offset),
+    );
     Ok(entry)
 }
 

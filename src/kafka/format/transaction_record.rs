@@ -46,6 +46,26 @@ pub(crate) enum TransactionStatus {
     },
 }
 
+impl TransactionStatus {
+    /// Converts the id of Kafka's `TransactionState`.
+    fn from_id(id: i64) -> Self {
+        const ONGOING: i64 = 1;
+        const PREPARE_COMMIT: i64 = 2;
+        const PREPARE_ABORT: i64 = 3;
+        const COMPLETE_COMMIT: i64 = 4;
+        const COMPLETE_ABORT: i64 = 5;
+        const PREPARE_EPOCH_FENCE: i64 = 7;
+        match id {
+            ONGOING | PREPARE_EPOCH_FENCE => Self::Ongoing,
+            PREPARE_COMMIT => Self::Prepared { commit: true },
+            PREPARE_ABORT => Self::Prepared { commit: false },
+            COMPLETE_COMMIT => Self::Complete { commit: true },
+            COMPLETE_ABORT => Self::Complete { commit: false },
+            _ => Self::Idle,
+        }
+    }
+}
+
 /// The fields of a `__transaction_state` record that the analysis uses.
 pub(crate) struct TransactionRecord {
     pub producer: i64,
@@ -76,12 +96,7 @@ pub(crate) fn decode_transaction_record(value: &[u8]) -> Option<TransactionRecor
     }
     Some(TransactionRecord {
         producer: schema::number(&members, "producerId")?,
-        status: match schema::number(&members, "status")? {
-            1 | 7 => TransactionStatus::Ongoing,
-            code @ (2 | 3) => TransactionStatus::Prepared { commit: code == 2 },
-            code @ (4 | 5) => TransactionStatus::Complete { commit: code == 4 },
-            _ => TransactionStatus::Idle,
-        },
+        status: TransactionStatus::from_id(schema::number(&members, "status")?),
         partitions,
         updated_ms: schema::number(&members, "updated")?,
         started_ms: schema::number(&members, "started")?,

@@ -9,6 +9,7 @@ use super::cluster::startup_refusal_finding;
 use crate::facts;
 use crate::kafka::format::layout;
 use crate::kafka::format::metadata_record::{self, MetadataRecord};
+use crate::kafka::format::record::Record;
 use crate::kafka::format::schema;
 use crate::kafka::ids;
 use crate::kafka::release::Release;
@@ -73,34 +74,42 @@ pub fn find_bootstrap_error(
 fn metadata_version_levels(batches: &mut BatchReader<'_>) -> StartupResult<Option<Vec<i64>>> {
     let mut levels = Vec::new();
     while let Some(batch) = batches.next()? {
-        let read = batches.records(&batch)?;
-        for record in &read.records {
-            let value = record.value.as_deref().unwrap_or_default();
-            if batch.is_control() {
-                let key = record.key.as_deref().unwrap_or_default();
-                let read = metadata_record::read_control(key, value);
-                let is_good = |record: MetadataRecord| {
-                    record.members.is_some() && ALLOWED_CONTROL_RECORDS.contains(&record.name)
-                };
-                if !read.is_some_and(is_good) {
-                    return Ok(None);
-                }
-                continue;
+        let decoded = batches.records(&batch)?;
+        if decoded.fault.is_some() {
+            return Ok(None);
+        }
+        if batch.is_control() {
+            if !decoded.records.iter().all(is_allowed_control_record) {
+                return Ok(None);
             }
-            let Some((name, members)) = metadata_record::read(value)
-                .and_then(|record| Some((record.name, record.members?)))
+            continue;
+        }
+        for record in &decoded.records {
+            let value = record.value.as_deref().unwrap_or_default();
+            let Some(MetadataRecord {
+                name,
+                members: Some(fields),
+                ..
+            }) = metadata_record::read(value)
             else {
                 return Ok(None);
             };
-            let is_level = name == "FeatureLevelRecord"
-                && schema::text(&members, "name") == Some("metadata.version");
-            levels.extend(schema::number(&members, "featureLevel").filter(|_| is_level));
-        }
-        if read.fault.is_some() {
-            return Ok(None);
+            if name == "FeatureLevelRecord"
+                && schema::text(&fields, "name") == Some("metadata.version")
+            {
+                levels.extend(schema::number(&fields, "featureLevel"));
+            }
         }
     }
     Ok(Some(levels))
+}
+
+fn is_allowed_control_record(record: &Record) -> bool {
+    let key = record.key.as_deref().unwrap_or_default();
+    let value = record.value.as_deref().unwrap_or_default();
+    metadata_record::read_control(key, value).is_some_and(|control| {
+        control.members.is_some() && ALLOWED_CONTROL_RECORDS.contains(&control.name)
+    })
 }
 
 /// The only control records that the broker accepts in this file.

@@ -32,45 +32,54 @@ pub fn other_cluster_finding(
 /// start with such duplicates. They arise when a partition is recreated while its disk is offline
 /// (KAFKA-16234). Replicas on other brokers do not count.
 pub fn duplicate_partition_finding(input: &Store, folder: &StorePath) -> Option<Finding> {
-    let owner = |folder: &StorePath| {
-        let path = folder.join(META_PROPERTIES);
-        let node = read_property(input, &path, "node.id")
-            .or_else(|| read_property(input, &path, "broker.id"));
-        node.zip(read_property(input, &path, "cluster.id"))
-    };
-    let own = owner(folder)?;
-    let is_other = |other: &StorePath| other != folder && owner(other).as_ref() == Some(&own);
-    let others = input
-        .files()
-        .filter(|(path, _)| path.name() == META_PROPERTIES);
-    let others: Vec<StorePath> = others
-        .map(|(path, _)| path.parent())
-        .filter(is_other)
-        .collect();
-    let mut twice = Vec::new();
+    let sibling_folders = other_directories_of_broker(input, folder)?;
+    let mut duplicates = Vec::new();
     for entry in input.list(folder)?.into_iter().filter(|entry| entry.is_dir) {
         if layout::parse_dir_name(&entry.name, &[]).is_none() {
             continue;
         }
-        let mut theirs = others.iter().map(|other| other.join(&entry.name));
-        if let Some(theirs) = theirs.find(|theirs| input.is_dir(theirs)) {
-            twice.push((folder.join(&entry.name), theirs));
+        let mut candidates = sibling_folders
+            .iter()
+            .map(|sibling| sibling.join(&entry.name));
+        if let Some(duplicate) = candidates.find(|path| input.is_dir(path)) {
+            duplicates.push((folder.join(&entry.name), duplicate));
         }
     }
-    let (path, other) = twice.first()?;
-    let (last, size) = newest_segment_base_and_size(input, path);
-    let (other_last, other_size) = newest_segment_base_and_size(input, other);
+    let (path, other_path) = duplicates.first()?;
+    let (base_offset, size) = newest_segment_base_and_size(input, path);
+    let (other_base_offset, other_size) = newest_segment_base_and_size(input, other_path);
     let facts = facts! {
         path = path,
-        other = other,
-        folder = &other.parent(),
-        partitions = twice.len(),
-        last = last,
+        other = other_path,
+        folder = &other_path.parent(),
+        partitions = duplicates.len(),
+        last = base_offset,
         size = size,
-        other_last = other_last,
+        other_last = other_base_offset,
         other_size = other_size,
     };
     Some(startup_refusal_finding(ids::K_PARTITION_TWICE, path, facts))
+}
+
+/// Returns the other log directories with the node id and cluster id of `folder`, or `None` if
+/// `folder` lacks one of these ids.
+fn other_directories_of_broker(input: &Store, folder: &StorePath) -> Option<Vec<StorePath>> {
+    let node_and_cluster = |folder: &StorePath| {
+        let path = folder.join(META_PROPERTIES);
+        read_node_id_text(input, &path).zip(read_property(input, &path, "cluster.id"))
+    };
+    let ids = node_and_cluster(folder)?;
+    let folders = input
+        .files()
+        .filter(|(path, _)| path.name() == META_PROPERTIES)
+        .map(|(path, _)| path.parent())
+        .filter(|other| other != folder && node_and_cluster(other).as_ref() == Some(&ids));
+    Some(folders.collect())
+}
+
+/// Returns the node id in the `meta.properties` at `path` as it is written there.
+pub(super) fn read_node_id_text(store: &Store, path: &StorePath) -> Option<String> {
+    read_property(store, path, "node.id").or_else(|| read_property(store, path, "broker.id"))
 }
 
 /// Creates a finding (a reported problem) saying that the broker refuses to start, even if this log

@@ -9,6 +9,7 @@ use crate::decode::num::u64_of;
 use crate::kafka::contents::next_batch::IntactBatchFinder;
 use crate::kafka::format::layout::{self, SnapshotState};
 use crate::kafka::format::metadata_record::{self, MetadataRecord};
+use crate::kafka::format::record::Record;
 use crate::kafka::format::schema::{self, Members, SchemaValue};
 use crate::kafka::startup::batches::BatchReader;
 use crate::kafka::startup::{BrokerException, StartupResult};
@@ -103,68 +104,62 @@ impl ClusterImage {
         store: &Store,
         newest: &StorePath,
     ) -> Result<Option<Vec<StorePath>>, ReadError> {
-        let Some(name) = layout::parse_raft_snapshot_name(newest.name()) else {
+        let Some(newest_name) = layout::parse_raft_snapshot_name(newest.name()) else {
             return Ok(None);
         };
-        let mut rest = store.clone();
-        let mut damaged = vec![newest.clone()];
-        rest.remove(newest);
-        while let Some(image) = Self::read(&rest)? {
-            let hole = image.first_hole.map(|hole| hole.file);
-            match hole {
-                Some(file) if layout::parse_raft_snapshot_name(file.name()).is_some() => {
-                    rest.remove(&file);
-                    damaged.push(file);
-                }
-                None if image.end >= name.end_offset && !image.has_dangling_record => {
-                    return Ok(Some(damaged));
-                }
-                _ => break,
+        let mut remaining_files = store.clone();
+        remaining_files.remove(newest);
+        let mut damaged_snapshots = vec![newest.clone()];
+        while let Some(image) = Self::read(&remaining_files)? {
+            let Some(gap) = image.first_hole else {
+                let is_complete = image.end >= newest_name.end_offset && !image.has_dangling_record;
+                return Ok(is_complete.then_some(damaged_snapshots));
+            };
+            let is_in_snapshot = layout::parse_raft_snapshot_name(gap.file.name()).is_some();
+            if !is_in_snapshot {
+                break;
             }
+            remaining_files.remove(&gap.file);
+            damaged_snapshots.push(gap.file);
         }
         Ok(None)
     }
 
-    fn replay(store: &Store, mut state: MetadataReplay) -> Result<Option<Self>, ReadError> {
+    /// Replays the newest complete snapshot and the segments after it. Returns `None` if the log is
+    /// empty, or if it has no snapshot and does not begin at offset 0.
+    fn replay(store: &Store, mut replay: MetadataReplay) -> Result<Option<Self>, ReadError> {
         let dir = StorePath::new(layout::METADATA_DIR);
-        let names = store.list(&dir).unwrap_or_default();
-        let names = || names.iter().map(|entry| entry.name.as_str());
-        let complete = names().filter_map(|name| {
-            let snapshot = layout::parse_raft_snapshot_name(name)?;
-            let is_complete = snapshot.state == SnapshotState::Complete;
-            is_complete.then_some((snapshot, name))
-        });
+        let entries = store.list(&dir).unwrap_or_default();
+        let names = || entries.iter().map(|entry| entry.name.as_str());
+        let newest_snapshot = names()
+            .filter_map(|name| Some((layout::parse_raft_snapshot_name(name)?, name)))
+            .filter(|(snapshot, _)| snapshot.state == SnapshotState::Complete)
+            .max();
         let segments: BTreeMap<i64, &str> = names()
             .filter(|name| name.ends_with(layout::LOG))
             .filter_map(|name| Some((layout::offset_from_name(name).ok()?, name)))
             .collect();
-        match (complete.max(), segments.keys().next()) {
-            (Some((newest, name)), _) => {
-                let path = dir.join(name);
-                let at = state.replay_file(store, &path, None)?;
-                if state.last_control != Some(metadata_record::SNAPSHOT_FOOTER) {
-                    state.record_first_gap(&path, at);
-                    state.image.torn_snapshot = Some(Location::before(&path, at, 0));
-                }
-                state.image.snapshot_lacks_version = state.image.version_level.is_none();
-                state.image.end = newest.end_offset;
-            }
-            (None, Some(0)) => {}
-            _ => return Ok(None),
+        if let Some((snapshot, name)) = newest_snapshot {
+            replay.replay_snapshot(store, &dir.join(name), snapshot.end_offset)?;
+        } else if segments.keys().next() != Some(&0) {
+            return Ok(None);
         }
-        let from = state.image.end;
-        let first = segments.range(..=from).next_back();
-        let first = first.map_or(0, |(base, _)| *base);
-        for (base, name) in segments.range(first..) {
+
+        let start_offset = replay.image.end;
+        let first_segment = segments.range(..=start_offset).next_back();
+        let first_base_offset = first_segment.map_or(0, |(base_offset, _)| *base_offset);
+        for (base_offset, name) in segments.range(first_base_offset..) {
             let path = dir.join(name);
-            if *base > state.image.end {
-                state.record_first_gap(&path, 0);
+            if *base_offset > replay.image.end {
+                replay.record_first_gap(&path, 0);
             }
-            state.replay_file(store, &path, Some(from))?;
+            replay.replay_file(store, &path, Some(start_offset))?;
         }
-        let mut image = state.image;
-        image.has_dangling_record |= state.skips_damage && state.open.is_some();
-        Ok((image.end > 0 || image.first_hole.is_some()).then_some(image))
+        let mut image = replay.image;
+        // A transaction that is still open may have lost its end to damage.
+        image.has_dangling_record |= replay.skips_damage && replay.open.is_some();
+        let is_empty = image.end <= 0 && image.first_hole.is_none();
+        Ok((!is_empty).then_some(image))
     }
 
     /// Returns true if the log has lost records, which may have changed the in-sync replicas.
@@ -208,82 +203,99 @@ impl ClusterImage {
         self.topics.keys().map(String::as_str).collect()
     }
 
+    /// Applies a metadata record. Record types that the analysis does not need are ignored.
     fn apply_record(&mut self, record: &MetadataRecord) {
-        let Some(members) = &record.members else {
+        let Some(fields) = &record.members else {
             return;
         };
-        let number = |name| schema::number(members, name).unwrap_or(0);
-        let text = |name| schema::text(members, name);
+        let number = |name| schema::number(fields, name).unwrap_or(0);
         match record.name {
-            "TopicRecord" => {
-                let name = text("name").unwrap_or_default().to_owned();
-                self.has_dangling_record |= !self.topic_names.insert(name.clone());
-                let partitions = BTreeMap::new();
-                self.topics
-                    .insert(topic_id_field(members), Topic { name, partitions });
-            }
-            "RemoveTopicRecord" => match self.topics.remove(&topic_id_field(members)) {
-                Some(topic) => {
-                    self.topic_names.remove(&topic.name);
-                    self.configs.remove(&topic.name);
-                }
-                None => self.has_dangling_record = true,
-            },
+            "TopicRecord" => self.create_topic(fields),
+            "RemoveTopicRecord" => self.remove_topic(fields),
             "PartitionRecord" | "PartitionChangeRecord" => {
-                let Some(topic) = self.topics.get_mut(&topic_id_field(members)) else {
-                    self.has_dangling_record = true;
-                    return;
-                };
-                let id = number("partitionId");
-                self.has_dangling_record |=
-                    record.name != "PartitionRecord" && !topic.partitions.contains_key(&id);
-                let partition = topic.partitions.entry(id).or_default();
-                for (name, brokers) in [
-                    ("replicas", &mut partition.replicas),
-                    ("isr", &mut partition.isr),
-                    ("eligibleLeaderReplicas", &mut partition.eligible),
-                ] {
-                    // A `PartitionChangeRecord` has only the fields that change.
-                    if let Some(changed) = schema::get_integer_list_field(members, name) {
-                        *brokers = changed;
-                    }
-                }
-                if let Some(ids) = schema::get_list_field(members, "directories") {
-                    let ids = ids.iter().filter_map(|id| match id {
-                        SchemaValue::Uuid(id) => Some(id.clone()),
-                        _ => None,
-                    });
-                    partition.directories = ids.collect();
-                }
+                self.update_partition(record.name, fields)
             }
-            "FeatureLevelRecord" if text("name") == Some("metadata.version") => {
+            "FeatureLevelRecord" if schema::text(fields, "name") == Some("metadata.version") => {
                 self.version_level = Some(number("featureLevel"));
             }
-            "RegisterBrokerRecord" => drop(
+            "RegisterBrokerRecord" => {
                 self.registered
-                    .insert(number("brokerId"), number("brokerEpoch")),
-            ),
+                    .insert(number("brokerId"), number("brokerEpoch"));
+            }
             "BrokerRegistrationChangeRecord" | "UnregisterBrokerRecord" => {
-                self.has_dangling_record |=
-                    self.registered.get(&number("brokerId")) != Some(&number("brokerEpoch"));
+                let registered_epoch = self.registered.get(&number("brokerId"));
+                self.has_dangling_record |= registered_epoch != Some(&number("brokerEpoch"));
             }
             "ProducerIdsRecord" => self.next_producer_id = number("nextProducerId"),
-            "ConfigRecord" => {
-                let configs = match number("resourceType") {
-                    TOPIC_RESOURCE => &mut self.configs,
-                    BROKER_RESOURCE => &mut self.brokers,
-                    _ => return,
-                };
-                let of = text("resourceName").unwrap_or_default().to_owned();
-                let key = text("name").unwrap_or_default().to_owned();
-                let configs = configs.entry(of).or_default();
-                match text("value") {
-                    Some(value) => configs.insert(key, value.to_owned()),
-                    None => configs.remove(&key),
-                };
-            }
+            "ConfigRecord" => self.update_config(fields),
             _ => {}
         }
+    }
+
+    fn create_topic(&mut self, fields: &Members) {
+        let name = schema::text(fields, "name").unwrap_or_default().to_owned();
+        self.has_dangling_record |= !self.topic_names.insert(name.clone());
+        let partitions = BTreeMap::new();
+        self.topics
+            .insert(topic_id_field(fields), Topic { name, partitions });
+    }
+
+    fn remove_topic(&mut self, fields: &Members) {
+        let Some(topic) = self.topics.remove(&topic_id_field(fields)) else {
+            self.has_dangling_record = true;
+            return;
+        };
+        self.topic_names.remove(&topic.name);
+        self.configs.remove(&topic.name);
+    }
+
+    /// Applies a `PartitionRecord` or a `PartitionChangeRecord`.
+    fn update_partition(&mut self, record_name: &str, fields: &Members) {
+        let Some(topic) = self.topics.get_mut(&topic_id_field(fields)) else {
+            self.has_dangling_record = true;
+            return;
+        };
+        let partition_id = schema::number(fields, "partitionId").unwrap_or(0);
+        let creates_partition = record_name == "PartitionRecord";
+        if !creates_partition && !topic.partitions.contains_key(&partition_id) {
+            self.has_dangling_record = true;
+        }
+        let partition = topic.partitions.entry(partition_id).or_default();
+        for (name, brokers) in [
+            ("replicas", &mut partition.replicas),
+            ("isr", &mut partition.isr),
+            ("eligibleLeaderReplicas", &mut partition.eligible),
+        ] {
+            // A `PartitionChangeRecord` has only the fields that change.
+            if let Some(new_brokers) = schema::get_integer_list_field(fields, name) {
+                *brokers = new_brokers;
+            }
+        }
+        if let Some(directories) = schema::get_list_field(fields, "directories") {
+            let ids = directories.iter().filter_map(|directory| match directory {
+                SchemaValue::Uuid(id) => Some(id.clone()),
+                _ => None,
+            });
+            partition.directories = ids.collect();
+        }
+    }
+
+    /// Applies a `ConfigRecord`. A null value deletes the config.
+    fn update_config(&mut self, fields: &Members) {
+        let configs_by_resource = match schema::number(fields, "resourceType") {
+            Some(TOPIC_RESOURCE) => &mut self.configs,
+            Some(BROKER_RESOURCE) => &mut self.brokers,
+            _ => return,
+        };
+        let text = |name| schema::text(fields, name).map(str::to_owned);
+        let configs = configs_by_resource
+            .entry(text("resourceName").unwrap_or_default())
+            .or_default();
+        let key = text("name").unwrap_or_default();
+        match text("value") {
+            Some(value) => configs.insert(key, value),
+            None => configs.remove(&key),
+        };
     }
 }
 
@@ -313,84 +325,103 @@ struct MetadataReplay {
 }
 
 impl MetadataReplay {
-    /// Replays a snapshot, or a segment from offset `from`. Stops at damage unless `skips_damage`
-    /// is set, and returns the position reached.
+    /// Replays a snapshot that ends at `end_offset`, and notes if it is incomplete.
+    fn replay_snapshot(
+        &mut self,
+        store: &Store,
+        path: &StorePath,
+        end_offset: i64,
+    ) -> Result<(), ReadError> {
+        let end_position = self.replay_file(store, path, None)?;
+        if self.last_control != Some(metadata_record::SNAPSHOT_FOOTER) {
+            self.record_first_gap(path, end_position);
+            self.image.torn_snapshot = Some(Location::before(path, end_position, 0));
+        }
+        self.image.snapshot_lacks_version = self.image.version_level.is_none();
+        self.image.end = end_offset;
+        Ok(())
+    }
+
+    /// Replays a segment from `start_offset`, or a snapshot if that is `None`. Stops at damage
+    /// unless `skips_damage` is set, and returns the position reached.
     fn replay_file(
         &mut self,
         store: &Store,
         path: &StorePath,
-        from: Option<i64>,
+        start_offset: Option<i64>,
     ) -> Result<u64, ReadError> {
         let Some(file) = store.get(path) else {
             return Ok(0);
         };
+        let is_segment = start_offset.is_some();
         let mut batches = BatchReader::new(&**file, path, 0, file.size());
-        let mut search = IntactBatchFinder::new(&**file, path);
+        let mut finder = IntactBatchFinder::new(&**file, path);
         loop {
-            let at = batches.position();
-            match self.replay_next_batch(&mut batches, from) {
+            let position = batches.position();
+            let is_at_end = position >= file.size();
+            match self.replay_next_batch(&mut batches, start_offset) {
                 Ok(true) => continue,
-                Ok(false) => self.image.has_torn_segment |= from.is_some() && at < file.size(),
+                Ok(false) => self.image.has_torn_segment |= is_segment && !is_at_end,
                 Err(BrokerException::Read(error)) => return Err(error),
-                Err(_) => self.record_first_gap(path, at),
+                Err(_) => self.record_first_gap(path, position),
             }
-            if !self.skips_damage || at >= file.size() {
-                return Ok(at);
+            if !self.skips_damage || is_at_end {
+                return Ok(position);
             }
-            batches.skip_to(search.next_intact_position(at)?);
+            batches.skip_to(finder.next_intact_position(position)?);
         }
     }
 
+    /// Replays the next batch, and returns false if no complete batch remains. In a segment, the
+    /// records before `start_offset` are skipped and the offsets must be contiguous.
     fn replay_next_batch(
         &mut self,
         batches: &mut BatchReader<'_>,
-        from: Option<i64>,
+        start_offset: Option<i64>,
     ) -> StartupResult<bool> {
         let Some(batch) = batches.next()? else {
             return Ok(false);
         };
-        let last = batch.last_offset(batches.path())?;
-        if from.is_some_and(|from| last < from) {
+        let is_before_start = |offset| start_offset.is_some_and(|start| offset < start);
+        let last_offset = batch.last_offset(batches.path())?;
+        if is_before_start(last_offset) {
             return Ok(true);
         }
         batches.ensure_valid(&batch)?;
-        if from.is_some_and(|from| batch.offset.max(from) != self.image.end) {
+        if start_offset.is_some_and(|start| batch.offset.max(start) != self.image.end) {
             self.record_first_gap(batches.path(), batch.position);
         }
-        self.image.end = last.saturating_add(1);
+        self.image.end = last_offset.saturating_add(1);
         self.last_control = None;
         if batch.is_control() {
             self.last_control = batches.control_record_type(&batch)?;
             for record in batches.records(&batch)?.records {
-                self.apply_voters(
-                    record.key.as_deref().unwrap_or_default(),
-                    record.value.as_deref().unwrap_or_default(),
-                );
+                self.apply_voters(&record);
             }
             return Ok(true);
         }
         let records = batches.records(&batch)?.records;
-        let count = u64_of(records.len());
-        for record in records {
-            if from.is_some_and(|from| record.offset < from) {
+        for record in records
+            .iter()
+            .filter(|record| !is_before_start(record.offset))
+        {
+            let Some(metadata) = record.value.as_deref().and_then(metadata_record::read) else {
+                self.record_first_gap(batches.path(), batch.position);
                 continue;
+            };
+            if is_filler(&metadata) {
+                let replaced = &mut self.image.replaced_records;
+                *replaced = replaced.saturating_add(u64_of(records.len()));
             }
-            match record.value.as_deref().and_then(metadata_record::read) {
-                Some(read) => {
-                    if is_filler(&read) {
-                        self.image.replaced_records =
-                            self.image.replaced_records.saturating_add(count);
-                    }
-                    self.replay_record(read);
-                }
-                None => self.record_first_gap(batches.path(), batch.position),
-            }
+            self.replay_record(metadata);
         }
         Ok(true)
     }
 
     /// Updates the list of controllers (voters) from a control record, if the record has one.
-    fn apply_voters(&mut self, key: &[u8], value: &[u8]) {
+    fn apply_voters(&mut self, record: &Record) {
+        let key = record.key.as_deref().unwrap_or_default();
+        let value = record.value.as_deref().unwrap_or_default();
         let members = metadata_record::read_control(key, value).and_then(|record| record.members);
         let id = |voter: &SchemaValue| match voter {
             SchemaValue::Struct(voter) => schema::number(voter, "voterId"),

@@ -30,30 +30,22 @@ pub fn detect_release(store: &Store) -> Result<DetectedVersion<SupportedRelease>
     add_file_evidence(store, &mut hints);
     add_kraft_evidence(store, &mut hints)?;
     add_format_evidence(store, &mut hints)?;
-    let line = ClusterImage::read_past_damage(store)
-        .ok()
-        .flatten()
-        .and_then(|image| release_line_for_metadata_version(image.version_level?));
-    if let Some(line) = line {
-        let place = Some(Location::whole(&StorePath::new(layout::METADATA_DIR), 0));
-        hints.insert(
-            0,
-            VersionHint {
-                bound: VersionBound::Since(line),
-                id: ids::RELEASE_METADATA_VERSION,
-                place,
-            },
-        );
-    }
+    let Some(line) = release_line_in_metadata(store) else {
+        return Ok(DetectedVersion::from_hints(hints));
+    };
+    let location = Location::whole(&StorePath::new(layout::METADATA_DIR), 0);
+    hints.insert(
+        0,
+        hint(
+            VersionBound::Since(line),
+            ids::RELEASE_METADATA_VERSION,
+            location,
+        ),
+    );
     let mut detected = DetectedVersion::from_hints(hints);
     // Most clusters run the Kafka version that introduced their `metadata.version`, so prefer that
     // version's newest patch release. Later releases remain candidates.
-    let newest_patch = line.and_then(|line| {
-        SupportedRelease::all_proved()
-            .into_iter()
-            .rfind(|name| name.starts_with(&format!("{line}.")))
-    });
-    if let Some(release) = newest_patch.and_then(|name| Release::parse(name).ok())
+    if let Some(release) = newest_patch_release(line)
         && detected.candidates.contains(&release.known)
     {
         detected.release = Release {
@@ -62,6 +54,29 @@ pub fn detect_release(store: &Store) -> Result<DetectedVersion<SupportedRelease>
         };
     }
     Ok(detected)
+}
+
+fn hint(bound: VersionBound, id: &'static str, location: Location) -> VersionHint {
+    VersionHint {
+        bound,
+        id,
+        place: Some(location),
+    }
+}
+
+/// Returns the release line that introduced the cluster's `metadata.version`.
+fn release_line_in_metadata(store: &Store) -> Option<&'static str> {
+    let image = ClusterImage::read_past_damage(store).ok()??;
+    release_line_for_metadata_version(image.version_level?)
+}
+
+/// Returns the newest tested release of a release line, such as `3.9`.
+fn newest_patch_release(line: &str) -> Option<Release> {
+    let prefix = format!("{line}.");
+    let name = SupportedRelease::all_proved()
+        .into_iter()
+        .rfind(|name| name.starts_with(&prefix))?;
+    Release::parse(name).ok()
 }
 
 /// Returns the release line that introduced a level of `metadata.version`. Source:
@@ -105,71 +120,55 @@ fn add_clean_shutdown_evidence(store: &Store, hints: &mut Vec<VersionHint>) {
 
 /// Collects evidence from the presence or absence of files that a release introduced.
 fn add_file_evidence(store: &Store, hints: &mut Vec<VersionHint>) {
-    let in_partition = |wanted: &dyn Fn(&str) -> bool| {
-        let found = store
-            .files()
-            .find(|(path, _)| wanted(path.name()) && !path.parent().as_str().is_empty());
-        found.map(|(path, file)| Location::whole(path, file.size()))
-    };
-    let named = |name: &'static str| in_partition(&move |found| found == name);
-    let ending = |suffix: &'static str| in_partition(&move |found| found.ends_with(suffix));
-    let mut since = |line, id, place: Option<Location>| {
-        if place.is_some() {
-            let bound = VersionBound::Since(line);
-            hints.push(VersionHint { bound, id, place });
-        }
-    };
-    let epochs = named(layout::LEADER_EPOCHS);
-    let times = ending(layout::TIME_INDEX);
-    since(
-        "2.8",
-        ids::RELEASE_TOPIC_ID,
-        named(layout::PARTITION_METADATA),
-    );
-    since("0.11", ids::RELEASE_LEADER_EPOCHS, epochs.clone());
-    since("0.10.1", ids::RELEASE_TIME_INDEX, times.clone());
-    let index = in_partition(&|name| {
+    use VersionBound::{Since, Until};
+    let topic_id_file = find_partition_file(store, |name| name == layout::PARTITION_METADATA);
+    let epochs_file = find_partition_file(store, |name| name == layout::LEADER_EPOCHS);
+    let time_index = find_partition_file(store, |name| name.ends_with(layout::TIME_INDEX));
+    let other_index = find_partition_file(store, |name| {
         layout::is_index_file_name(name) && !name.ends_with(layout::TIME_INDEX)
     });
-    if index.is_some() && times.is_none() {
-        hints.push(VersionHint {
-            bound: VersionBound::Until("0.10.0"),
-            id: ids::RELEASE_NO_TIME_INDEX,
-            place: index,
-        });
-    } else if times.is_some() && epochs.is_none() {
-        hints.push(VersionHint {
-            bound: VersionBound::Until("0.10"),
-            id: ids::RELEASE_NO_LEADER_EPOCHS,
-            place: times,
-        });
+    let mut add_if_present = |file: &Option<Location>, bound, id| {
+        if let Some(location) = file {
+            hints.push(hint(bound, id, location.clone()));
+        }
+    };
+    add_if_present(&topic_id_file, Since("2.8"), ids::RELEASE_TOPIC_ID);
+    add_if_present(&epochs_file, Since("0.11"), ids::RELEASE_LEADER_EPOCHS);
+    add_if_present(&time_index, Since("0.10.1"), ids::RELEASE_TIME_INDEX);
+    if time_index.is_none() {
+        add_if_present(&other_index, Until("0.10.0"), ids::RELEASE_NO_TIME_INDEX);
+    } else if epochs_file.is_none() {
+        add_if_present(&time_index, Until("0.10"), ids::RELEASE_NO_LEADER_EPOCHS);
     }
+}
+
+/// Returns the first file in any folder whose name satisfies `is_wanted`.
+fn find_partition_file(store: &Store, is_wanted: fn(&str) -> bool) -> Option<Location> {
+    let (path, file) = store
+        .files()
+        .find(|(path, _)| is_wanted(path.name()) && !path.parent().as_str().is_empty())?;
+    Some(Location::whole(path, file.size()))
 }
 
 /// Collects evidence from KRaft files. `kafka-storage.sh` writes `bootstrap.checkpoint` from 3.3,
 /// dynamic voters came with 3.9, and 4.0 removed ZooKeeper mode.
 fn add_kraft_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Result<(), ReadError> {
-    let mut since = |line, id, path: &StorePath| {
-        let bound = VersionBound::Since(line);
-        let place = Some(Location::whole(path, 0));
-        hints.push(VersionHint { bound, id, place });
-    };
-    let bootstrap = StorePath::new(layout::BOOTSTRAP);
-    if store.get(&bootstrap).is_some() {
-        since("3.3", ids::RELEASE_BOOTSTRAP, &bootstrap);
+    use VersionBound::{Since, Until};
+    let mut add_hint =
+        |bound, id, path: &StorePath| hints.push(hint(bound, id, Location::whole(path, 0)));
+    let bootstrap_path = StorePath::new(layout::BOOTSTRAP);
+    if store.get(&bootstrap_path).is_some() {
+        add_hint(Since("3.3"), ids::RELEASE_BOOTSTRAP, &bootstrap_path);
     }
-    let quorum = StorePath::new(layout::METADATA_DIR).join(layout::QUORUM_STATE);
-    if let Some(file) = store.get(&quorum)
+    let quorum_path = StorePath::new(layout::METADATA_DIR).join(layout::QUORUM_STATE);
+    if let Some(file) = store.get(&quorum_path)
         && QuorumState::read(&read_small_file(&**file)?).is_some_and(|state| state.version == 1)
     {
-        since("3.9", ids::RELEASE_QUORUM_STATE, &quorum);
+        add_hint(Since("3.9"), ids::RELEASE_QUORUM_STATE, &quorum_path);
     }
     if is_zookeeper_directory(store) {
-        hints.push(VersionHint {
-            bound: VersionBound::Until("3.9"),
-            id: ids::RELEASE_ZOOKEEPER,
-            place: Some(Location::whole(&StorePath::new(layout::META_PROPERTIES), 0)),
-        });
+        let meta_path = StorePath::new(layout::META_PROPERTIES);
+        add_hint(Until("3.9"), ids::RELEASE_ZOOKEEPER, &meta_path);
     }
     Ok(())
 }

@@ -5,7 +5,7 @@
 //! all of them agree on whether the shutdown was clean. A corrupt checkpoint takes its directory
 //! offline, so the joined store has that file in place of the merged one.
 
-use super::cluster::read_property;
+use super::cluster::{read_node_id_text, read_property};
 use crate::facts;
 use crate::kafka::format::checkpoint;
 use crate::kafka::format::layout::{self, DirSuffix, META_PROPERTIES};
@@ -32,40 +32,37 @@ pub(crate) fn main_directory_if_mergeable<'f>(
     input: &Store,
     folders: &'f [StorePath],
 ) -> Option<&'f StorePath> {
-    let has_metadata = |folder: &&StorePath| input.is_dir(&folder.join(layout::METADATA_DIR));
+    if folders.len() < 2 {
+        return None;
+    }
     let main = folders
         .iter()
-        .find(has_metadata)
-        .or(folders.first())
-        .filter(|_| folders.len() > 1)?;
-    let owner = |folder: &StorePath| {
-        let read = |name| read_property(input, &folder.join(META_PROPERTIES), name);
-        Some((
-            read("node.id").or_else(|| read("broker.id"))?,
-            read("cluster.id"),
-        ))
+        .find(|folder| input.is_dir(&folder.join(layout::METADATA_DIR)))
+        .or(folders.first())?;
+    let node_and_cluster = |folder: &StorePath| {
+        let path = folder.join(META_PROPERTIES);
+        let node_id = read_node_id_text(input, &path)?;
+        Some((node_id, read_property(input, &path, "cluster.id")))
     };
-    let is_clean = |folder: &StorePath| {
-        input
-            .get(&folder.join(layout::CLEAN_SHUTDOWN_FILE))
-            .is_some()
-    };
-    let main_owner = owner(main)?;
-    let mut names = BTreeSet::new();
-    let mut shutdowns = BTreeSet::new();
+    let main_ids = node_and_cluster(main)?;
+    let mut seen_partitions = BTreeSet::new();
+    let mut shutdown_states = BTreeSet::new();
     for folder in folders {
         let partitions = partition_folder_names(input, folder);
         // A directory that holds only the metadata log never has a clean shutdown file, so skip it
         // when comparing how the broker stopped.
         if partitions.iter().any(|name| name != layout::METADATA_DIR) {
-            shutdowns.insert(is_clean(folder));
+            let shutdown_file = input.get(&folder.join(layout::CLEAN_SHUTDOWN_FILE));
+            shutdown_states.insert(shutdown_file.is_some());
         }
-        let is_distinct = partitions.into_iter().all(|name| names.insert(name));
-        if owner(folder).as_ref() != Some(&main_owner) || !is_distinct {
+        let has_duplicate = partitions
+            .into_iter()
+            .any(|name| !seen_partitions.insert(name));
+        if node_and_cluster(folder).as_ref() != Some(&main_ids) || has_duplicate {
             return None;
         }
     }
-    (shutdowns.len() <= 1).then_some(main)
+    (shutdown_states.len() <= 1).then_some(main)
 }
 
 /// Merges a broker's log directories into one: the files of `main`, plus the partitions and
@@ -80,44 +77,57 @@ pub(crate) fn merge_log_directories(
         .iter()
         .map(|folder| (folder.clone(), input.rooted_at(folder)))
         .collect();
-    for (_, directory) in directories.iter().filter(|(folder, _)| folder != main) {
-        let added = directory
-            .files()
-            .filter(|(path, _)| store.get(path).is_none());
-        let added: Vec<_> = added
-            .map(|(path, file)| (path.clone(), file.clone()))
-            .collect();
-        store.extend(added.into_iter());
-        directory
-            .dirs()
-            .for_each(|dir| store.insert_dir(dir.clone()));
-        directory
-            .unlisted()
-            .for_each(|(path, error)| store.note_unlisted(path.clone(), error.clone()));
+    for (folder, directory) in &directories {
+        if folder != main {
+            add_directory(&mut store, directory);
+        }
     }
     store.directories = directories.into();
     for path in CHECKPOINTS.map(StorePath::new) {
-        let own_files = store.directories.iter();
-        let own_files =
-            own_files.filter_map(|(_, directory)| Some((directory, directory.get(&path)?)));
-        let corrupt = own_files
-            .clone()
-            .find(|(directory, _)| read_offset_checkpoint(directory, &path).is_none());
-        let file: Rc<dyn ReadAt> = match corrupt {
-            Some((_, file)) => file.clone(),
-            None if own_files.count() == 0 => continue,
-            None => Rc::new(checkpoint::write(
-                merged_checkpoint_lines(&store, &path).into_iter(),
-            )),
-        };
-        store.insert(path, file);
+        if let Some(file) = merged_checkpoint(&store, &path) {
+            store.insert(path, file);
+        }
     }
     let names: Vec<&str> = folders.iter().map(StorePath::as_str).collect();
     let facts = facts! { count = folders.len(), folders = Fact::path(names.join(", ")) };
-    (
-        store,
-        Finding::new(ids::K_DIRECTORIES_JOINED, Severity::Info, None, facts),
-    )
+    let finding = Finding::new(ids::K_DIRECTORIES_JOINED, Severity::Info, None, facts);
+    (store, finding)
+}
+
+/// Adds the contents of `directory` to `store`, except for files whose path is already taken.
+fn add_directory(store: &mut Store, directory: &Store) {
+    let new_files: Vec<_> = directory
+        .files()
+        .filter(|(path, _)| store.get(path).is_none())
+        .map(|(path, file)| (path.clone(), file.clone()))
+        .collect();
+    store.extend(new_files.into_iter());
+    for dir in directory.dirs() {
+        store.insert_dir(dir.clone());
+    }
+    for (path, error) in directory.unlisted() {
+        store.note_unlisted(path.clone(), error.clone());
+    }
+}
+
+/// Returns the checkpoint `path` of a joined store: the first corrupt file of that name, or else
+/// the entries of all its directories. Returns `None` if no directory has the file.
+fn merged_checkpoint(store: &Store, path: &StorePath) -> Option<Rc<dyn ReadAt>> {
+    let mut exists = false;
+    for (_, directory) in store.directories.iter() {
+        let Some(file) = directory.get(path) else {
+            continue;
+        };
+        if read_offset_checkpoint(directory, path).is_none() {
+            return Some(file.clone());
+        }
+        exists = true;
+    }
+    if !exists {
+        return None;
+    }
+    let lines = merged_checkpoint_lines(store, path);
+    Some(Rc::new(checkpoint::write(lines.into_iter())))
 }
 
 /// Returns the lines of the intact checkpoints named `path` in the directories of a joined store.

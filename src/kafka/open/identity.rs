@@ -1,6 +1,7 @@
 //! Reads which broker a log directory or a settings file belongs to.
 
 use super::cluster::read_property;
+use super::server_properties::DIRECTORY_KEYS;
 use crate::broker::identity::{DirectoryEvidence, SettingsEvidence};
 use crate::kafka::format::layout::{self, DirSuffix, META_PROPERTIES};
 use crate::store::{Store, StorePath};
@@ -31,26 +32,30 @@ pub(crate) fn of_settings(
     input: &Store,
     folder: &StorePath,
 ) -> SettingsEvidence {
-    let read = |key| read_property(input, &folder.join(META_PROPERTIES), key);
+    let stored_property = |key| read_property(input, &folder.join(META_PROPERTIES), key);
     // An ID that is generated (-1) or comes from a variable could be any.
-    let number = |id: &str| id.trim().parse::<u32>().ok();
-    let configured = ID_KEYS
+    let parse_id = |id: &str| id.trim().parse::<u32>().ok();
+    let configured_id = ID_KEYS
         .into_iter()
-        .find_map(|key| number(settings.get(key)?));
-    let stored = ID_KEYS.into_iter().find_map(|key| number(&read(key)?));
-    let lists = ["log.dirs", "log.dir", "metadata.log.dir"]
+        .find_map(|key| parse_id(settings.get(key)?));
+    let stored_id = ID_KEYS
         .into_iter()
-        .filter_map(|key| settings.get(key));
-    let is_kraft = settings.contains_key("process.roles");
+        .find_map(|key| parse_id(&stored_property(key)?));
+    let directories = DIRECTORY_KEYS
+        .into_iter()
+        .filter_map(|key| settings.get(key))
+        .flat_map(|list| list.split(','))
+        .map(str::to_owned)
+        .collect();
+    let settings_use_kraft = settings.contains_key("process.roles");
+    let directory_uses_kraft = stored_property("version").map(|version| version == "1");
     SettingsEvidence {
-        directories: lists
-            .flat_map(|list| list.split(','))
-            .map(str::to_owned)
-            .collect(),
-        names_other_node: configured
-            .zip(stored)
+        directories,
+        names_other_node: configured_id
+            .zip(stored_id)
             .is_some_and(|(configured, stored)| configured != stored),
-        is_for_other_mode: read("version").is_some_and(|version| (version == "1") != is_kraft),
+        is_for_other_mode: directory_uses_kraft
+            .is_some_and(|is_kraft| is_kraft != settings_use_kraft),
         is_slave: false,
     }
 }

@@ -51,56 +51,62 @@ struct MetaPropertiesIds {
 }
 
 /// Returns the reason why a broker with these directories does not start, if any. The metadata log
-/// directory must be first in `dirs`. `node` is the configured node id, if known.
+/// directory must be first in `dirs`.
 pub fn find_meta_properties_error(
     dirs: &[LogDirMeta<'_>],
-    node: Option<i32>,
+    configured_node_id: Option<i32>,
 ) -> Option<MetaPropertiesError> {
-    let read: Vec<_> = dirs.iter().map(|dir| dir.bytes.map(parse_ids)).collect();
-    let good = || read.iter().flatten().filter_map(|read| read.as_ref().ok());
-    if good().next().is_none() {
-        return Some(match read.first() {
-            Some(Some(Err(key))) => MetaPropertiesError::Unreadable(key),
-            _ => MetaPropertiesError::Missing,
-        });
+    use MetaPropertiesError::{MetadataLog, Missing, Unreadable};
+    let files: Vec<_> = dirs.iter().map(|dir| dir.bytes.map(parse_ids)).collect();
+    let valid_ids: Vec<&MetaPropertiesIds> = files.iter().flatten().flatten().collect();
+    if let Some(conflict) = find_id_conflict(&valid_ids, configured_node_id) {
+        return Some(conflict);
     }
-    let (mut node, mut cluster, mut directories) = (node, None, BTreeSet::new());
-    for ids in good() {
-        if let Some(own) = &ids.cluster
-            && *own != **cluster.get_or_insert(own)
+    // An invalid file is fatal only in the first directory. Any other directory just goes offline.
+    if let Some(Some(Err(key))) = files.first() {
+        return Some(Unreadable(key));
+    }
+    if valid_ids.is_empty() {
+        return Some(Missing);
+    }
+    let mut later_dirs = dirs.iter().zip(&files).skip(1);
+    if later_dirs.any(|(dir, file)| dir.has_metadata_log && matches!(file, Some(Ok(_)))) {
+        return Some(MetadataLog);
+    }
+    files.iter().find_map(|file| match file {
+        None => Some(Missing),
+        Some(Ok(ids)) if ids.node.is_none() => Some(Unreadable("node.id")),
+        Some(Ok(ids)) if ids.cluster.is_none() => Some(Unreadable("cluster.id")),
+        Some(_) => None,
+    })
+}
+
+/// Returns the first cluster id or node id that differs from an earlier one or from `node_id`, or
+/// the first directory id that is reserved or repeated.
+fn find_id_conflict(
+    all_ids: &[&MetaPropertiesIds],
+    mut node_id: Option<i32>,
+) -> Option<MetaPropertiesError> {
+    let mut cluster_id = None;
+    let mut directory_ids = BTreeSet::new();
+    for ids in all_ids {
+        if let Some(stored) = &ids.cluster
+            && stored != *cluster_id.get_or_insert(stored)
         {
             return Some(MetaPropertiesError::Cluster);
         }
         if let Some(stored) = ids.node
-            && stored != *node.get_or_insert(stored)
+            && stored != *node_id.get_or_insert(stored)
         {
             return Some(MetaPropertiesError::Node { stored });
         }
         if let Some(id) = ids.directory
-            && (id < RESERVED_DIRECTORY_IDS || !directories.insert(id))
+            && (id < RESERVED_DIRECTORY_IDS || !directory_ids.insert(id))
         {
             return Some(MetaPropertiesError::DirectoryId);
         }
     }
-    // An invalid file is fatal only in the first directory. Any other directory just goes offline.
-    if let Some(Some(Err(key))) = read.first() {
-        return Some(MetaPropertiesError::Unreadable(key));
-    }
-    let good_dirs = dirs.iter().zip(&read).skip(1);
-    let mut good_dirs = good_dirs.filter(|(_, read)| matches!(read, Some(Ok(_))));
-    if good_dirs.any(|(dir, _)| dir.has_metadata_log) {
-        return Some(MetaPropertiesError::MetadataLog);
-    }
-    read.iter().find_map(|read| match read {
-        None => Some(MetaPropertiesError::Missing),
-        Some(Ok(MetaPropertiesIds { node: None, .. })) => {
-            Some(MetaPropertiesError::Unreadable("node.id"))
-        }
-        Some(Ok(MetaPropertiesIds { cluster: None, .. })) => {
-            Some(MetaPropertiesError::Unreadable("cluster.id"))
-        }
-        Some(_) => None,
-    })
+    None
 }
 
 /// Directory ids below this value are reserved for lost or unknown directories.
@@ -117,29 +123,31 @@ pub fn finding(store: &Store, options: &RecoveryOptions) -> Option<Finding> {
         Some(file) => Some(read_small_file(&**file).ok()?),
         None => None,
     };
-    let is_of_kraft = has_metadata_log
+    let is_kraft = has_metadata_log
         || setting("process.roles").is_some_and(|roles| !roles.is_empty())
         || cluster::is_kraft_meta_properties(store, &path);
-    if !is_of_kraft {
+    if !is_kraft {
         return None;
     }
-    let node = setting("node.id").or_else(|| setting("broker.id"));
-    let node = node.and_then(java::parse_int);
+    let node_id = setting("node.id")
+        .or_else(|| setting("broker.id"))
+        .and_then(java::parse_int);
     let dir = LogDirMeta {
         bytes: bytes.as_deref(),
         has_metadata_log,
     };
-    let (id, facts) = match find_meta_properties_error(&[dir], node)? {
+    let (id, facts) = match find_meta_properties_error(&[dir], node_id)? {
         MetaPropertiesError::Missing if is_empty_directory(store) => (NOT_FORMATTED, facts! {}),
         MetaPropertiesError::Missing => (ids::K_IDS_MISSING, facts! {}),
         MetaPropertiesError::Unreadable(key) => (ids::K_IDS_UNREADABLE, facts! { key = key }),
         MetaPropertiesError::Node { stored } => (
             ids::K_IDS_NODE,
-            facts! { stored = stored, node = node.unwrap_or(stored) },
+            facts! { stored = stored, node = node_id.unwrap_or(stored) },
         ),
         MetaPropertiesError::DirectoryId => {
             (ids::K_IDS_UNREADABLE, facts! { key = "directory.id" })
         }
+        // These errors need more than one directory.
         MetaPropertiesError::Cluster | MetaPropertiesError::MetadataLog => return None,
     };
     Some(startup_refusal_finding(id, &path, facts))
@@ -155,53 +163,60 @@ pub(crate) fn is_empty_directory(store: &Store) -> bool {
 /// comes from several nodes. A differing cluster id is reported by
 /// [`cluster::other_cluster_finding`] instead.
 pub fn conflicting_dir_ids_finding(input: &Store, folder: &StorePath) -> Option<Finding> {
-    let marks = [layout::META_PROPERTIES, layout::RECOVERY_POINTS];
-    let marked = input
+    let marker_files = [layout::META_PROPERTIES, layout::RECOVERY_POINTS];
+    let log_dirs: BTreeSet<StorePath> = input
         .files()
-        .filter(|(path, _)| marks.contains(&path.name()));
-    let folders: BTreeSet<StorePath> = marked.map(|(path, _)| path.parent()).collect();
-    let has_log = |folder: &StorePath| input.is_dir(&folder.join(METADATA_DIR));
-    if folders.iter().filter(|folder| has_log(folder)).count() != 1 {
+        .filter(|(path, _)| marker_files.contains(&path.name()))
+        .map(|(path, _)| path.parent())
+        .collect();
+    let metadata_logs = log_dirs.iter().filter(|dir| has_metadata_log(input, dir));
+    if metadata_logs.count() != 1 {
         return None;
     }
-    let wrong_with = |folders: &[&StorePath]| {
-        let file = |folder: &&StorePath| input.get(&folder.join(layout::META_PROPERTIES));
-        let files = folders
-            .iter()
-            .map(|folder| read_small_file(&**file(folder)?).ok());
-        let files: Vec<_> = files.collect();
-        let dirs = folders
-            .iter()
-            .zip(&files)
-            .map(|(folder, bytes)| LogDirMeta {
-                bytes: bytes.as_deref(),
-                has_metadata_log: has_log(folder),
-            });
-        let mut dirs: Vec<LogDirMeta<'_>> = dirs.collect();
-        dirs.sort_by_key(|dir| !dir.has_metadata_log);
-        find_meta_properties_error(&dirs, None)
+    // The directories are added one at a time, to find the one that causes the error.
+    let other_dirs = log_dirs.iter().filter(|dir| *dir != folder);
+    let mut compared_dirs = Vec::new();
+    for dir in std::iter::once(folder).chain(other_dirs).take(MAX_DIRS) {
+        compared_dirs.push(dir);
+        let Some(error) = find_error_in_directories(input, &compared_dirs) else {
+            continue;
+        };
+        let key = match error {
+            // The error is in `folder` itself, and the simulated startup already reports that.
+            _ if dir == folder => return None,
+            MetaPropertiesError::Cluster | MetaPropertiesError::MetadataLog => return None,
+            MetaPropertiesError::Missing | MetaPropertiesError::Node { .. } => "node.id",
+            MetaPropertiesError::DirectoryId => "directory.id",
+            MetaPropertiesError::Unreadable(key) => key,
+        };
+        let path = dir.join(layout::META_PROPERTIES);
+        let facts = facts! { path = &path, folder = dir, key = key };
+        return Some(startup_refusal_finding(ids::K_IDS_BESIDE, &path, facts));
+    }
+    None
+}
+
+fn has_metadata_log(input: &Store, folder: &StorePath) -> bool {
+    input.is_dir(&folder.join(METADATA_DIR))
+}
+
+/// Validates the `meta.properties` of `folders` as the log directories of one broker.
+fn find_error_in_directories(input: &Store, folders: &[&StorePath]) -> Option<MetaPropertiesError> {
+    let read_file = |folder: &&StorePath| {
+        let file = input.get(&folder.join(layout::META_PROPERTIES))?;
+        read_small_file(&**file).ok()
     };
-    let others = folders.iter().filter(|other| *other != folder);
-    let mut together = Vec::new();
-    let (other, wrong) = [folder]
-        .into_iter()
-        .chain(others)
-        .take(MAX_DIRS)
-        .find_map(|one| {
-            together.push(one);
-            Some((one, wrong_with(&together)?))
-        })?;
-    let key = match wrong {
-        // The error is in `folder` itself, and the simulated startup already reports that.
-        _ if other == folder => return None,
-        MetaPropertiesError::Cluster | MetaPropertiesError::MetadataLog => return None,
-        MetaPropertiesError::Missing | MetaPropertiesError::Node { .. } => "node.id",
-        MetaPropertiesError::DirectoryId => "directory.id",
-        MetaPropertiesError::Unreadable(key) => key,
-    };
-    let path = other.join(layout::META_PROPERTIES);
-    let facts = facts! { path = &path, folder = other, key = key };
-    Some(startup_refusal_finding(ids::K_IDS_BESIDE, &path, facts))
+    let contents: Vec<_> = folders.iter().map(read_file).collect();
+    let mut dirs: Vec<_> = folders
+        .iter()
+        .zip(&contents)
+        .map(|(folder, bytes)| LogDirMeta {
+            bytes: bytes.as_deref(),
+            has_metadata_log: has_metadata_log(input, folder),
+        })
+        .collect();
+    dirs.sort_by_key(|dir| !dir.has_metadata_log);
+    find_meta_properties_error(&dirs, None)
 }
 
 /// The most directories that are compared. No real broker has more disks.

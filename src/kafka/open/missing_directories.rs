@@ -76,38 +76,41 @@ fn absent_metadata_log(store: &Store) -> Option<Finding> {
     })
 }
 
-/// From Kafka 3.7 the metadata has the id of the directory that holds each replica. Before that,
-/// any absent replica may be in another directory.
+/// Reports the replicas of this node that may be in a directory that was not provided. From Kafka
+/// 3.7 the metadata has the id of the directory that holds each replica. Before that, any absent
+/// replica may be in another directory.
 fn directory_in_metadata(store: &Store, image: &ClusterImage) -> Option<Finding> {
-    let node = read_node_id(store)?;
-    let directories = store
-        .directories
-        .iter()
-        .map(|(_, files)| files)
-        .chain([store]);
-    let provided: BTreeSet<String> = directories
-        .filter_map(|files| read_property(files, &StorePath::new(META_PROPERTIES), "directory.id"))
-        .collect();
-    let mut elsewhere = image
-        .partitions()
-        .filter_map(|(topic, _, number, partition)| {
-            let index = partition
-                .replicas
-                .iter()
-                .position(|replica| *replica == node)?;
-            let folder = StorePath::new(&format!("{topic}-{number}"));
-            let is_other =
-                |id: &String| !id.starts_with(RESERVED_ID_PREFIX) && !provided.contains(id);
-            let is_elsewhere =
-                partition.directories.get(index).is_none_or(is_other) && !store.is_dir(&folder);
-            is_elsewhere.then_some(folder)
-        });
-    let first = elsewhere.next()?;
-    let facts = facts! { path = &first, count = elsewhere.count().saturating_add(1) };
+    let node_id = read_node_id(store)?;
+    let provided_ids = provided_directory_ids(store);
+    let is_missing_directory =
+        |id: &String| !id.starts_with(RESERVED_ID_PREFIX) && !provided_ids.contains(id);
+    let mut absent_folders = Vec::new();
+    for (topic, _, partition, assignment) in image.partitions() {
+        let Some(replica_index) = assignment.replicas.iter().position(|id| *id == node_id) else {
+            continue;
+        };
+        let directory_id = assignment.directories.get(replica_index);
+        let folder = StorePath::new(&format!("{topic}-{partition}"));
+        if directory_id.is_none_or(is_missing_directory) && !store.is_dir(&folder) {
+            absent_folders.push(folder);
+        }
+    }
+    let first_folder = absent_folders.first()?;
+    let facts = facts! { path = first_folder, count = absent_folders.len() };
     Some(Finding::new(
         ids::K_DIRECTORY_UNKNOWN,
         Severity::Warning,
         None,
         facts,
     ))
+}
+
+/// Returns the `directory.id` of each log directory in `store`.
+fn provided_directory_ids(store: &Store) -> BTreeSet<String> {
+    let path = StorePath::new(META_PROPERTIES);
+    let joined_directories = store.directories.iter().map(|(_, directory)| directory);
+    joined_directories
+        .chain([store])
+        .filter_map(|directory| read_property(directory, &path, "directory.id"))
+        .collect()
 }

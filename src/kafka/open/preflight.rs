@@ -11,15 +11,17 @@ use crate::facts;
 use crate::kafka::format::layout;
 use crate::kafka::format::quorum_state::QuorumState;
 use crate::kafka::ids;
+use crate::kafka::options::SETTINGS;
+use crate::kafka::options::constraints::{self, SettingViolation};
 use crate::kafka::options::file::{self, VOTERS, ZOOKEEPER};
-use crate::kafka::options::{SETTINGS, constraints};
 use crate::kafka::release::Release;
 use crate::kafka::startup::batches::read_small_file;
 use crate::recovery::{Fact, Finding, Location, Severity};
 use crate::store::{Store, StorePath};
 use std::collections::BTreeSet;
 
-/// Returns the findings about settings that stop the broker.
+/// Returns the findings about settings that stop the broker. Only the first check that fails is
+/// reported, because the broker exits there.
 pub(crate) fn startup_blocking_setting_findings(
     store: &Store,
     options: &RecoveryOptions,
@@ -31,23 +33,26 @@ pub(crate) fn startup_blocking_setting_findings(
     if let Some(removed) = zookeeper_removed_finding(store, options, release) {
         return vec![removed];
     }
-    let invalid = options.settings.iter().filter_map(|(key, value)| {
-        let takes = file::violated_constraint(key, value, options)
-            .filter(|_| options.is_set_by_config_file(key))?;
-        Some(Finding::invalid_setting(key, takes.to_owned()))
-    });
-    let invalid: Vec<Finding> = invalid.collect();
-    if !invalid.is_empty() {
-        return invalid;
+    let mut invalid_settings = Vec::new();
+    for (key, value) in &options.settings {
+        if options.is_set_by_config_file(key)
+            && let Some(rule) = file::violated_constraint(key, value, options)
+        {
+            invalid_settings.push(Finding::invalid_setting(key, rule.to_owned()));
+        }
     }
-    let of_file = || {
-        constraints::first_violated_constraint(&options.settings, &|line| release.is_since(line))
-            .filter(|_| options.file_settings.is_some())
-    };
-    let conflict = setting_conflict(store, options)
-        .or_else(of_file)
-        .map(|(given, needs)| Finding::unmet_setting_dependency(given, needs));
-    Vec::from_iter(conflict.or_else(|| changed_voters_finding(store, options, release)))
+    if !invalid_settings.is_empty() {
+        return invalid_settings;
+    }
+    let mut violation = setting_conflict(store, options);
+    if violation.is_none() && options.file_settings.is_some() {
+        let is_since = |line: &str| release.is_since(line);
+        violation = constraints::first_violated_constraint(&options.settings, &is_since);
+    }
+    if let Some((setting, requirement)) = violation {
+        return vec![Finding::unmet_setting_dependency(setting, requirement)];
+    }
+    Vec::from_iter(changed_voters_finding(store, options, release))
 }
 
 /// Reports the settings of the simulation that a config provider supplies.
@@ -111,56 +116,71 @@ fn configured_voters(options: &RecoveryOptions) -> BTreeSet<i64> {
 
 /// Returns the first conflict between settings, as a pair: the configured setting, and what that
 /// setting requires.
-fn setting_conflict(
-    store: &Store,
-    options: &RecoveryOptions,
-) -> Option<(&'static str, &'static str)> {
-    let number = |key: &str| java::parse_long(options.settings.get(key)?.trim());
-    let [node, broker] = ["node.id", "broker.id"].map(number);
-    let id = node.or(broker).filter(|id| *id >= 0);
-    let is_provided = |key| file::is_provided(&options.settings, key);
-    let is_id_provided = is_provided("node.id") || is_provided("broker.id");
+fn setting_conflict(store: &Store, options: &RecoveryOptions) -> Option<SettingViolation> {
+    node_id_conflict(options)
+        .or_else(|| mode_conflict(store, options))
+        .or_else(|| retention_conflict(options))
+}
+
+fn numeric_setting(options: &RecoveryOptions, key: &str) -> Option<i64> {
+    java::parse_long(options.settings.get(key)?.trim())
+}
+
+/// Returns a conflict between the node id and `broker.id`, the roles or the quorum's voters.
+fn node_id_conflict(options: &RecoveryOptions) -> Option<SettingViolation> {
+    let node_id = numeric_setting(options, "node.id");
+    let broker_id = numeric_setting(options, "broker.id");
+    if node_id.is_some() && broker_id.is_some() && node_id != broker_id {
+        return Some(("node.id", "broker.id = node.id"));
+    }
+    let Some(id) = node_id.or(broker_id).filter(|id| *id >= 0) else {
+        let needs_id = runs_kraft(options) && options.is_set_by_config_file("process.roles");
+        let is_id_provided = file::is_provided(&options.settings, "node.id")
+            || file::is_provided(&options.settings, "broker.id");
+        return (needs_id && !is_id_provided).then_some(("process.roles", "node.id >= 0"));
+    };
     let voters = configured_voters(options);
-    let is_voter = id
-        .filter(|_| !voters.is_empty())
-        .map(|id| voters.contains(&id));
-    let retention = [
+    if voters.is_empty() {
+        return None;
+    }
+    let is_controller = has_role(options, "controller");
+    let is_voter = voters.contains(&id);
+    if is_controller && !is_voter {
+        return Some((
+            "process.roles=controller",
+            "node.id ∈ controller.quorum.voters",
+        ));
+    }
+    if has_role(options, "broker") && !is_controller && is_voter {
+        return Some(("process.roles=broker", "node.id ∉ controller.quorum.voters"));
+    }
+    None
+}
+
+/// Returns a conflict if the settings select ZooKeeper mode for a KRaft directory.
+fn mode_conflict(store: &Store, options: &RecoveryOptions) -> Option<SettingViolation> {
+    let selects_zookeeper = !runs_kraft(options)
+        && !file::is_provided(&options.settings, "process.roles")
+        && options.settings.contains_key(ZOOKEEPER);
+    let path = StorePath::new(layout::META_PROPERTIES);
+    (selects_zookeeper && is_kraft_meta_properties(store, &path))
+        .then_some(("meta.properties: version=1", "process.roles"))
+}
+
+/// Returns a conflict if the retention time with the finest unit, which the broker uses, is 0.
+fn retention_conflict(options: &RecoveryOptions) -> Option<SettingViolation> {
+    let is_set = |key: &&str| {
+        numeric_setting(options, key).is_some() || file::is_provided(&options.settings, key)
+    };
+    let key = [
         "log.retention.ms",
         "log.retention.minutes",
         "log.retention.hours",
-    ];
-    let retention = retention
-        .into_iter()
-        .find(|key| number(key).is_some() || is_provided(key));
-    if node
-        .zip(broker)
-        .is_some_and(|(node, broker)| node != broker)
-    {
-        Some(("node.id", "broker.id = node.id"))
-    } else if runs_kraft(options)
-        && options.is_set_by_config_file("process.roles")
-        && id.is_none()
-        && !is_id_provided
-    {
-        Some(("process.roles", "node.id >= 0"))
-    } else if has_role(options, "controller") && is_voter == Some(false) {
-        Some((
-            "process.roles=controller",
-            "node.id ∈ controller.quorum.voters",
-        ))
-    } else if runs_kraft(options) && !has_role(options, "controller") && is_voter == Some(true) {
-        Some(("process.roles=broker", "node.id ∉ controller.quorum.voters"))
-    } else if !runs_kraft(options)
-        && !is_provided("process.roles")
-        && options.settings.contains_key(ZOOKEEPER)
-        && is_kraft_meta_properties(store, &StorePath::new(layout::META_PROPERTIES))
-    {
-        Some(("meta.properties: version=1", "process.roles"))
-    } else {
-        let zero =
-            retention.filter(|key| options.is_set_by_config_file(key) && number(key) == Some(0));
-        zero.map(|key| (key, ">= 1 | -1"))
-    }
+    ]
+    .into_iter()
+    .find(is_set)?;
+    let is_zero = options.is_set_by_config_file(key) && numeric_setting(options, key) == Some(0);
+    is_zero.then_some((key, ">= 1 | -1"))
 }
 
 /// Reports that `quorum-state` lists different controllers than `controller.quorum.voters` does. Up

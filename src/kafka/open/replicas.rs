@@ -8,7 +8,7 @@
 //! Even an intact copy can lag, so plans that rely on another replica say what to verify first.
 
 use super::cluster::read_node_id;
-use super::cluster_image::ClusterImage;
+use super::cluster_image::{ClusterImage, PartitionAssignment};
 use crate::broker::RecoveryOptions;
 use crate::decode::java;
 use crate::facts;
@@ -58,69 +58,36 @@ impl NodeReplicationState {
         options: &RecoveryOptions,
         image: Option<&ClusterImage>,
     ) -> Self {
-        let node = read_node_id(store);
-        let is_other = |id: &i64| node.is_some_and(|node| node != *id);
-        let quorum = store.get(&StorePath::new(layout::METADATA_DIR).join(layout::QUORUM_STATE));
-        let quorum = quorum.and_then(|file| QuorumState::read(&read_small_file(&**file).ok()?));
-        let mut voters = quorum.map(|state| state.voters()).unwrap_or_default();
-        if let Some(image) = image.filter(|_| voters.is_empty()) {
-            voters.clone_from(&image.voters);
-        }
-        let is_only_broker = options
-            .settings
-            .get("process.roles")
-            .is_some_and(|roles| roles.trim() == "broker");
-        let has_other_controllers = is_only_broker || voters.iter().any(is_other);
-        let image = image.filter(|_| node.is_some());
-        let is_outdated = image.is_some_and(ClusterImage::may_be_outdated);
-        let with_other_in_sync = match options.replicas {
-            None if is_outdated => ReplicationRole::Elected,
-            _ => ReplicationRole::Follower,
-        };
-        let partitions = image.into_iter().flat_map(ClusterImage::partitions).map(
-            |(topic, _, number, partition)| {
-                let replication = if options.replicas == Some(1) {
-                    ReplicationRole::OnlyCopy
-                } else if partition
-                    .isr
-                    .iter()
-                    .chain(&partition.eligible)
-                    .any(is_other)
-                {
-                    with_other_in_sync
-                } else if partition.replicas.iter().any(is_other) {
-                    ReplicationRole::Source
-                } else {
-                    ReplicationRole::OnlyCopy
-                };
-                (format!("{topic}-{number}"), replication)
-            },
-        );
-        let is_single_node = !voters.is_empty()
-            && !has_other_controllers
-            && image.is_some_and(|image| !image.registered.keys().any(is_other));
-        let (otherwise, source) = match options.replicas {
-            Some(1) => (ReplicationRole::OnlyCopy, PremiseState::Given),
-            _ if is_single_node => (ReplicationRole::OnlyCopy, PremiseState::Read),
-            Some(_) if is_outdated => (ReplicationRole::Unknown, PremiseState::Given),
-            _ if image.is_some() => (ReplicationRole::Unknown, PremiseState::Read),
-            Some(_) => (ReplicationRole::Follower, PremiseState::Given),
-            // If the other nodes' files are at hand, a plan copies what they have and nothing needs
-            // to be assumed.
-            None if store.replicas.is_empty() && settings_suggest_replicas(options) => {
-                (ReplicationRole::Follower, PremiseState::Inferred)
+        let node_id = read_node_id(store);
+        let is_other_node = |id: &i64| node_id.is_some_and(|node_id| node_id != *id);
+        let voters = read_voters(store, image);
+        let roles = options.settings.get("process.roles");
+        let is_broker_only = roles.is_some_and(|roles| roles.trim() == "broker");
+        let has_other_controllers = is_broker_only || voters.iter().any(is_other_node);
+
+        let mut partitions = BTreeMap::new();
+        let mut assigned = Vec::new();
+        let mut is_single_node = false;
+        // The metadata is of use only if this node can be found in it.
+        let image_and_node = image.zip(node_id);
+        if let Some((image, node_id)) = image_and_node {
+            for (topic, _, partition, assignment) in image.partitions() {
+                let name = format!("{topic}-{partition}");
+                if assignment.replicas.contains(&node_id) {
+                    assigned.push(StorePath::new(&name));
+                }
+                partitions.insert(name, partition_role(assignment, node_id, image, options));
             }
-            None => (ReplicationRole::Unknown, PremiseState::Unknown),
-        };
-        let assigned = image.into_iter().flat_map(ClusterImage::partitions);
-        let assigned = assigned
-            .filter(|(.., partition)| node.is_some_and(|node| partition.replicas.contains(&node)))
-            .map(|(topic, _, number, _)| StorePath::new(&format!("{topic}-{number}")));
+            let has_other_brokers = image.registered.keys().any(is_other_node);
+            is_single_node = !voters.is_empty() && !has_other_controllers && !has_other_brokers;
+        }
+        let usable_image = image_and_node.map(|(image, _)| image);
+        let (otherwise, source) = default_role(store, options, usable_image, is_single_node);
         Self {
-            partitions: partitions.collect(),
+            partitions,
             otherwise,
             source,
-            assigned: assigned.collect(),
+            assigned,
             is_single_node,
             has_other_controllers,
         }
@@ -189,6 +156,65 @@ impl NodeReplicationState {
     /// Returns true if this node is the cluster's only controller and only broker.
     pub fn is_single_node(&self) -> bool {
         self.is_single_node
+    }
+}
+
+/// Returns the ids of the controllers from `quorum-state`, or else from the metadata log.
+fn read_voters(store: &Store, image: Option<&ClusterImage>) -> Vec<i64> {
+    let path = StorePath::new(layout::METADATA_DIR).join(layout::QUORUM_STATE);
+    let state = store
+        .get(&path)
+        .and_then(|file| QuorumState::read(&read_small_file(&**file).ok()?));
+    let voters = state.map(|state| state.voters()).unwrap_or_default();
+    match image {
+        Some(image) if voters.is_empty() => image.voters.clone(),
+        _ => voters,
+    }
+}
+
+/// Returns the role of node `node_id` for a partition that the metadata lists.
+fn partition_role(
+    assignment: &PartitionAssignment,
+    node_id: i64,
+    image: &ClusterImage,
+    options: &RecoveryOptions,
+) -> ReplicationRole {
+    let has_other_node = |ids: &[i64]| ids.iter().any(|id| *id != node_id);
+    if options.replicas == Some(1) {
+        ReplicationRole::OnlyCopy
+    } else if has_other_node(&assignment.isr) || has_other_node(&assignment.eligible) {
+        if options.replicas.is_none() && image.may_be_outdated() {
+            ReplicationRole::Elected
+        } else {
+            ReplicationRole::Follower
+        }
+    } else if has_other_node(&assignment.replicas) {
+        ReplicationRole::Source
+    } else {
+        ReplicationRole::OnlyCopy
+    }
+}
+
+/// Returns the role for partitions that the metadata does not list, and how the roles are known.
+fn default_role(
+    store: &Store,
+    options: &RecoveryOptions,
+    image: Option<&ClusterImage>,
+    is_single_node: bool,
+) -> (ReplicationRole, PremiseState) {
+    let is_outdated = image.is_some_and(ClusterImage::may_be_outdated);
+    match options.replicas {
+        Some(1) => (ReplicationRole::OnlyCopy, PremiseState::Given),
+        _ if is_single_node => (ReplicationRole::OnlyCopy, PremiseState::Read),
+        Some(_) if is_outdated => (ReplicationRole::Unknown, PremiseState::Given),
+        _ if image.is_some() => (ReplicationRole::Unknown, PremiseState::Read),
+        Some(_) => (ReplicationRole::Follower, PremiseState::Given),
+        // If the other nodes' files are at hand, a plan copies what they have and nothing needs to
+        // be assumed.
+        None if store.replicas.is_empty() && settings_suggest_replicas(options) => {
+            (ReplicationRole::Follower, PremiseState::Inferred)
+        }
+        None => (ReplicationRole::Unknown, PremiseState::Unknown),
     }
 }
 

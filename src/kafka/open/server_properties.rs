@@ -16,7 +16,7 @@ use crate::store::{ReadAt, Store, StorePath};
 const IDENTIFYING_KEYS: [&str; 4] = ["log.dirs", "log.dir", "process.roles", "zookeeper.connect"];
 
 /// The settings that name the broker's directories.
-const DIRECTORY_KEYS: [&str; 3] = ["log.dirs", "log.dir", "metadata.log.dir"];
+pub(super) const DIRECTORY_KEYS: [&str; 3] = ["log.dirs", "log.dir", "metadata.log.dir"];
 
 /// The locations of the file in Kafka distributions.
 const DISTRIBUTION_PATHS: [&str; 3] = [
@@ -63,41 +63,43 @@ pub fn read(file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
     })
 }
 
-/// Reads the settings that affect startup, if the file has a key that `identifies` a broker
-/// configuration.
+/// Reads the settings that affect startup from the file at `path`. Returns `None` unless one of its
+/// keys satisfies `is_broker_key`.
 fn read_if(
-    file: StorePath,
+    path: StorePath,
     bytes: &dyn ReadAt,
-    identifies: impl Fn(&str) -> bool,
+    is_broker_key: impl Fn(&str) -> bool,
 ) -> Option<BrokerConf> {
-    if file.name() == META_PROPERTIES {
+    if path.name() == META_PROPERTIES {
         return None;
     }
-    let mut all = BrokerConf::read_properties(bytes)?;
-    let is_brokers = all.keys().any(|key| identifies(key));
-    let mut host_settings = all.clone();
+    let mut settings = BrokerConf::read_properties(bytes)?;
+    if !settings.keys().any(|key| is_broker_key(key)) {
+        return None;
+    }
+    let mut host_settings = settings.clone();
     host_settings.retain(|key, _| DIRECTORY_KEYS.contains(&key.as_str()));
-    mark_provided_values(&mut all);
+    mark_provided_values(&mut settings);
     // The settings that only `constraints` checks include listeners, which contain host names. Kept
-    // settings end up in exported support bundles, so keep these only if they stop the broker. The
-    // version is not known yet, and these two stand for the versions with the fewest and the most
-    // constraints.
-    let is_violated = [false, true].into_iter().any(|is_new| {
-        constraints::first_violated_constraint(&all, &|line| is_new && line != "4.2").is_some()
+    // settings end up in exported support bundles, so keep these only if they stop the broker.
+    let violates_constraint = constraints::is_violated_in_any_version(&settings);
+    settings.retain(|key, value| {
+        affects_startup_or_advice(key, value)
+            || (violates_constraint && constraints::KEYS.contains(&key.as_str()))
     });
-    let settings = all.into_iter();
-    let settings = settings.filter(|(key, value)| {
-        SETTINGS.contains(&key.as_str())
-            || [VOTERS, ZOOKEEPER, CLEANER_ENABLED].contains(&key.as_str())
-            || REPLICATION_SETTINGS.contains(&key.as_str())
-            || is_rejected_by_any_version(key, value)
-            || has_malformed_unicode_escape(value)
-            || is_violated && constraints::KEYS.contains(&key.as_str())
-    });
-    is_brokers.then(|| BrokerConf {
+    Some(BrokerConf {
         host_settings,
-        ..BrokerConf::new(file, settings.collect())
+        ..BrokerConf::new(path, settings)
     })
+}
+
+/// Returns true if the simulation or the advice uses the setting, or if a broker may reject it.
+fn affects_startup_or_advice(key: &str, value: &str) -> bool {
+    SETTINGS.contains(&key)
+        || [VOTERS, ZOOKEEPER, CLEANER_ENABLED].contains(&key)
+        || REPLICATION_SETTINGS.contains(&key)
+        || is_rejected_by_any_version(key, value)
+        || has_malformed_unicode_escape(value)
 }
 
 #[cfg(test)]

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 type Settings = BTreeMap<String, String>;
 
 /// A violated constraint: the configured setting, and what that setting requires.
-type SettingViolation = (&'static str, &'static str);
+pub(crate) type SettingViolation = (&'static str, &'static str);
 
 /// The settings that do not affect recovery and are read only to check that `server.properties` is
 /// consistent.
@@ -61,17 +61,21 @@ pub(crate) fn first_violated_constraint(
     is_since: IsSince<'_>,
 ) -> Option<SettingViolation> {
     role_violation(settings, is_since)
-        .or_else(|| numeric_violation(settings, is_since))
+        .or_else(|| timeout_violation(settings))
+        .or_else(|| cleaner_violation(settings))
+        .or_else(|| network_violation(settings, is_since))
         .or_else(|| rebalance_violation(settings, is_since))
         .or_else(|| listener_violation(settings, is_since))
 }
 
-/// Returns the first violation whose condition is true.
-fn first_violation<const N: usize>(
-    checks: [(bool, &'static str, &'static str); N],
-) -> Option<SettingViolation> {
-    let (_, given, needs) = checks.into_iter().find(|(fails, ..)| *fails)?;
-    Some((given, needs))
+/// Returns true if the settings violate a constraint of any version. The check uses the versions
+/// with the fewest and with the most constraints.
+pub(crate) fn is_violated_in_any_version(settings: &Settings) -> bool {
+    let oldest: IsSince<'_> = &|_| false;
+    let before_4_2: IsSince<'_> = &|line| line != "4.2";
+    [oldest, before_4_2]
+        .into_iter()
+        .any(|is_since| first_violated_constraint(settings, is_since).is_some())
 }
 
 fn setting_text<'s>(settings: &'s Settings, key: &str) -> &'s str {
@@ -80,76 +84,84 @@ fn setting_text<'s>(settings: &'s Settings, key: &str) -> &'s str {
 
 /// Returns the first constraint on `process.roles` that the settings violate in this release.
 fn role_violation(settings: &Settings, is_since: IsSince<'_>) -> Option<SettingViolation> {
-    let has = |key| !setting_text(settings, key).is_empty();
+    let is_set = |key| !setting_text(settings, key).is_empty();
     let roles = || split_list(setting_text(settings, "process.roles"));
     let repeats_role = roles().collect::<BTreeSet<_>>().len() < roles().count();
-    first_violation([
-        (
-            repeats_role && is_since("2.8") && !is_since("4.2"),
-            "process.roles",
-            "ROLE ≠ ROLE",
-        ),
-        (
-            has(VOTERS) && !has("process.roles") && !has(ZOOKEEPER),
-            VOTERS,
-            "process.roles",
-        ),
-        (
-            has("process.roles")
-                && !has(ZOOKEEPER)
-                && setting_text(settings, "authorizer.class.name")
-                    .starts_with("kafka.security.auth"),
+    if repeats_role && is_since("2.8") && !is_since("4.2") {
+        return Some(("process.roles", "ROLE ≠ ROLE"));
+    }
+    if is_set(ZOOKEEPER) {
+        return None;
+    }
+    if is_set(VOTERS) && !is_set("process.roles") {
+        return Some((VOTERS, "process.roles"));
+    }
+    let authorizer = setting_text(settings, "authorizer.class.name");
+    if is_set("process.roles") && authorizer.starts_with("kafka.security.auth") {
+        return Some((
             "process.roles",
             "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-        ),
-    ])
+        ));
+    }
+    None
 }
 
-fn numeric_violation(settings: &Settings, is_since: IsSince<'_>) -> Option<SettingViolation> {
-    let number = |key, default| match settings.get(key) {
-        Some(value) => java::parse_long(value.trim()),
-        None => Some(default),
+/// Returns a numeric setting, Kafka's `default` if it is absent, or `None` if it is not a number.
+fn setting_number(settings: &Settings, key: &str, default: i64) -> Option<i64> {
+    settings
+        .get(key)
+        .map_or(Some(default), |value| java::parse_long(value.trim()))
+}
+
+/// Returns the first violated constraint on the replica timeouts.
+fn timeout_violation(settings: &Settings) -> Option<SettingViolation> {
+    const DEFAULT_FETCH_WAIT_MS: i64 = 500;
+    const DEFAULT_TIMEOUT_MS: i64 = 30_000;
+    let fetch_wait = setting_number(settings, "replica.fetch.wait.max.ms", DEFAULT_FETCH_WAIT_MS)?;
+    let is_too_short = |key: &&str| {
+        setting_number(settings, key, DEFAULT_TIMEOUT_MS)
+            .is_some_and(|timeout| timeout < fetch_wait)
     };
-    let is_below =
-        |low: Option<i64>, high: Option<i64>| low.zip(high).is_some_and(|(low, high)| low < high);
-    let fetch_wait = number("replica.fetch.wait.max.ms", 500);
-    let threads = number("log.cleaner.threads", 1);
-    let buffer = number("log.cleaner.dedupe.buffer.size", 128 << 20);
-    let per_thread = buffer
-        .zip(threads)
-        .and_then(|(bytes, threads)| bytes.checked_div(threads));
-    let queued = number("queued.max.request.bytes", -1).filter(|bytes| *bytes > 0);
-    let refuses_all = number(CONNECTIONS, 1) == Some(0);
-    first_violation([
-        (
-            is_below(number("replica.lag.time.max.ms", 30_000), fetch_wait),
-            "replica.lag.time.max.ms",
-            ">= replica.fetch.wait.max.ms",
-        ),
-        (
-            is_below(number("replica.socket.timeout.ms", 30_000), fetch_wait),
-            "replica.socket.timeout.ms",
-            ">= replica.fetch.wait.max.ms",
-        ),
-        // The broker divides the buffer by the number of threads, even if the cleaner is disabled.
-        (threads == Some(0), "log.cleaner.threads", ">= 1"),
-        (
-            per_thread.is_some_and(|bytes| bytes <= 1 << 20),
-            "log.cleaner.dedupe.buffer.size",
-            "> 1048576 * log.cleaner.threads",
-        ),
-        (
-            is_below(queued, number("socket.request.max.bytes", 100 << 20)),
-            "queued.max.request.bytes",
-            ">= socket.request.max.bytes",
-        ),
-        (refuses_all && !is_since("2.0"), CONNECTIONS, ">= 1"),
-        (
-            refuses_all && setting_text(settings, CONNECTION_OVERRIDES).is_empty(),
-            "max.connections.per.ip=0",
-            CONNECTION_OVERRIDES,
-        ),
-    ])
+    let key = ["replica.lag.time.max.ms", "replica.socket.timeout.ms"]
+        .into_iter()
+        .find(is_too_short)?;
+    Some((key, ">= replica.fetch.wait.max.ms"))
+}
+
+/// Returns the first violated constraint on the log cleaner. The broker divides the buffer by the
+/// number of threads, even if the cleaner is disabled.
+fn cleaner_violation(settings: &Settings) -> Option<SettingViolation> {
+    const BUFFER: &str = "log.cleaner.dedupe.buffer.size";
+    const DEFAULT_BUFFER_BYTES: i64 = 128 << 20;
+    const ONE_MIB: i64 = 1 << 20;
+    let threads = setting_number(settings, "log.cleaner.threads", 1)?;
+    if threads == 0 {
+        return Some(("log.cleaner.threads", ">= 1"));
+    }
+    let bytes_per_thread =
+        setting_number(settings, BUFFER, DEFAULT_BUFFER_BYTES)?.checked_div(threads)?;
+    (bytes_per_thread <= ONE_MIB).then_some((BUFFER, "> 1048576 * log.cleaner.threads"))
+}
+
+/// Returns the first violated constraint on request sizes and connection limits.
+fn network_violation(settings: &Settings, is_since: IsSince<'_>) -> Option<SettingViolation> {
+    const UNLIMITED: i64 = -1;
+    const DEFAULT_REQUEST_BYTES: i64 = 100 << 20;
+    if let Some(queue_bytes) = setting_number(settings, "queued.max.request.bytes", UNLIMITED)
+        && let Some(request_bytes) =
+            setting_number(settings, "socket.request.max.bytes", DEFAULT_REQUEST_BYTES)
+        && (1..request_bytes).contains(&queue_bytes)
+    {
+        return Some(("queued.max.request.bytes", ">= socket.request.max.bytes"));
+    }
+    let refuses_connections = setting_number(settings, CONNECTIONS, i32::MAX.into()) == Some(0);
+    if refuses_connections && !is_since("2.0") {
+        return Some((CONNECTIONS, ">= 1"));
+    }
+    if refuses_connections && setting_text(settings, CONNECTION_OVERRIDES).is_empty() {
+        return Some(("max.connections.per.ip=0", CONNECTION_OVERRIDES));
+    }
+    None
 }
 
 fn rebalance_violation(settings: &Settings, is_since: IsSince<'_>) -> Option<SettingViolation> {
@@ -231,102 +243,135 @@ fn has_voter_port_without_listener(settings: &Settings, bound: &[Listener<'_>]) 
 /// because a start script often supplies that setting with `--override`.
 fn listener_violation(settings: &Settings, is_since: IsSince<'_>) -> Option<SettingViolation> {
     const FORM: &str = "NAME://HOST:PORT,...";
-    const INTER_BROKER: &str = "inter.broker.listener.name";
     if LISTENER_KEYS.iter().any(|key| is_provided(settings, key)) {
         return None;
     }
-    let line = settings.get("listeners")?;
-    let Some(bound) = parse_listeners(line) else {
+    let bound_text = settings.get("listeners")?;
+    let Some(bound) = parse_listeners(bound_text) else {
         return Some(("listeners", FORM));
     };
-    let Some(mut advertised) =
-        parse_listeners(settings.get("advertised.listeners").unwrap_or(line))
-    else {
+    let advertised_text = settings.get("advertised.listeners").unwrap_or(bound_text);
+    let Some(advertised) = parse_listeners(advertised_text) else {
         return Some(("advertised.listeners", FORM));
     };
-    let controllers = split_list(setting_text(settings, "controller.listener.names"));
-    let controllers: BTreeSet<String> = controllers.map(str::to_ascii_uppercase).collect();
-    // The broker compares these names as they are written with the upper-case names of its
-    // listeners.
-    let has_lower_case_controller = setting_text(settings, "controller.listener.names")
-        .contains(|letter: char| letter.is_ascii_lowercase());
-    // A controller listener may be bound to the wildcard address, but not advertised with it.
-    let is_wildcard = |listener: &Listener<'_>| listener.host == "0.0.0.0";
-    let advertises_wildcard =
-        settings.contains_key("advertised.listeners") && advertised.iter().any(is_wildcard);
-    advertised.retain(|listener| !controllers.contains(&listener.name));
-    let bound_names = listener_names(&bound);
     let has_role =
-        |role| split_list(setting_text(settings, "process.roles")).any(|own| own == role);
-    let is_controller = has_role("controller");
-    let is_kraft_broker = has_role("broker");
-    let is_broker = is_kraft_broker || !is_controller;
-    let inter_broker =
-        [INTER_BROKER, "security.inter.broker.protocol"].map(|key| settings.get(key));
-    let inter_broker_name = inter_broker.into_iter().flatten().next();
-    let inter_broker_name = inter_broker_name.map_or("PLAINTEXT", |name| name.trim());
-    first_violation([
-        (
-            (is_controller || is_kraft_broker) && controllers.is_empty(),
-            "process.roles",
-            "controller.listener.names",
-        ),
-        (bound_names.len() < bound.len(), "listeners", "NAME ≠ NAME"),
-        (has_shared_port(&bound), "listeners", "PORT ≠ PORT"),
-        (
-            !bound_names.is_subset(&listener_names_with_protocol(
-                settings,
-                &bound_names,
-                &controllers,
-            )),
-            "listeners",
-            "NAME ∈ listener.security.protocol.map",
-        ),
-        (
-            is_controller && has_lower_case_controller && is_since("3.1"),
-            "process.roles=controller",
-            "controller.listener.names=[A-Z]",
-        ),
-        (
-            is_controller && !controllers.is_subset(&bound_names),
-            "process.roles=controller",
-            "controller.listener.names ⊆ listeners",
-        ),
-        (
-            is_kraft_broker && !is_controller && !controllers.is_disjoint(&bound_names),
-            "process.roles=broker",
-            "controller.listener.names ∉ listeners",
-        ),
-        (
-            !is_broker && !bound_names.is_subset(&controllers),
-            "process.roles=controller",
-            "listeners ⊆ controller.listener.names",
-        ),
-        (
-            inter_broker.iter().all(Option::is_some),
-            INTER_BROKER,
-            "security.inter.broker.protocol = ∅",
-        ),
-        (
-            is_broker
-                && !listener_names(&advertised).contains(&inter_broker_name.to_ascii_uppercase()),
-            INTER_BROKER,
-            "NAME ∈ advertised.listeners",
-        ),
-        (
-            is_broker && !listener_names(&advertised).is_subset(&bound_names),
-            "advertised.listeners",
-            "NAME ∈ listeners",
-        ),
-        (
-            advertised.iter().any(is_wildcard) || advertises_wildcard && is_since("3.9"),
-            "advertised.listeners",
-            "HOST ≠ 0.0.0.0",
-        ),
-        (
-            is_controller && is_kraft_broker && has_voter_port_without_listener(settings, &bound),
-            VOTERS,
-            "PORT ∈ listeners",
-        ),
-    ])
+        |role| split_list(setting_text(settings, "process.roles")).any(|name| name == role);
+    let config = ListenerConfig {
+        settings,
+        bound_names: listener_names(&bound),
+        bound,
+        advertised,
+        controller_names: split_list(setting_text(settings, "controller.listener.names"))
+            .map(str::to_ascii_uppercase)
+            .collect(),
+        is_controller: has_role("controller"),
+        is_kraft_broker: has_role("broker"),
+    };
+    config
+        .bound_violation()
+        .or_else(|| config.controller_violation(is_since))
+        .or_else(|| config.advertised_violation(is_since))
+        .or_else(|| config.voter_violation())
+}
+
+/// The parsed listener settings and the roles of a node.
+struct ListenerConfig<'s> {
+    settings: &'s Settings,
+    bound: Vec<Listener<'s>>,
+    bound_names: BTreeSet<String>,
+    advertised: Vec<Listener<'s>>,
+    controller_names: BTreeSet<String>,
+    is_controller: bool,
+    is_kraft_broker: bool,
+}
+
+impl ListenerConfig<'_> {
+    /// Checks that the bound listeners are distinct, and that each has a security protocol.
+    fn bound_violation(&self) -> Option<SettingViolation> {
+        let is_kraft = self.is_controller || self.is_kraft_broker;
+        if is_kraft && self.controller_names.is_empty() {
+            return Some(("process.roles", "controller.listener.names"));
+        }
+        if self.bound_names.len() < self.bound.len() {
+            return Some(("listeners", "NAME ≠ NAME"));
+        }
+        if has_shared_port(&self.bound) {
+            return Some(("listeners", "PORT ≠ PORT"));
+        }
+        let names_with_protocol =
+            listener_names_with_protocol(self.settings, &self.bound_names, &self.controller_names);
+        if !self.bound_names.is_subset(&names_with_protocol) {
+            return Some(("listeners", "NAME ∈ listener.security.protocol.map"));
+        }
+        None
+    }
+
+    /// Checks that a node binds the controller listeners if and only if it is a controller.
+    fn controller_violation(&self, is_since: IsSince<'_>) -> Option<SettingViolation> {
+        const CONTROLLER: &str = "process.roles=controller";
+        if !self.is_controller {
+            let binds_controller_listener = !self.controller_names.is_disjoint(&self.bound_names);
+            return (self.is_kraft_broker && binds_controller_listener).then_some((
+                "process.roles=broker",
+                "controller.listener.names ∉ listeners",
+            ));
+        }
+        // The broker compares these names as they are written with the upper-case names of its
+        // listeners.
+        let has_lower_case_name = setting_text(self.settings, "controller.listener.names")
+            .contains(|letter: char| letter.is_ascii_lowercase());
+        if has_lower_case_name && is_since("3.1") {
+            return Some((CONTROLLER, "controller.listener.names=[A-Z]"));
+        }
+        if !self.controller_names.is_subset(&self.bound_names) {
+            return Some((CONTROLLER, "controller.listener.names ⊆ listeners"));
+        }
+        if !self.is_kraft_broker && !self.bound_names.is_subset(&self.controller_names) {
+            return Some((CONTROLLER, "listeners ⊆ controller.listener.names"));
+        }
+        None
+    }
+
+    /// Checks that a broker advertises its inter-broker listener, and only listeners that it binds
+    /// and that clients can reach.
+    fn advertised_violation(&self, is_since: IsSince<'_>) -> Option<SettingViolation> {
+        const INTER_BROKER: &str = "inter.broker.listener.name";
+        let inter_broker_listener = self.settings.get(INTER_BROKER);
+        let inter_broker_protocol = self.settings.get("security.inter.broker.protocol");
+        if inter_broker_listener.is_some() && inter_broker_protocol.is_some() {
+            return Some((INTER_BROKER, "security.inter.broker.protocol = ∅"));
+        }
+        let is_broker = self.is_kraft_broker || !self.is_controller;
+        if is_broker {
+            let inter_broker_name = inter_broker_listener
+                .or(inter_broker_protocol)
+                .map_or("PLAINTEXT", |name| name.trim());
+            let mut broker_names = listener_names(&self.advertised);
+            broker_names.retain(|name| !self.controller_names.contains(name));
+            if !broker_names.contains(&inter_broker_name.to_ascii_uppercase()) {
+                return Some((INTER_BROKER, "NAME ∈ advertised.listeners"));
+            }
+            if !broker_names.is_subset(&self.bound_names) {
+                return Some(("advertised.listeners", "NAME ∈ listeners"));
+            }
+        }
+        // A controller listener may be bound to the wildcard address, but not advertised with it.
+        let checks_controllers =
+            self.settings.contains_key("advertised.listeners") && is_since("3.9");
+        let advertises_wildcard = self
+            .advertised
+            .iter()
+            .filter(|listener| {
+                checks_controllers || !self.controller_names.contains(&listener.name)
+            })
+            .any(|listener| listener.host == "0.0.0.0");
+        advertises_wildcard.then_some(("advertised.listeners", "HOST ≠ 0.0.0.0"))
+    }
+
+    /// Checks that a node with both roles can reach itself as the quorum's voter.
+    fn voter_violation(&self) -> Option<SettingViolation> {
+        let has_both_roles = self.is_controller && self.is_kraft_broker;
+        (has_both_roles && has_voter_port_without_listener(self.settings, &self.bound))
+            .then_some((VOTERS, "PORT ∈ listeners"))
+    }
 }

@@ -111,19 +111,26 @@ fn rule_accepts(rule: &str, value: &str) -> bool {
         "LONG" => number.is_some(),
         "INT" => number.is_some_and(|number| i32::try_from(number).is_ok()),
         "SHORT" => number.is_some_and(|number| i16::try_from(number).is_ok()),
-        "DOUBLE" => {
-            let digits = value.strip_suffix(['d', 'D', 'f', 'F']).unwrap_or(value);
-            let bounds = range.split_once("..");
-            let bounds = bounds.and_then(|(least, most)| least.parse().ok().zip(most.parse().ok()));
-            digits.parse::<f64>().is_ok_and(|number| {
-                bounds.is_none_or(|(least, most): (f64, f64)| (least..=most).contains(&number))
-            })
-        }
+        "DOUBLE" => is_double_within_range(range, value),
+        // The rule for a boolean is `true | false`.
         "true" => value.eq_ignore_ascii_case("true") || value.eq_ignore_ascii_case("false"),
         "ID@HOST:PORT,..." => parse_voters(value).is_some(),
         _ if rule.contains('|') => rule.split(" | ").any(|word| word == value),
         _ => split_list(value).all(|item| split_list(rule).any(|word| word == item)),
     }
+}
+
+/// Returns true if `value` is a Java `double` within `range`, such as `0..1`. An empty `range`
+/// accepts every number.
+fn is_double_within_range(range: &str, value: &str) -> bool {
+    let digits = value.strip_suffix(['d', 'D', 'f', 'F']).unwrap_or(value);
+    let Ok(number) = digits.parse::<f64>() else {
+        return false;
+    };
+    let bounds = range
+        .split_once("..")
+        .and_then(|(min, max)| Some(min.parse::<f64>().ok()?..=max.parse().ok()?));
+    bounds.is_none_or(|bounds| bounds.contains(&number))
 }
 
 /// Returns true if `number` is within `range`, such as `>= 1` or `1..17`. An empty `range` accepts

@@ -25,37 +25,43 @@ pub(crate) struct SegmentDiagramLayout {
 impl SegmentDiagramLayout {
     /// Places the segment files of `store` end to end on the diagram's byte axis, in path order.
     pub fn new(store: &Store) -> Self {
-        let mut axis = Self {
+        let mut diagram = Self {
             before: StoreMap::with_log(store.name(), 0),
             files: BTreeMap::new(),
             lanes: BTreeMap::new(),
             bytes: 0,
         };
         for (path, file) in store.files() {
-            let dir = path.parent();
-            if dir.as_str().is_empty() || !path.as_str().ends_with(layout::LOG) {
-                continue;
+            let is_in_folder = !path.parent().as_str().is_empty();
+            if is_in_folder && path.as_str().ends_with(layout::LOG) {
+                diagram.push_segment(path, file.size());
             }
-            let start = long_of(axis.bytes);
-            if !axis.lanes.contains_key(&dir) {
-                axis.lanes.insert(dir.clone(), axis.before.lanes.len());
-                axis.before.lanes.push(Lane {
-                    kind: LaneKind::Queue,
-                    name: dir.as_str().to_owned(),
-                    log_start: start,
-                });
-            }
-            axis.files
-                .insert(path.clone(), (axis.before.files.len(), start));
-            axis.before.files.push(MapFile {
-                path: path.clone(),
-                lane: 0,
-                start,
-                size: file.size(),
-            });
-            axis.bytes = axis.bytes.saturating_add(file.size());
         }
-        axis
+        diagram
+    }
+
+    /// Places a segment file at the end of the axis. The first segment of a partition also adds
+    /// the partition's row.
+    fn push_segment(&mut self, path: &StorePath, size: u64) {
+        let dir = path.parent();
+        let start = long_of(self.bytes);
+        let map = &mut self.before;
+        if !self.lanes.contains_key(&dir) {
+            self.lanes.insert(dir.clone(), map.lanes.len());
+            map.lanes.push(Lane {
+                kind: LaneKind::Queue,
+                name: dir.as_str().to_owned(),
+                log_start: start,
+            });
+        }
+        self.files.insert(path.clone(), (map.files.len(), start));
+        map.files.push(MapFile {
+            path: path.clone(),
+            lane: 0,
+            start,
+            size,
+        });
+        self.bytes = self.bytes.saturating_add(size);
     }
 
     /// Returns the total size of all segments.

@@ -103,81 +103,87 @@ impl<'f> BatchReader<'f> {
     /// Returns the next batch, or `None` if no complete batch remains. An invalid length throws as
     /// it does in the broker.
     pub fn next(&mut self) -> StartupResult<Option<LocatedBatchHeader>> {
-        let least = if self.is_legacy() {
+        if !self.has_room_for_header() {
+            return Ok(None);
+        }
+        let position = self.position;
+        let verified_header = self
+            .ahead
+            .as_mut()
+            .and_then(|verified| verified.verified_header_at(position));
+        let crc_verified = verified_header.is_some() && !self.is_legacy();
+        let header = match verified_header {
+            Some(header) => header,
+            None => self.read_header()?,
+        };
+        let (Ok(offset), Ok(length)) = (header.offset(), header.length()) else {
+            return Err(self.truncated_header_failure().into());
+        };
+        if length < legacy::MIN_MESSAGE_SIZE && self.read_mode.stops_at_undersized_message() {
+            return Ok(None);
+        }
+        let size = self.validated_batch_size(length)?;
+        let batch_end = position.saturating_add(size);
+        if batch_end > self.end {
+            return Ok(None);
+        }
+        self.position = batch_end;
+        Ok(Some(LocatedBatchHeader {
+            position,
+            size,
+            offset,
+            magic: header.magic().unwrap_or(0),
+            header,
+            is_message: self.is_legacy(),
+            crc_verified,
+        }))
+    }
+
+    /// Returns true if enough bytes remain for the release to read another header.
+    fn has_room_for_header(&self) -> bool {
+        let header_size = if self.is_legacy() {
             batch::LOG_OVERHEAD
         } else {
             batch::HEADER_TO_MAGIC
         };
-        let header_end = self.position.saturating_add(least);
+        let header_end = self.position.saturating_add(header_size);
         // Releases up to 0.10.1 read a twelve-byte header even if it ends exactly at the end of the
         // file and so has no message body.
-        if header_end > self.end
-            || header_end == self.end && !self.read_mode.stops_at_undersized_message()
-        {
-            return Ok(None);
-        }
-        let ahead = self.ahead.as_mut();
-        let (header, crc_verified) =
-            match ahead.and_then(|ahead| ahead.verified_header_at(self.position)) {
-                Some(header) => (header, !self.is_legacy()),
-                None => (self.read_header()?, false),
-            };
-        let (Ok(offset), Ok(length)) = (header.offset(), header.length()) else {
-            return Err(self.truncated_header_failure().into());
+        header_end < self.end
+            || (header_end == self.end && self.read_mode.stops_at_undersized_message())
+    }
+
+    /// Returns the size of the batch at the current position from its `length` field, or the
+    /// exception that the broker throws for that length.
+    fn validated_batch_size(&self, length: i32) -> StartupResult<u64> {
+        let corrupt_length = |rule, facts| {
+            let length_position = self.position.saturating_add(batch::LENGTH_POSITION);
+            let location = Location::before(self.path, length_position, batch::INT_BYTES);
+            BrokerException::Corrupt(ExceptionDetails::new(rule, location, facts))
         };
-        let magic = header.magic().unwrap_or(0);
-        if length < legacy::MIN_MESSAGE_SIZE && self.read_mode.stops_at_undersized_message() {
-            return Ok(None);
-        }
         if length < legacy::MIN_MESSAGE_SIZE {
-            return Err(BrokerException::Corrupt(ExceptionDetails {
-                rule: &rules::CHECK_SIZE,
-                place: Some(Location::before(
-                    self.path,
-                    self.position.saturating_add(8),
-                    4,
-                )),
-                facts: facts! { path = self.path, at = self.position, size = length, least = legacy::MIN_MESSAGE_SIZE },
-            }));
+            let facts = facts! {
+                path = self.path,
+                at = self.position,
+                size = length,
+                least = legacy::MIN_MESSAGE_SIZE,
+            };
+            return Err(corrupt_length(&rules::CHECK_SIZE, facts));
         }
-        if let Some(largest) = self.largest.filter(|largest| length > *largest) {
-            return Err(BrokerException::Corrupt(ExceptionDetails {
-                rule: &rules::CHECK_LARGEST,
-                place: Some(Location::before(
-                    self.path,
-                    self.position.saturating_add(8),
-                    4,
-                )),
-                facts: facts! { path = self.path, at = self.position, size = length, largest = largest },
-            }));
+        if let Some(max_size) = self.largest
+            && length > max_size
+        {
+            let facts =
+                facts! { path = self.path, at = self.position, size = length, largest = max_size };
+            return Err(corrupt_length(&rules::CHECK_LARGEST, facts));
         }
-        let size = u64::try_from(length)
-            .unwrap_or(0)
-            .saturating_add(batch::LOG_OVERHEAD);
-        let end = self.position.saturating_add(size);
-        let is_taken_to_fit =
-            self.read_mode == SegmentReadMode::BatchesOfAnySize && end > JAVA_INT_MAX;
-        if is_taken_to_fit {
-            return Err(fatal_exception_at(
-                self.path,
-                self.position,
-                "a batch size beyond the 2 GiB file limit",
-            ));
+        let size = u64::from(length.unsigned_abs()).saturating_add(batch::LOG_OVERHEAD);
+        let overflows_java_int = self.position.saturating_add(size) > JAVA_INT_MAX;
+        if self.read_mode == SegmentReadMode::BatchesOfAnySize && overflows_java_int {
+            let reason = "a batch size beyond the 2 GiB file limit";
+            return Err(fatal_exception_at(self.path, self.position, reason));
         }
-        if end > self.end {
-            return Ok(None);
-        }
-        let batch = LocatedBatchHeader {
-            position: self.position,
-            size,
-            offset,
-            magic,
-            header,
-            is_message: self.is_legacy(),
-            crc_verified,
-        };
-        self.position = self.position.saturating_add(size);
-        Ok(Some(batch))
+        Ok(size)
     }
 
     fn read_header(&mut self) -> Result<BatchHeader, ReadError> {
@@ -298,44 +304,32 @@ impl<'f> BatchReader<'f> {
         if batch.crc_verified {
             return Ok(());
         }
-        let corrupt = |rule, place, facts| {
-            Err(BrokerException::Corrupt(ExceptionDetails {
-                rule,
-                place,
-                facts,
-            }))
-        };
         let path = self.path;
-        let at = batch.position;
         if batch.is_v2() && batch.size < batch::HEADER_U64 {
-            return corrupt(
-                &rules::CHECK_OVERHEAD,
-                Some(Location::before(path, at, batch.size)),
-                facts! { path = path, at = at, size = batch.size, least = batch::HEADER_U64 },
-            );
+            let location = Location::before(path, batch.position, batch.size);
+            let facts = facts! {
+                path = path,
+                at = batch.position,
+                size = batch.size,
+                least = batch::HEADER_U64,
+            };
+            let failure = ExceptionDetails::new(&rules::CHECK_OVERHEAD, location, facts);
+            return Err(BrokerException::Corrupt(failure));
         }
         let bytes = self.bytes(batch)?;
         let (stored, computed) = if batch.is_v2() {
             (batch.header.crc(), batch::computed_crc(bytes))
         } else {
-            let message = LegacyMessage::new(bytes.get(12..).unwrap_or(&[]));
-            (batch.header.legacy_crc(), message.computed_crc())
+            (
+                batch.header.legacy_crc(),
+                legacy_message(bytes).computed_crc(),
+            )
         };
         let stored = stored.unwrap_or(0);
-        if stored == computed {
-            return Ok(());
+        if stored != computed {
+            return Err(crc_mismatch_exception(path, batch, stored, computed));
         }
-        let field = if batch.is_v2() { 17 } else { 12 };
-        let rule = if batch.is_v2() {
-            &rules::CHECK_CRC32C
-        } else {
-            &rules::CHECK_CRC32
-        };
-        corrupt(
-            rule,
-            Some(Location::before(path, at.saturating_add(field), 4)),
-            facts! { path = path, at = at, offset = batch.offset, stored = Fact::content(stored), computed = Fact::content(computed), size = batch.size },
-        )
+        Ok(())
     }
 
     /// Decodes the records of a batch, decompressing them if necessary.
@@ -387,12 +381,12 @@ impl<'f> BatchReader<'f> {
         records
     }
 
-    /// Decodes a batch of any format, using `read` for v2. The decompressed bytes count against a
-    /// budget, after which every batch is refused as too large.
+    /// Decodes a batch of any format, using `decode_v2` for v2. The decompressed bytes count
+    /// against a budget, after which every batch is refused as too large.
     fn decode_with(
         &mut self,
         batch: &LocatedBatchHeader,
-        read: fn(&[u8], ZstdTrailingBytesHandling) -> DecodedRecords,
+        decode_v2: fn(&[u8], ZstdTrailingBytesHandling) -> DecodedRecords,
     ) -> StartupResult<DecodedRecords> {
         if self.decoded_bytes > self.max_decoded_bytes() {
             return Ok(DecodedRecords::from_error(RecordError::TooLarge));
@@ -400,34 +394,24 @@ impl<'f> BatchReader<'f> {
         if self.has_unknown_zstd(batch) {
             return Ok(DecodedRecords::from_error(UNKNOWN_CODEC));
         }
-        let is_v2 = batch.is_v2();
-        let offset = batch.offset;
-        let inner = self.wrapper_mode();
-        let zstd = match self.read_mode {
+        let wrapper_mode = self.wrapper_mode();
+        let zstd_handling = match self.read_mode {
             SegmentReadMode::BatchesWithLenientZstd => ZstdTrailingBytesHandling::ToTheLastFrame,
             _ => ZstdTrailingBytesHandling::ToTheEnd,
         };
         let bytes = self.bytes(batch)?;
-        let records = if is_v2 {
-            read(bytes, zstd)
+        let decoded = if batch.is_v2() {
+            decode_v2(bytes, zstd_handling)
         } else {
-            let message = LegacyMessage::new(bytes.get(12..).unwrap_or(&[]));
-            legacy::records(message, offset, inner, i32::MAX)
+            legacy::records(legacy_message(bytes), batch.offset, wrapper_mode, i32::MAX)
         };
+        let mut cost = payload_bytes(&decoded.records);
         // A batch that fails yields no records, but decompressing it was work too.
-        let failed = (is_v2 && records.fault.is_some()).then(|| record::zstd_expansion(bytes));
-        let headers = records.records.iter().flat_map(|record| &record.headers);
-        let headers = headers.map(|(key, value)| {
-            u64_of(key.len().saturating_add(value.as_ref().map_or(0, Vec::len)))
-        });
-        let opened = records
-            .records
-            .iter()
-            .map(Record::size)
-            .chain(headers)
-            .chain(failed);
-        self.decoded_bytes = opened.fold(self.decoded_bytes, u64::saturating_add);
-        Ok(records)
+        if batch.is_v2() && decoded.fault.is_some() {
+            cost = cost.saturating_add(record::zstd_expansion(bytes));
+        }
+        self.decoded_bytes = self.decoded_bytes.saturating_add(cost);
+        Ok(decoded)
     }
 
     /// Returns true if the batch uses zstd and the release predates it.
@@ -458,8 +442,7 @@ impl<'f> BatchReader<'f> {
         let at = batch.position;
         let inner = self.wrapper_mode();
         let bytes = self.bytes(batch)?;
-        let message = LegacyMessage::new(bytes.get(12..).unwrap_or(&[]));
-        legacy::messages(message, offset, inner)
+        legacy::messages(legacy_message(bytes), offset, inner)
             .map_err(|fault| exception_for_record_error(fault, path, at))
     }
 
@@ -476,8 +459,7 @@ impl<'f> BatchReader<'f> {
         }
         let inner = self.wrapper_mode();
         let bytes = self.bytes(batch)?;
-        let message = LegacyMessage::new(bytes.get(12..).unwrap_or(&[]));
-        let first = legacy::first_offset(message, offset, inner);
+        let first = legacy::first_offset(legacy_message(bytes), offset, inner);
         first.map_err(|fault| match exception_for_record_error(fault, path, at) {
             BrokerException::Corrupt(failure) => BrokerException::Corrupt(ExceptionDetails {
                 rule: &rules::CHECK_WRAPPER,
@@ -515,6 +497,47 @@ pub(crate) fn exception_for_record_error(
             why: fault.why().to_owned(),
         }),
     }
+}
+
+/// Returns the v0 or v1 message that follows the offset and length fields in `bytes`.
+fn legacy_message(bytes: &[u8]) -> LegacyMessage<'_> {
+    LegacyMessage::new(bytes.get(usize_of(batch::LOG_OVERHEAD)..).unwrap_or(&[]))
+}
+
+/// Returns the total size of the keys, values and headers of `records`.
+fn payload_bytes(records: &[Record]) -> u64 {
+    let headers = records.iter().flat_map(|record| &record.headers);
+    let header_sizes = headers
+        .map(|(key, value)| u64_of(key.len().saturating_add(value.as_ref().map_or(0, Vec::len))));
+    let record_sizes = records.iter().map(Record::size);
+    record_sizes
+        .chain(header_sizes)
+        .fold(0, u64::saturating_add)
+}
+
+/// Returns the exception for a batch whose stored checksum differs from the computed one.
+fn crc_mismatch_exception(
+    path: &StorePath,
+    batch: &LocatedBatchHeader,
+    stored: u32,
+    computed: u32,
+) -> BrokerException {
+    let (rule, position_in_batch) = if batch.is_v2() {
+        (&rules::CHECK_CRC32C, batch::CRC_POSITION)
+    } else {
+        (&rules::CHECK_CRC32, batch::LEGACY_CRC_POSITION)
+    };
+    let crc_position = batch.position.saturating_add(position_in_batch);
+    let location = Location::before(path, crc_position, batch::INT_BYTES);
+    let facts = facts! {
+        path = path,
+        at = batch.position,
+        offset = batch.offset,
+        stored = Fact::content(stored),
+        computed = Fact::content(computed),
+        size = batch.size,
+    };
+    BrokerException::Corrupt(ExceptionDetails::new(rule, location, facts))
 }
 
 fn truncated_header_failure_at(path: &StorePath, at: u64) -> ExceptionDetails {

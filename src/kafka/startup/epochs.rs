@@ -28,27 +28,23 @@ impl LeaderEpochs {
 
     /// Reads the checkpoint file, and creates an empty one if it is missing.
     pub fn load(broker: &mut StartupContext<'_>, dir: &StorePath) -> StartupResult<Self> {
-        let path = dir.join(layout::LEADER_EPOCHS);
-        let mut epochs = Self {
-            path: path.clone(),
-            entries: Vec::new(),
-        };
-        let Some(file) = broker.disk.find(&path) else {
-            broker.disk.create(path, 0);
+        let mut epochs = Self::empty(dir);
+        let Some(file) = broker.disk.find(&epochs.path) else {
+            broker.disk.create(epochs.path.clone(), 0);
             return Ok(epochs);
         };
         let bytes = broker.read_text(file)?;
         let entries = match checkpoint::entries(&bytes, epoch_entry) {
             Ok(entries) => entries,
             Err(_) if !broker.is_rule_enabled(&rules::EPOCHS_UNREADABLE) => Vec::new(),
-            Err(bad) => return Err(epochs.malformed_file_exception(broker, &bad)),
+            Err(error) => return Err(epochs.malformed_file_exception(broker, &error)),
         };
-        if broker.policy.epochs != LeaderEpochLoadingMode::OneByOne {
+        if broker.policy.epochs == LeaderEpochLoadingMode::OneByOne {
+            for (epoch, offset) in entries {
+                epochs.assign(epoch, offset)?;
+            }
+        } else {
             epochs.entries = entries;
-            return Ok(epochs);
-        }
-        for (epoch, offset) in entries {
-            epochs.assign(epoch, offset)?;
         }
         Ok(epochs)
     }
@@ -209,32 +205,39 @@ impl LeaderEpochs {
     pub fn truncate_from_start(
         &mut self,
         broker: &mut StartupContext<'_>,
-        start: i64,
+        log_start: i64,
     ) -> StartupResult {
         if !broker.is_rule_enabled(&rules::EPOCHS_BEFORE_START) {
             return Ok(());
         }
-        let is_before = |(_, from): &&(i32, i64)| *from <= start;
-        let Some((epoch, _)) = self.entries.iter().rfind(is_before).copied() else {
+        let Some(&(epoch, _)) = self
+            .entries
+            .iter()
+            .rfind(|(_, offset)| *offset <= log_start)
+        else {
             return Ok(());
         };
-        let mut entries = vec![(epoch, start)];
-        entries.extend(self.entries.iter().filter(|entry| !is_before(entry)));
-        let is_as_before = entries == self.entries;
-        self.entries = entries;
-        if is_as_before && broker.policy.epochs == LeaderEpochLoadingMode::Appended {
+        let mut retained = vec![(epoch, log_start)];
+        retained.extend(
+            self.entries
+                .iter()
+                .filter(|(_, offset)| *offset > log_start),
+        );
+        if retained != self.entries {
+            self.entries = retained;
+            let facts = facts! { path = &self.path, start = log_start, epoch = epoch };
+            return self.write_truncation_and_record_step(
+                broker,
+                &rules::EPOCHS_BEFORE_START,
+                facts,
+            );
+        }
+        if broker.policy.epochs == LeaderEpochLoadingMode::Appended {
             return Ok(());
         }
-        if is_as_before {
-            // The broker rewrites the file even though the entries are unchanged, which can
-            // normalise its formatting.
-            return self.write_or_schedule_checkpoint(broker, broker.policy.epochs_flush_later);
-        }
-        self.write_truncation_and_record_step(
-            broker,
-            &rules::EPOCHS_BEFORE_START,
-            facts! { path = &self.path, start = start, epoch = epoch },
-        )
+        // The broker rewrites the file even though the entries are unchanged, which can normalise
+        // its formatting.
+        self.write_or_schedule_checkpoint(broker, broker.policy.epochs_flush_later)
     }
 
     /// Removes all epochs and rewrites the file.

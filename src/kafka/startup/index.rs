@@ -8,7 +8,7 @@
 use super::batches::read_small_file;
 use super::{BrokerException, ExceptionDetails, StartupResult};
 use crate::decode::Cursor;
-use crate::decode::num::{java_int, long_of, pos_of, u64_of};
+use crate::decode::num::{java_int, long_of, pos_of, u64_of, usize_of};
 use crate::facts;
 use crate::kafka::format::index::{ABORTED_TXN, AbortedTxn, OFFSET_ENTRY, TIME_ENTRY, aborted_txn};
 use crate::kafka::release::OffsetIndexMode;
@@ -16,6 +16,11 @@ use crate::kafka::rules;
 use crate::recovery::Location;
 use crate::store::overlay::{FileNo, Overlay};
 use crate::store::{ReadError, StorePath};
+use std::cmp::Ordering;
+
+/// The size of the section at the end of an index that newer releases search first
+/// (`AbstractIndex.warmEntries`).
+const WARM_SECTION_BYTES: u64 = 8 << 10;
 
 /// The two kinds of memory-mapped index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -70,19 +75,19 @@ impl MappedIndex {
         max_size: u64,
         indexing: OffsetIndexMode,
     ) -> StartupResult<Self> {
-        let entry = kind.entry_size();
-        let (file, is_new) = match disk.find(path) {
-            Some(file) => (file, false),
-            None => (disk.create(path.clone(), round_down(max_size, entry)), true),
-        };
-        if is_new && max_size < entry {
-            return Err(uncaught_exception(
-                path,
-                0,
-                "the index size is below one entry",
-            ));
+        let entry_size = kind.entry_size();
+        let existing_file = disk.find(path);
+        let is_new = existing_file.is_none();
+        let file = existing_file
+            .unwrap_or_else(|| disk.create(path.clone(), round_down(max_size, entry_size)));
+        if is_new && max_size < entry_size {
+            let reason = "the index size is below one entry";
+            return Err(uncaught_exception(path, 0, reason));
         }
         let length = disk.size(file);
+        let max_entries = length.checked_div(entry_size).unwrap_or(0);
+        // The entry count is not stored, so the broker assumes that an existing file is full.
+        let entries = if is_new { 0 } else { max_entries };
         let mut index = Self {
             file,
             kind,
@@ -90,13 +95,9 @@ impl MappedIndex {
             indexing,
             max_size,
             length,
-            entries: if is_new {
-                0
-            } else {
-                length.checked_div(entry).unwrap_or(0)
-            },
-            max_entries: length.checked_div(entry).unwrap_or(0),
-            last: (0, 0),
+            entries,
+            max_entries,
+            last: MappedIndexEntry::default(),
         };
         index.last = index.last_entry(disk)?;
         Ok(index)
@@ -126,9 +127,7 @@ impl MappedIndex {
         let mut bytes = [0; 12];
         let len = self.kind.entry_size();
         let at = no.saturating_mul(len);
-        let buf = bytes
-            .get_mut(..crate::decode::num::usize_of(len))
-            .unwrap_or_default();
+        let buf = bytes.get_mut(..usize_of(len)).unwrap_or_default();
         disk.reader(self.file)
             .read_exact_at(at, buf)
             .map_err(|error| error.in_file(disk.path(self.file).as_str()))?;
@@ -196,40 +195,33 @@ impl MappedIndex {
         offset: i64,
         skip_full_check: bool,
     ) -> StartupResult {
-        if !skip_full_check && self.entries >= self.max_entries.saturating_sub(1) {
-            return Err(uncaught_exception(
-                &self.path(disk),
-                self.length,
-                "the time index is full",
-            ));
+        let exception = |position, reason| uncaught_exception(&self.path(disk), position, reason);
+        // The last slot is reserved for the entry that is written when the segment is closed.
+        let is_full = self.entries >= self.max_entries.saturating_sub(1);
+        if is_full && !skip_full_check {
+            return Err(exception(self.length, "the time index is full"));
         }
-        if self.entries > 0 && offset < self.last.1 {
+        let (last_timestamp, last_offset) = self.last;
+        if self.entries > 0 && offset < last_offset {
             return Err(BrokerException::InvalidOffset);
         }
-        if self.entries > 0 && timestamp < self.last.0 {
-            return Err(uncaught_exception(
-                &self.path(disk),
-                self.length,
-                "a decreasing timestamp in the time index",
-            ));
+        if self.entries > 0 && timestamp < last_timestamp {
+            let reason = "a decreasing timestamp in the time index";
+            return Err(exception(self.length, reason));
         }
-        if timestamp <= self.last.0 {
+        if timestamp <= last_timestamp {
             return Ok(());
         }
-        let at = self.entries.saturating_mul(TIME_ENTRY);
-        if at.saturating_add(TIME_ENTRY) > self.length {
-            return Err(uncaught_exception(
-                &self.path(disk),
-                at,
-                "no space in the time index",
-            ));
+        let position = self.entries.saturating_mul(TIME_ENTRY);
+        if position.saturating_add(TIME_ENTRY) > self.length {
+            return Err(exception(position, "no space in the time index"));
         }
-        let relative = self.relative_offset_or_throw(disk, offset)?;
-        let mut bytes = [0; 12];
-        let (front, back) = bytes.split_at_mut(8);
-        front.copy_from_slice(&timestamp.to_be_bytes());
-        back.copy_from_slice(&relative.to_be_bytes());
-        disk.write(self.file, at, &bytes)?;
+        let relative_offset = self.relative_offset_or_throw(disk, offset)?;
+        disk.write(
+            self.file,
+            position,
+            &encode_time_entry(timestamp, relative_offset),
+        )?;
         self.entries = self.entries.saturating_add(1);
         self.last = (timestamp, offset);
         Ok(())
@@ -301,32 +293,30 @@ impl MappedIndex {
         target: i64,
         key: impl Fn(MappedIndexEntry) -> i64,
     ) -> Result<Option<u64>, ReadError> {
-        let Some(last) = self.entries.checked_sub(1) else {
+        let Some(last_slot) = self.entries.checked_sub(1) else {
             return Ok(None);
         };
-        let at = |no| Ok::<_, ReadError>(key(self.entry(disk, no)?));
-        let warm = 8192u64.checked_div(self.kind.entry_size()).unwrap_or(0);
-        let first_hot = last.saturating_sub(warm);
-        let (mut low, mut high) = (0, first_hot);
-        if self.indexing != OffsetIndexMode::LastFromEnd {
-            if at(0)? > target {
-                return Ok(None);
-            }
-            high = last;
-        } else if at(first_hot)? < target {
-            (low, high) = (first_hot, last);
-        } else if at(0)? > target {
+        let key_at = |slot| self.entry(disk, slot).map(&key);
+        let warm_entries = WARM_SECTION_BYTES
+            .checked_div(self.kind.entry_size())
+            .unwrap_or(0);
+        let first_warm_slot = last_slot.saturating_sub(warm_entries);
+        let probes_warm_section = self.indexing == OffsetIndexMode::LastFromEnd;
+        let (mut low, mut high) = if probes_warm_section && key_at(first_warm_slot)? < target {
+            (first_warm_slot, last_slot)
+        } else if key_at(0)? > target {
             return Ok(None);
-        }
+        } else if probes_warm_section {
+            (0, first_warm_slot)
+        } else {
+            (0, last_slot)
+        };
         while low < high {
-            let middle = low.saturating_add(high).saturating_add(1) >> 1;
-            let found = at(middle)?;
-            if found > target {
-                high = middle.saturating_sub(1);
-            } else if found < target {
-                low = middle;
-            } else {
-                return Ok(Some(middle));
+            let middle = low.saturating_add(high).div_ceil(2);
+            match key_at(middle)?.cmp(&target) {
+                Ordering::Greater => high = middle.saturating_sub(1),
+                Ordering::Less => low = middle,
+                Ordering::Equal => return Ok(Some(middle)),
             }
         }
         Ok(Some(low))
@@ -382,6 +372,14 @@ impl MappedIndex {
     pub fn all_entries(&self, disk: &Overlay) -> Result<Vec<MappedIndexEntry>, ReadError> {
         (0..self.entries).map(|no| self.entry(disk, no)).collect()
     }
+}
+
+fn encode_time_entry(timestamp: i64, relative_offset: i32) -> [u8; 12] {
+    let mut bytes = [0; 12];
+    let (front, back) = bytes.split_at_mut(size_of::<i64>());
+    front.copy_from_slice(&timestamp.to_be_bytes());
+    back.copy_from_slice(&relative_offset.to_be_bytes());
+    bytes
 }
 
 fn round_down(size: u64, entry: u64) -> u64 {
@@ -456,6 +454,16 @@ impl LazyIndex {
             Some(index) => index.trim(disk),
             None => Ok(()),
         }
+    }
+
+    /// Removes the entries at or above `offset` and grows the file to its full size. The mapping is
+    /// unchanged if that fails.
+    pub fn truncate_and_grow(&mut self, disk: &mut Overlay, offset: i64) -> StartupResult {
+        let mut index = self.get(disk)?.clone();
+        index.truncate_to(disk, offset)?;
+        index.resize(disk, self.max_size)?;
+        self.opened = Some(index);
+        Ok(())
     }
 
     /// Renames the index file, if it exists.
@@ -552,25 +560,33 @@ impl TxnIndex {
         };
         let bytes = read_small_file(disk.reader(file))
             .map_err(|error| error.in_file(self.path.as_str()))?;
-        for (no, entry) in bytes.chunks_exact(34).enumerate() {
+        for (slot, entry) in bytes.chunks_exact(usize_of(ABORTED_TXN)).enumerate() {
             let txn = aborted_txn(&mut Cursor::whole(entry), &mut ())
                 .map_err(|_| uncaught_exception(&self.path, 0, "an entry that is cut off"))?;
-            let version = txn.version_read(self.first_version_byte_only);
-            // Every release rejects an entry version above 0. Releases from 4.4 also reject a
-            // negative version.
-            if version > 0 || version < 0 && !self.first_version_byte_only {
-                let at = u64_of(no).saturating_mul(ABORTED_TXN);
-                return Err(BrokerException::Fatal(ExceptionDetails {
-                    rule: &rules::TXN_INDEX_VERSION,
-                    place: Some(Location::before(&self.path, at, 2)),
-                    facts: facts! { path = &self.path, at = at, version = i64::from(version) },
-                }));
-            }
+            self.ensure_known_version(&txn, u64_of(slot).saturating_mul(ABORTED_TXN))?;
             if !wants_more(txn) {
                 break;
             }
         }
         Ok(())
+    }
+
+    /// Fails if the release rejects the version of the entry `txn` at the file position `position`.
+    fn ensure_known_version(&self, txn: &AbortedTxn, position: u64) -> StartupResult {
+        const VERSION_BYTES: u64 = 2;
+        let version = txn.version_read(self.first_version_byte_only);
+        // Every release rejects an entry version above 0. Releases from 4.4 also reject a negative
+        // version.
+        if version == 0 || (version < 0 && self.first_version_byte_only) {
+            return Ok(());
+        }
+        let location = Location::before(&self.path, position, VERSION_BYTES);
+        let facts = facts! { path = &self.path, at = position, version = i64::from(version) };
+        Err(BrokerException::Fatal(ExceptionDetails::new(
+            &rules::TXN_INDEX_VERSION,
+            location,
+            facts,
+        )))
     }
 
     /// Returns all entries.

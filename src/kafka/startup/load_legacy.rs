@@ -4,7 +4,7 @@
 use super::epochs::LeaderEpochs;
 use super::load_log::{CheckpointedState, LogLoader, PartitionLog};
 use super::producers::ProducerState;
-use super::segment::LogSegment;
+use super::segment::{LogSegment, segment_base_offsets_between};
 use super::server_log;
 use super::{
     BrokerException, ExceptionDetails, StartupContext, StartupResult, bad_file_name_exception,
@@ -23,22 +23,20 @@ impl PartitionLog {
         broker: &mut StartupContext<'_>,
         dir: &StorePath,
         name: PartitionDirName,
-        known: CheckpointedState,
-        old: LegacyReleaseBehavior,
+        checkpointed: CheckpointedState,
+        behavior: LegacyReleaseBehavior,
     ) -> StartupResult<PartitionLog> {
         let epochs = LeaderEpochs::empty(dir);
         let producers = ProducerState::empty(dir);
-        let mut loader = LogLoader::new(dir, known, producers, epochs);
+        let mut loader = LogLoader::new(dir, checkpointed, producers, epochs);
         let is_deleted = name.mark == DirSuffix::Delete;
-        let loaded = loader.load_legacy(broker, old, is_deleted);
+        let load_result = loader.load_legacy(broker, behavior, is_deleted);
         broker
             .observations
             .record_recovered_segments(dir, &loader.recovered, &loader.rebuilt);
-        let recovery_point = loaded?;
-        let log_end = match loader.segments.last_entry() {
-            Some(mut last) => last.get_mut().read_next_offset(broker)?,
-            None => 0,
-        };
+        // The error is propagated only now, because a failed load may have recovered segments too.
+        let recovery_point = load_result?;
+        let log_end = loader.read_log_end(broker)?;
         Ok(PartitionLog {
             dir: dir.clone(),
             name,
@@ -55,16 +53,17 @@ impl PartitionLog {
 }
 
 impl LogLoader {
-    /// Runs all loading phases and returns the recovery point.
+    /// Runs all loading phases and returns the recovery point. The log of a `-delete` folder
+    /// (`is_deleted`) is not recovered.
     fn load_legacy(
         &mut self,
         broker: &mut StartupContext<'_>,
-        old: LegacyReleaseBehavior,
+        behavior: LegacyReleaseBehavior,
         is_deleted: bool,
     ) -> StartupResult<i64> {
-        let swaps = self.remove_legacy_leftovers(broker, old);
-        self.load_legacy_segments(broker, old)?;
-        for name in swaps {
+        let swap_files = self.remove_legacy_leftovers(broker, behavior);
+        self.load_legacy_segments(broker, behavior)?;
+        for name in swap_files {
             self.recover_legacy_swap(broker, &name)?;
         }
         let mut recovery_point = self.checkpointed.recovery_point;
@@ -72,17 +71,13 @@ impl LogLoader {
             self.create_segment(broker, 0)?;
         } else if !is_deleted {
             if self.checkpointed.had_clean_shutdown {
-                if let Some(mut last) = self.segments.last_entry() {
-                    recovery_point = last.get_mut().read_next_offset(broker)?;
-                }
+                recovery_point = self.read_log_end(broker)?;
             } else {
                 self.recover_unflushed_segments(broker)?;
             }
-            if let Some(mut last) = self.segments.last_entry() {
-                last.get_mut().resize_indexes(broker)?;
-            }
+            self.resize_active_indexes(broker)?;
         }
-        if !old.checks_indexes_first {
+        if !behavior.checks_indexes_first {
             self.fail_on_corrupt_indexes(broker)?;
         }
         Ok(recovery_point)
@@ -93,119 +88,110 @@ impl LogLoader {
     fn remove_legacy_leftovers(
         &self,
         broker: &mut StartupContext<'_>,
-        old: LegacyReleaseBehavior,
+        behavior: LegacyReleaseBehavior,
     ) -> Vec<String> {
-        let mut swaps = Vec::new();
+        let mut swap_files = Vec::new();
         for name in broker.disk.names_in(&self.dir) {
-            let path = self.dir.join(&name);
-            let facts = facts! { path = &path };
             if name.ends_with(layout::DELETED) {
-                self.delete_file(broker, &name, &rules::FILE_DELETED, facts);
+                self.delete_leftover(broker, &name, &rules::FILE_DELETED);
             } else if name.ends_with(layout::CLEANED) {
-                self.delete_file(broker, &name, &rules::FILE_CLEANED, facts);
-            } else if let Some(plain) = name.strip_suffix(layout::SWAP) {
-                if plain.ends_with(layout::INDEX) {
-                    self.delete_file(broker, &name, &rules::SWAP_INDEX_DELETED, facts);
-                } else if let Some(stem) = plain.strip_suffix(layout::LOG) {
-                    let index = format!("{stem}{}", layout::INDEX);
-                    let of_index = facts! { path = &self.dir.join(&index) };
-                    self.delete_file(broker, &index, &rules::SWAP_INDEX_DELETED, of_index);
-                    if old.replaces_swapped {
-                        swaps.push(name);
-                    } else if broker.is_rule_enabled(&rules::SWAP_RECOVERED)
-                        && let Some(file) = broker.disk.find(&path)
-                    {
-                        broker.rename_file(file, self.dir.join(plain));
-                        let place = Location::whole(&path, 0);
-                        broker.record_step(&rules::SWAP_RECOVERED, Some(place), facts, Vec::new());
-                    }
+                self.delete_leftover(broker, &name, &rules::FILE_CLEANED);
+            }
+            let Some(final_name) = name.strip_suffix(layout::SWAP) else {
+                continue;
+            };
+            if final_name.ends_with(layout::INDEX) {
+                self.delete_leftover(broker, &name, &rules::SWAP_INDEX_DELETED);
+            } else if let Some(stem) = final_name.strip_suffix(layout::LOG) {
+                let index_name = format!("{stem}{}", layout::INDEX);
+                self.delete_leftover(broker, &index_name, &rules::SWAP_INDEX_DELETED);
+                if behavior.replaces_swapped {
+                    swap_files.push(name);
+                } else {
+                    self.rename_legacy_swap(broker, &name, final_name);
                 }
             }
         }
-        swaps
+        swap_files
+    }
+
+    /// Completes a swap by renaming the file, in a release that does not replace covered segments.
+    fn rename_legacy_swap(&self, broker: &mut StartupContext<'_>, name: &str, final_name: &str) {
+        let path = self.dir.join(name);
+        if broker.is_rule_enabled(&rules::SWAP_RECOVERED)
+            && let Some(file) = broker.disk.find(&path)
+        {
+            broker.rename_file(file, self.dir.join(final_name));
+            broker.record_file_step(&rules::SWAP_RECOVERED, &path);
+        }
     }
 
     /// Opens each segment of the partition, and deletes the index files that have no segment.
     fn load_legacy_segments(
         &mut self,
         broker: &mut StartupContext<'_>,
-        old: LegacyReleaseBehavior,
+        behavior: LegacyReleaseBehavior,
     ) -> StartupResult {
         for name in broker.disk.names_in(&self.dir) {
             let path = self.dir.join(&name);
-            let is_time_index = old.has_time_index && name.ends_with(layout::TIME_INDEX);
+            let is_time_index = behavior.has_time_index && name.ends_with(layout::TIME_INDEX);
             if name.ends_with(layout::INDEX) || is_time_index {
                 let stem = name
                     .strip_suffix(layout::TIME_INDEX)
                     .or_else(|| name.strip_suffix(layout::INDEX))
                     .unwrap_or(&name);
-                let log = self.dir.join(&format!("{stem}{}", layout::LOG));
-                if broker.disk.find(&log).is_none() {
-                    let facts = facts! { path = &path, log = &log };
+                let log_path = self.dir.join(&format!("{stem}{}", layout::LOG));
+                if broker.disk.find(&log_path).is_none() {
+                    let facts = facts! { path = &path, log = &log_path };
                     self.delete_file(broker, &name, &rules::INDEX_ORPHAN, facts);
                 }
             } else if let Some(stem) = name.strip_suffix(layout::LOG) {
-                let base = java::parse_long(stem).ok_or_else(|| bad_file_name_exception(&path))?;
-                let segment = self.open_legacy_segment(broker, base, old)?;
-                self.segments.insert(base, Box::new(segment));
+                let base_offset =
+                    java::parse_long(stem).ok_or_else(|| bad_file_name_exception(&path))?;
+                let segment = self.open_legacy_segment(broker, base_offset, behavior)?;
+                self.segments.insert(base_offset, Box::new(segment));
             }
         }
         Ok(())
     }
 
+    /// Opens a segment and maps its indexes. Depending on the release, missing or corrupt indexes
+    /// are rebuilt by recovering the segment.
     fn open_legacy_segment(
         &mut self,
         broker: &mut StartupContext<'_>,
-        base: i64,
-        old: LegacyReleaseBehavior,
+        base_offset: i64,
+        behavior: LegacyReleaseBehavior,
     ) -> StartupResult<LogSegment> {
-        let index = layout::segment_file_path(&self.dir, base, layout::INDEX, "");
-        let times = layout::segment_file_path(&self.dir, base, layout::TIME_INDEX, "");
-        let has_index = broker.disk.find(&index).is_some();
-        let has_times = broker.disk.find(&times).is_some();
-        let mut segment = self.open_segment(broker, base, "");
+        let mut segment = self.open_segment(broker, base_offset, layout::NO_SUFFIX);
+        let index_path = segment.offset_index.path.clone();
+        // Mapping creates the missing index files, so their presence is checked first.
+        let had_offset_index = broker.disk.find(&index_path).is_some();
+        let had_time_index = broker.disk.find(&segment.time_index.path).is_some();
         segment.map_indexes(broker)?;
-        let is_missing = old.rebuilds_missing_index && !has_index;
-        if broker.rule_applies(&rules::INDEX_MISSING, is_missing) {
-            let facts = facts! { path = &index, log = &segment.path() };
-            let place = Location::missing(&index);
-            broker.log_line(
-                &server_log::INDEX_MISSING,
-                facts! { path = &segment.path() },
-            );
-            broker.record_step(&rules::INDEX_MISSING, Some(place), facts, Vec::new());
-            self.rebuilt.push(base);
-            segment.recover(broker, &mut ProducerState::empty(&self.dir), None)?;
-            return Ok(segment);
-        }
-        if !old.checks_indexes_first {
-            return Ok(segment);
-        }
-        let mut bad = segment.offset_index_corruption_details(broker)?;
-        if bad.is_none() && old.has_time_index {
-            let is_new = old.creates_empty_time_index && !has_times;
-            if broker.rule_applies(&rules::TIME_INDEX_MISSING, is_new) {
-                let place = Location::missing(&times);
-                segment
-                    .time_index
-                    .get(&mut broker.disk)?
-                    .resize(&mut broker.disk, 0)?;
-                let facts = facts! { path = &times };
-                broker.record_step(&rules::TIME_INDEX_MISSING, Some(place), facts, Vec::new());
-            }
-            bad = segment.time_index_corruption_details(broker)?;
-        }
-        if let Some(facts) = bad
+
+        let rebuilds_index = behavior.rebuilds_missing_index && !had_offset_index;
+        if broker.rule_applies(&rules::INDEX_MISSING, rebuilds_index) {
+            let log_path = segment.path();
+            broker.log_line(&server_log::INDEX_MISSING, facts! { path = &log_path });
+            segment.record_missing_offset_index(broker);
+            self.rebuilt.push(base_offset);
+            segment.recover_legacy(broker)?;
+        } else if behavior.checks_indexes_first
+            && let Some(facts) = segment.check_legacy_indexes(broker, behavior, had_time_index)?
             && broker.is_rule_enabled(&rules::INDEX_CORRUPT)
         {
-            let place = Location::whole(&index, 0);
-            broker.record_step(&rules::INDEX_CORRUPT, Some(place), facts, Vec::new());
-            self.rebuilt.push(base);
+            broker.record_step_at(
+                &rules::INDEX_CORRUPT,
+                Location::whole(&index_path, 0),
+                facts,
+            );
+            self.rebuilt.push(base_offset);
             // Both indexes are deleted and recreated, so no old entries remain if the rebuild ends
             // early.
             segment.offset_index.delete(&mut broker.disk);
             segment.time_index.delete(&mut broker.disk);
-            segment.recover(broker, &mut ProducerState::empty(&self.dir), None)?;
+            segment.recover_legacy(broker)?;
         }
         Ok(segment)
     }
@@ -216,28 +202,21 @@ impl LogLoader {
         broker: &mut StartupContext<'_>,
         name: &str,
     ) -> StartupResult {
-        let stem = name
-            .strip_suffix(layout::SWAP)
-            .and_then(|plain| plain.strip_suffix(layout::LOG));
         let path = self.dir.join(name);
-        let base = stem
+        let base_offset = name
+            .strip_suffix(layout::SWAP)
+            .and_then(|final_name| final_name.strip_suffix(layout::LOG))
             .and_then(java::parse_long)
             .ok_or_else(|| bad_file_name_exception(&path))?;
-        let mut segment = self.open_segment(broker, base, layout::SWAP);
+        let mut segment = self.open_segment(broker, base_offset, layout::SWAP);
         segment.map_indexes(broker)?;
-        let place = Location::whole(&path, segment.size);
-        broker.record_step(
-            &rules::SWAP_RECOVERED,
-            Some(place),
-            facts! { path = &path },
-            Vec::new(),
-        );
+        let location = Location::whole(&path, segment.size);
+        broker.record_step_at(&rules::SWAP_RECOVERED, location, facts! { path = &path });
         if broker.is_rule_enabled(&rules::SWAP_RECOVERED) {
-            segment.recover(broker, &mut ProducerState::empty(&self.dir), None)?;
+            segment.recover_legacy(broker)?;
         }
-        let next = segment.read_next_offset(broker)?;
-        let covered =
-            super::segment::segment_base_offsets_between(&self.segments, base, next.max(base));
+        let end_offset = segment.read_next_offset(broker)?.max(base_offset);
+        let covered = segment_base_offsets_between(&self.segments, base_offset, end_offset);
         self.replace_segments(broker, vec![segment], &covered);
         Ok(())
     }
@@ -259,6 +238,31 @@ impl LogLoader {
 }
 
 impl LogSegment {
+    /// Recovers the segment without producer state or leader epochs, and returns the number of
+    /// truncated bytes.
+    pub(super) fn recover_legacy(&mut self, broker: &mut StartupContext<'_>) -> StartupResult<u64> {
+        let mut producers = ProducerState::empty(&self.dir);
+        Ok(self.recover(broker, &mut producers, None)?.truncated)
+    }
+
+    /// Checks the offset index and then the time index, and returns the values for the error
+    /// message about the first one that is corrupt.
+    fn check_legacy_indexes(
+        &mut self,
+        broker: &mut StartupContext<'_>,
+        behavior: LegacyReleaseBehavior,
+        had_time_index: bool,
+    ) -> StartupResult<Option<Facts>> {
+        let corruption = self.offset_index_corruption_details(broker)?;
+        if corruption.is_some() || !behavior.has_time_index {
+            return Ok(corruption);
+        }
+        if behavior.creates_empty_time_index && !had_time_index {
+            self.create_empty_time_index(broker)?;
+        }
+        self.time_index_corruption_details(broker)
+    }
+
     /// Returns the values for the error message if the offset index fails
     /// `OffsetIndex.sanityCheck`. Before 2.0 the last entry must be above the base offset, so an
     /// index with the trailing zeros of a crash counts as corrupt.

@@ -67,23 +67,53 @@ pub(crate) struct LogLoader {
     pub rebuilt: Vec<i64>,
 }
 
+/// The offsets that loading determines for a log.
+struct LoadedOffsets {
+    log_start: i64,
+    recovery_point: i64,
+    log_end: i64,
+}
+
+/// The recovery point and the log end offset after a log's segments have been recovered.
+struct RecoveredOffsets {
+    recovery_point: i64,
+    log_end: i64,
+}
+
+/// Whether the recovery of a segment adds the leader epochs of its batches to the epoch cache.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum EpochRecovery {
+    Restore,
+    Skip,
+}
+
 impl PartitionLog {
     /// Loads a partition's log as releases from 0.11 do.
     pub fn load(
         broker: &mut StartupContext<'_>,
         dir: &StorePath,
         name: PartitionDirName,
-        known: CheckpointedState,
+        checkpointed: CheckpointedState,
     ) -> StartupResult<PartitionLog> {
         let epochs = LeaderEpochs::load(broker, dir)?;
         let producers = ProducerState::new(broker, dir)?;
-        let mut loader = LogLoader::new(dir, known, producers, epochs);
+        let mut loader = LogLoader::new(dir, checkpointed, producers, epochs);
         let is_deleted = name.mark == DirSuffix::Delete;
-        let loaded = loader.load(broker, is_deleted);
+        let load_result = loader.load(broker, is_deleted);
         broker
             .observations
             .record_recovered_segments(dir, &loader.recovered, &loader.rebuilt);
-        let (log_start, recovery_point, log_end) = loaded?;
+        // The error is propagated only now, because a failed load may have recovered segments too.
+        let LoadedOffsets {
+            log_start,
+            mut recovery_point,
+            log_end,
+        } = load_result?;
+        // The recovery point is raised to the log start offset, except before 2.2.1, where a log
+        // can end before its start offset.
+        if broker.policy.begins_at_log_start {
+            recovery_point = recovery_point.max(log_start);
+        }
         let mut log = PartitionLog {
             dir: dir.clone(),
             name,
@@ -91,41 +121,36 @@ impl PartitionLog {
             producers: loader.producers,
             epochs: loader.epochs,
             log_start,
-            // The recovery point is raised to the log start offset, except before 2.2.1, where a
-            // log can end before its start offset.
-            recovery_point: if broker.policy.begins_at_log_start {
-                recovery_point.max(log_start)
-            } else {
-                recovery_point
-            },
+            recovery_point,
             log_end,
             first_unstable: None,
             topic_id: None,
         };
-        let unstable = log
-            .producers
-            .first_unstable_offset()
-            .map(|first| first.max(log.log_start));
-        log.first_unstable = unstable;
-        if log.first_unstable.is_some()
-            && broker.marked_offline
-            && broker.policy.reads_check_offline
-        {
-            return Err(BrokerException::Fatal(ExceptionDetails {
-                rule: &rules::ALREADY_OFFLINE,
-                place: Some(Location::whole(dir, 0)),
-                facts: facts! { path = dir, offset = log.first_unstable.unwrap_or(0) },
-            }));
-        }
-        if let Some(first) = unstable
-            && broker.is_rule_enabled(&rules::TRANSACTION_NOT_FOUND)
-        {
-            log.ensure_transaction_start_exists(broker, first)?;
-        } else if let Some(first) = unstable {
-            log.first_unstable = Some(log.resolve_fetch_start_offset(broker, first)?);
-        }
+        log.first_unstable = log.resolve_first_unstable_offset(broker)?;
         log.topic_id = super::partition_metadata::read_topic_id(broker, dir)?;
         Ok(log)
+    }
+
+    /// Returns the first unstable offset, if there is one. The broker looks this offset up in the
+    /// log, which can fail loading.
+    fn resolve_first_unstable_offset(
+        &mut self,
+        broker: &mut StartupContext<'_>,
+    ) -> StartupResult<Option<i64>> {
+        let Some(transaction_start) = self.producers.first_unstable_offset() else {
+            return Ok(None);
+        };
+        let offset = transaction_start.max(self.log_start);
+        if broker.marked_offline && broker.policy.reads_check_offline {
+            let location = Location::whole(&self.dir, 0);
+            let facts = facts! { path = &self.dir, offset = offset };
+            return Err(ExceptionDetails::new(&rules::ALREADY_OFFLINE, location, facts).into());
+        }
+        if broker.is_rule_enabled(&rules::TRANSACTION_NOT_FOUND) {
+            self.ensure_transaction_start_exists(broker, offset)?;
+            return Ok(Some(offset));
+        }
+        self.resolve_fetch_start_offset(broker, offset).map(Some)
     }
 
     /// Reproduces `updateFirstUnstableOffset` up to 2.3. `offset` is the first offset of the oldest
@@ -158,23 +183,15 @@ impl PartitionLog {
         broker: &mut StartupContext<'_>,
         offset: i64,
     ) -> StartupResult<i64> {
-        if offset > self.log_end {
+        if offset >= self.log_end {
             return Ok(offset);
         }
-        let Some(floor) = self
-            .segments
-            .range(..=offset)
-            .next_back()
-            .map(|(base, _)| *base)
-        else {
+        let Some((&floor_base_offset, _)) = self.segments.range(..=offset).next_back() else {
             return Ok(offset);
         };
-        if offset == self.log_end {
-            return Ok(offset);
-        }
-        for (_, segment) in self.segments.range_mut(floor..) {
-            if let Some(found) = segment.resolve_fetch_start_offset(broker, offset)? {
-                return Ok(found);
+        for (_, segment) in self.segments.range_mut(floor_base_offset..) {
+            if let Some(fetch_start) = segment.resolve_fetch_start_offset(broker, offset)? {
+                return Ok(fetch_start);
             }
         }
         Ok(self.log_end)
@@ -202,74 +219,111 @@ impl LogLoader {
         }
     }
 
-    /// Runs all loading phases, and returns the log start offset, the recovery point and the log
-    /// end offset.
+    /// Runs all loading phases: leftover files, segments, leader epochs and producer state.
     fn load(
         &mut self,
         broker: &mut StartupContext<'_>,
         is_deleted: bool,
-    ) -> StartupResult<(i64, i64, i64)> {
-        let swaps = self.remove_temp_files(broker)?;
+    ) -> StartupResult<LoadedOffsets> {
+        let swap_files = self.remove_temp_files(broker)?;
         if broker.policy.swap == SwapFileHandling::Renamed {
-            self.rename_swap_files(broker, &swaps)?;
+            self.rename_swap_files(broker, &swap_files)?;
         }
         self.split_and_retry_on_overflow(broker, Self::load_segment_files)?;
         if broker.policy.swap == SwapFileHandling::Recovered {
-            self.recover_swap_files(broker, &swaps)?;
+            self.recover_swap_files(broker, &swap_files)?;
         }
-        let starts_empty =
-            self.segments.is_empty() && (is_deleted || !broker.policy.begins_at_log_start);
-        if broker.rule_applies(&rules::DELETED_EMPTY, starts_empty) {
-            return Err(BrokerException::Fatal(ExceptionDetails {
-                rule: &rules::DELETED_EMPTY,
-                place: Some(Location::whole(&self.dir, 0)),
-                facts: facts! { path = &self.dir },
-            }));
-        }
-        if starts_empty {
-            self.create_segment(broker, 0)?;
-        }
-        let (recovery_point, log_end) = if starts_empty {
-            (self.checkpointed.recovery_point, 0)
-        } else if is_deleted {
-            let last = self.segments.last_entry();
-            let log_end = match last.filter(|_| broker.policy.reads_end_of_deleted) {
-                Some(mut last) => last.get_mut().read_next_offset(broker)?,
-                None => 0,
-            };
-            (0, log_end)
-        } else {
-            let found = self.split_and_retry_on_overflow(broker, Self::recover_log)?;
-            if let Some(mut last) = self.segments.last_entry() {
-                last.get_mut().resize_indexes(broker)?;
-            }
-            found
-        };
+        let RecoveredOffsets {
+            recovery_point,
+            log_end,
+        } = self.recover_or_create_segments(broker, is_deleted)?;
+
         self.epochs.truncate_from_end(broker, log_end)?;
-        let first = self.segments.keys().next().copied().unwrap_or(0);
-        let log_start = self.checkpointed.log_start.max(first);
+        let base_offsets: Vec<i64> = self.segments.keys().copied().collect();
+        let first_base_offset = base_offsets.first().copied().unwrap_or(0);
+        let log_start = self.checkpointed.log_start.max(first_base_offset);
         let epochs_start = if broker.policy.epochs_begin_at_first_segment {
             log_start
         } else {
             self.checkpointed.log_start
         };
         self.epochs.truncate_from_start(broker, epochs_start)?;
-        let bases: Vec<i64> = self.segments.keys().copied().collect();
-        self.producers.remove_stray_snapshots(broker, &bases)?;
-        let clean = self.checkpointed.had_clean_shutdown;
+
+        self.producers
+            .remove_stray_snapshots(broker, &base_offsets)?;
+        let replay = ProducerReplayParams {
+            log_start,
+            last_offset: log_end,
+            from_clean_shutdown: self.checkpointed.had_clean_shutdown,
+            before_segment_recovery: false,
+        };
         rebuild_producers(
             broker,
             &self.dir,
             &mut self.segments,
             &mut self.producers,
-            ProducerReplayParams {
-                log_start,
-                last_offset: log_end,
-                from_clean_shutdown: clean,
-                before_segment_recovery: false,
-            },
+            replay,
         )?;
-        Ok((log_start, recovery_point, log_end))
+        Ok(LoadedOffsets {
+            log_start,
+            recovery_point,
+            log_end,
+        })
+    }
+
+    /// Recovers the opened segments, or creates the first segment of a log that begins at offset 0.
+    /// The log of a `-delete` folder (`is_deleted`) is not recovered.
+    fn recover_or_create_segments(
+        &mut self,
+        broker: &mut StartupContext<'_>,
+        is_deleted: bool,
+    ) -> StartupResult<RecoveredOffsets> {
+        let begins_at_zero = is_deleted || !broker.policy.begins_at_log_start;
+        if self.segments.is_empty() && begins_at_zero {
+            if broker.is_rule_enabled(&rules::DELETED_EMPTY) {
+                let location = Location::whole(&self.dir, 0);
+                let facts = facts! { path = &self.dir };
+                return Err(ExceptionDetails::new(&rules::DELETED_EMPTY, location, facts).into());
+            }
+            self.create_segment(broker, 0)?;
+            return Ok(RecoveredOffsets {
+                recovery_point: self.checkpointed.recovery_point,
+                log_end: 0,
+            });
+        }
+        if is_deleted {
+            let log_end = if broker.policy.reads_end_of_deleted {
+                self.read_log_end(broker)?
+            } else {
+                0
+            };
+            return Ok(RecoveredOffsets {
+                recovery_point: 0,
+                log_end,
+            });
+        }
+        let offsets = self.split_and_retry_on_overflow(broker, Self::recover_log)?;
+        self.resize_active_indexes(broker)?;
+        Ok(offsets)
+    }
+
+    /// Returns the offset after the last segment's last batch, or 0 if there is no segment.
+    pub(super) fn read_log_end(&mut self, broker: &mut StartupContext<'_>) -> StartupResult<i64> {
+        match self.segments.values_mut().next_back() {
+            Some(active_segment) => active_segment.read_next_offset(broker),
+            None => Ok(0),
+        }
+    }
+
+    /// Grows the indexes of the last segment, if there is one, to their full size.
+    pub(super) fn resize_active_indexes(
+        &mut self,
+        broker: &mut StartupContext<'_>,
+    ) -> StartupResult {
+        match self.segments.values_mut().next_back() {
+            Some(active_segment) => active_segment.resize_indexes(broker),
+            None => Ok(()),
+        }
     }
 
     /// Opens a segment of this partition whose file names end in `suffix`.
@@ -344,83 +398,88 @@ impl LogLoader {
     fn split_segment(
         &mut self,
         broker: &mut StartupContext<'_>,
-        base: i64,
-        offset: i64,
+        base_offset: i64,
+        overflowing_offset: i64,
     ) -> StartupResult {
-        let known = self.segments.get(&base).cloned();
-        let mut segment = match self.overflowed.take().or(known.map(|known| *known)) {
+        let loaded_segment = self.segments.get(&base_offset).map(Box::as_ref).cloned();
+        let is_loaded = loaded_segment.is_some();
+        let mut segment = match self.overflowed.take().or(loaded_segment) {
             Some(segment) => segment,
-            None => self.open_segment(broker, base, ""),
+            None => self.open_segment(broker, base_offset, layout::NO_SUFFIX),
         };
         let path = segment.path();
-        let facts = facts! { path = &path, base = base, offset = offset };
-        let place = Some(Location::whole(&path, segment.size));
         if !broker.is_rule_enabled(&rules::SEGMENT_SPLIT) {
             return Err(fatal_exception_at(&path, 0, "an offset that does not fit"));
         }
+        let location = Location::whole(&path, segment.size);
+        let facts = facts! { path = &path, base = base_offset, offset = overflowing_offset };
         if !segment.has_overflow(broker)? {
-            return Err(BrokerException::Fatal(ExceptionDetails {
-                rule: &rules::SPLIT_IMPOSSIBLE,
-                place,
-                facts,
-            }));
+            return Err(ExceptionDetails::new(&rules::SPLIT_IMPOSSIBLE, location, facts).into());
         }
-        broker.record_step(&rules::SEGMENT_SPLIT, place, facts, Vec::new());
-        let mut new: Vec<LogSegment> = Vec::new();
+        broker.record_step_at(&rules::SEGMENT_SPLIT, location, facts);
+
+        let parts = self.copy_into_swap_segments(broker, &segment)?;
+        if !is_loaded {
+            if broker.policy.split_leaves_files {
+                self.mark_segment_deleted(broker, &mut segment, &rules::SEGMENT_REPLACED);
+            }
+            self.replace_segments(broker, parts, &[]);
+            return Ok(());
+        }
+        let keeps_base_offset = parts.iter().any(|part| part.base_offset == base_offset);
+        self.replace_segments(broker, parts, &[base_offset]);
+        if broker.policy.marks_snapshots && !keeps_base_offset {
+            self.producers.mark_for_deletion(broker, base_offset);
+        }
+        Ok(())
+    }
+
+    /// Copies the batches of `source` into new `.swap` segments whose offsets fit in their indexes.
+    fn copy_into_swap_segments(
+        &self,
+        broker: &mut StartupContext<'_>,
+        source: &LogSegment,
+    ) -> StartupResult<Vec<LogSegment>> {
+        let mut parts = Vec::new();
         let mut position = 0;
-        while position < segment.size {
-            let first = {
-                let file = broker.disk.shared(segment.log);
-                let mut batches =
-                    BatchReader::with_small_buffer(&*file, &path, position, segment.size);
-                let batch = batches
-                    .next()?
-                    .ok_or_else(|| fatal_exception_at(&path, position, "no batch to split off"))?;
-                batches.base_offset(&batch)?
-            };
-            for extension in [
-                layout::INDEX,
-                layout::TIME_INDEX,
-                layout::TXN_INDEX,
-                layout::LOG,
-            ] {
-                let path = layout::segment_file_path(&self.dir, first, extension, layout::CLEANED);
-                if let Some(file) = broker.disk.find(&path) {
-                    broker.disk.delete(file);
-                }
+        while position < source.size {
+            let base_offset = first_offset_to_split_off(broker, source, position)?;
+            let mut part = self.create_cleaned_segment(broker, base_offset);
+            let copied_bytes = part.append_from(broker, source, position)?;
+            if copied_bytes == 0 {
+                let reason = "nothing could be split off";
+                return Err(fatal_exception_at(&source.path(), position, reason));
             }
-            let mut part = self.open_segment(broker, first, layout::CLEANED);
-            let appended = part.append_from(broker, &segment, position)?;
-            new.push(part);
-            if appended == 0 {
-                return Err(fatal_exception_at(
-                    &path,
-                    position,
-                    "nothing could be split off",
-                ));
-            }
-            position = position.saturating_add(appended);
+            parts.push(part);
+            position = position.saturating_add(copied_bytes);
         }
-        for part in &mut new {
+        for part in &mut parts {
             part.become_inactive(broker)?;
             part.flush(broker)?;
             part.change_suffix(broker, layout::SWAP);
         }
-        let old: Vec<i64> = self
-            .segments
-            .contains_key(&base)
-            .then_some(base)
-            .into_iter()
-            .collect();
-        let kept = new.iter().any(|part| part.base_offset == base);
-        if old.is_empty() && broker.policy.split_leaves_files {
-            self.mark_segment_deleted(broker, &mut segment, &rules::SEGMENT_REPLACED);
+        Ok(parts)
+    }
+
+    /// Creates an empty `.cleaned` segment, replacing any files of the same names.
+    fn create_cleaned_segment(
+        &self,
+        broker: &mut StartupContext<'_>,
+        base_offset: i64,
+    ) -> LogSegment {
+        for extension in [
+            layout::INDEX,
+            layout::TIME_INDEX,
+            layout::TXN_INDEX,
+            layout::LOG,
+        ] {
+            let path =
+                layout::segment_file_path(&self.dir, base_offset, extension, layout::CLEANED);
+            if let Some(file) = broker.disk.find(&path) {
+                broker.disk.delete(file);
+            }
         }
-        self.replace_segments(broker, new, &old);
-        if broker.policy.marks_snapshots && !kept && !old.is_empty() {
-            self.producers.mark_for_deletion(broker, base);
-        }
-        Ok(())
+        self.open_segment(broker, base_offset, layout::CLEANED)
     }
 
     /// Reproduces `loadSegmentFiles`: opens every `.log` file in name order, and deletes index
@@ -430,23 +489,29 @@ impl LogLoader {
         self.invalidate_snapshot_list();
         for name in broker.disk.names_in(&self.dir) {
             if layout::is_index_file_name(&name) {
-                let base = self.base_offset_from_name(&name)?;
-                let log = layout::segment_file_path(&self.dir, base, layout::LOG, "");
-                if broker.disk.find(&log).is_none() {
-                    let path = self.dir.join(&name);
-                    let facts = facts! { path = &path, log = &log };
+                let base_offset = self.base_offset_from_name(&name)?;
+                let log_path = layout::segment_file_path(
+                    &self.dir,
+                    base_offset,
+                    layout::LOG,
+                    layout::NO_SUFFIX,
+                );
+                if broker.disk.find(&log_path).is_none() {
+                    let facts = facts! { path = &self.dir.join(&name), log = &log_path };
                     self.delete_file(broker, &name, &rules::INDEX_ORPHAN, facts);
                 }
             } else if name.ends_with(layout::LOG) {
-                let base = self.base_offset_from_name(&name)?;
-                let mut segment = self.open_segment(broker, base, "");
-                let checked = self.check_and_rebuild_indexes(broker, &mut segment);
-                if matches!(checked, Err(BrokerException::Overflow { .. })) {
-                    self.overflowed = Some(segment);
-                    return checked;
+                let base_offset = self.base_offset_from_name(&name)?;
+                let mut segment = self.open_segment(broker, base_offset, layout::NO_SUFFIX);
+                match self.check_and_rebuild_indexes(broker, &mut segment) {
+                    Err(overflow @ BrokerException::Overflow { .. }) => {
+                        // The caller splits this segment and then tries again.
+                        self.overflowed = Some(segment);
+                        return Err(overflow);
+                    }
+                    result => result?,
                 }
-                checked?;
-                self.segments.insert(base, Box::new(segment));
+                self.segments.insert(base_offset, Box::new(segment));
             }
         }
         Ok(())
@@ -460,79 +525,92 @@ impl LogLoader {
         broker: &mut StartupContext<'_>,
         segment: &mut LogSegment,
     ) -> StartupResult {
-        let index = segment.offset_index.path.clone();
-        let times = segment.time_index.path.clone();
-        let has_times = broker.disk.find(&times).is_some();
-        let are_mapped = broker.policy.indexes.are_checked();
-        let mut is_missing = broker.disk.find(&index).is_none();
-        if are_mapped {
-            is_missing &= broker.policy.indexes == IndexMmapTiming::AtOnceOrRebuilt;
+        let checks_entries = broker.policy.indexes.are_checked();
+        let notices_missing_index =
+            !checks_entries || broker.policy.indexes == IndexMmapTiming::AtOnceOrRebuilt;
+        // Mapping creates the missing index files, so their presence is checked first.
+        let had_time_index = broker.disk.find(&segment.time_index.path).is_some();
+        let lacks_offset_index =
+            notices_missing_index && broker.disk.find(&segment.offset_index.path).is_none();
+        if checks_entries {
             segment.map_indexes(broker)?;
+            // The broker caches the largest timestamp as soon as it maps the time index.
             segment.max_timestamp(broker)?;
-            if !is_missing
-                && let Some(bad) = segment.offset_index_corruption_details(broker)?
+            if !lacks_offset_index
+                && let Some(facts) = segment.offset_index_corruption_details(broker)?
                 && broker.is_rule_enabled(&rules::INDEX_CORRUPT)
             {
-                return self.rebuild_corrupt_indexes(broker, segment, bad);
+                return self.rebuild_corrupt_indexes(broker, segment, facts);
             }
         }
-        if broker.rule_applies(&rules::INDEX_MISSING, is_missing) {
-            let log = segment.path();
-            let base = segment.base_offset;
-            let is_logged = self.checkpointed.had_clean_shutdown
-                || base < self.checkpointed.recovery_point
-                || broker.policy.logs_every_missing_index;
-            if is_logged {
-                self.rebuilt.push(base);
-                broker.log_line(&server_log::INDEX_MISSING, facts! { path = &log });
-            }
-            broker.record_step(
-                &rules::INDEX_MISSING,
-                Some(Location::missing(&index)),
-                facts! { path = &index, log = &log },
-                Vec::new(),
-            );
-            let epochs = broker.policy.epochs_from_rebuilds;
-            return self.recover_segment(broker, segment, epochs).map(|_| ());
+        if broker.rule_applies(&rules::INDEX_MISSING, lacks_offset_index) {
+            return self.rebuild_missing_index(broker, segment);
         }
-        if broker.rule_applies(&rules::TIME_INDEX_MISSING, !has_times) {
-            segment
-                .time_index
-                .get(&mut broker.disk)?
-                .resize(&mut broker.disk, 0)?;
-            let facts = facts! { path = &times };
-            broker.record_step(
-                &rules::TIME_INDEX_MISSING,
-                Some(Location::missing(&times)),
-                facts,
-                Vec::new(),
-            );
+        if !had_time_index {
+            segment.create_empty_time_index(broker)?;
         }
-        if are_mapped
-            && let Some(bad) = segment.time_index_corruption_details(broker)?
+        if checks_entries
+            && let Some(facts) = segment.time_index_corruption_details(broker)?
             && broker.is_rule_enabled(&rules::INDEX_CORRUPT)
         {
-            return self.rebuild_corrupt_indexes(broker, segment, bad);
+            return self.rebuild_corrupt_indexes(broker, segment, facts);
         }
-        let below = segment
-            .txn_index
-            .first_entry_below_base_offset(&broker.disk)?;
-        if let Some(txn) = below
-            && broker.is_rule_enabled(&rules::TXN_INDEX_BELOW)
-        {
-            let path = segment.txn_index.path.clone();
-            let facts = facts! { path = &path, last = txn.last_offset, base = segment.base_offset };
-            broker.record_step(
-                &rules::TXN_INDEX_BELOW,
-                Some(Location::whole(&path, 0)),
-                facts,
-                Vec::new(),
-            );
+        self.check_and_rebuild_txn_index(broker, segment)
+    }
+
+    /// Recovers a segment whose offset index is missing.
+    fn rebuild_missing_index(
+        &mut self,
+        broker: &mut StartupContext<'_>,
+        segment: &mut LogSegment,
+    ) -> StartupResult {
+        let is_logged = self.checkpointed.had_clean_shutdown
+            || segment.base_offset < self.checkpointed.recovery_point
+            || broker.policy.logs_every_missing_index;
+        if is_logged {
             self.rebuilt.push(segment.base_offset);
-            delete_indexes_before_rebuild(broker, segment);
-            let epochs = broker.policy.epochs_from_rebuilds;
-            self.recover_segment(broker, segment, epochs)?;
+            broker.log_line(
+                &server_log::INDEX_MISSING,
+                facts! { path = &segment.path() },
+            );
         }
+        segment.record_missing_offset_index(broker);
+        self.recover_for_index_rebuild(broker, segment)
+    }
+
+    /// Recovers a segment if its transaction index has an entry that ends before the segment.
+    fn check_and_rebuild_txn_index(
+        &mut self,
+        broker: &mut StartupContext<'_>,
+        segment: &mut LogSegment,
+    ) -> StartupResult {
+        let txn_index = &segment.txn_index;
+        let Some(txn) = txn_index.first_entry_below_base_offset(&broker.disk)? else {
+            return Ok(());
+        };
+        if !broker.is_rule_enabled(&rules::TXN_INDEX_BELOW) {
+            return Ok(());
+        }
+        let path = &txn_index.path;
+        let facts = facts! { path = path, last = txn.last_offset, base = segment.base_offset };
+        broker.record_step_at(&rules::TXN_INDEX_BELOW, Location::whole(path, 0), facts);
+        self.rebuilt.push(segment.base_offset);
+        delete_indexes_before_rebuild(broker, segment);
+        self.recover_for_index_rebuild(broker, segment)
+    }
+
+    /// Recovers a segment to rebuild its indexes. Some releases also restore its leader epochs.
+    fn recover_for_index_rebuild(
+        &mut self,
+        broker: &mut StartupContext<'_>,
+        segment: &mut LogSegment,
+    ) -> StartupResult {
+        let epoch_recovery = if broker.policy.epochs_from_rebuilds {
+            EpochRecovery::Restore
+        } else {
+            EpochRecovery::Skip
+        };
+        self.recover_segment(broker, segment, epoch_recovery)?;
         Ok(())
     }
 
@@ -540,13 +618,14 @@ impl LogLoader {
         &mut self,
         broker: &mut StartupContext<'_>,
         segment: &mut LogSegment,
-        bad: Facts,
+        facts: Facts,
     ) -> StartupResult {
-        let place = Location::whole(&segment.offset_index.path, 0);
-        broker.record_step(&rules::INDEX_CORRUPT, Some(place), bad, Vec::new());
+        let location = Location::whole(&segment.offset_index.path, 0);
+        broker.record_step(&rules::INDEX_CORRUPT, Some(location), facts, Vec::new());
         self.rebuilt.push(segment.base_offset);
         delete_indexes_before_rebuild(broker, segment);
-        self.recover_segment(broker, segment, false).map(|_| ())
+        self.recover_segment(broker, segment, EpochRecovery::Skip)?;
+        Ok(())
     }
 
     /// Reproduces `recoverSegment`: rebuilds the producer state up to the segment, recovers the
@@ -555,34 +634,34 @@ impl LogLoader {
         &mut self,
         broker: &mut StartupContext<'_>,
         segment: &mut LogSegment,
-        with_epochs: bool,
+        epoch_recovery: EpochRecovery,
     ) -> StartupResult<u64> {
         let mut producers = match self.snapshots.take() {
-            Some(snapshots) => {
+            Some(cached_snapshots) => {
                 let mut producers = ProducerState::empty(&self.dir);
-                producers.snapshots = snapshots;
+                producers.snapshots = cached_snapshots;
                 producers
             }
             None => ProducerState::new(broker, &self.dir)?,
         };
-        let start = self.checkpointed.log_start;
+        let replay = ProducerReplayParams {
+            log_start: self.checkpointed.log_start,
+            last_offset: segment.base_offset,
+            from_clean_shutdown: false,
+            before_segment_recovery: true,
+        };
         rebuild_producers(
             broker,
             &self.dir,
             &mut self.segments,
             &mut producers,
-            ProducerReplayParams {
-                log_start: start,
-                last_offset: segment.base_offset,
-                from_clean_shutdown: false,
-                before_segment_recovery: true,
-            },
+            replay,
         )?;
-        let epochs = with_epochs.then_some(&mut self.epochs);
-        let checked = segment.recover(broker, &mut producers, epochs)?;
+        let epochs = (epoch_recovery == EpochRecovery::Restore).then_some(&mut self.epochs);
+        let recovery = segment.recover(broker, &mut producers, epochs)?;
         producers.take_snapshot(broker)?;
         self.snapshots = Some(producers.snapshots);
-        Ok(checked.truncated)
+        Ok(recovery.truncated)
     }
 
     /// Drops the cached snapshot list, so that the folder is listed again.
@@ -602,34 +681,34 @@ impl LogLoader {
 
     /// Reproduces `recoverLog`: recovers the unflushed segments after a crash. Returns the recovery
     /// point and the log end offset.
-    fn recover_log(&mut self, broker: &mut StartupContext<'_>) -> StartupResult<(i64, i64)> {
-        let recovery_point = self.checkpointed.recovery_point;
-        if !self.checkpointed.had_clean_shutdown {
+    fn recover_log(&mut self, broker: &mut StartupContext<'_>) -> StartupResult<RecoveredOffsets> {
+        let checkpointed = self.checkpointed;
+        if !checkpointed.had_clean_shutdown {
             self.recover_unflushed_segments(broker)?;
         }
-        let log_end = self.log_end_or_delete_segments(broker)?;
+        let existing_log_end = self.log_end_or_delete_segments(broker)?;
         if broker.rule_applies(&rules::SEGMENT_NEW, self.segments.is_empty()) {
-            let start = self.checkpointed.log_start;
-            self.create_segment(broker, start)?;
+            self.create_segment(broker, checkpointed.log_start)?;
         }
-        match log_end {
-            Some(log_end)
-                if self.checkpointed.had_clean_shutdown
-                    || broker.policy.advances_recovery_point =>
-            {
-                Ok((log_end, log_end))
-            }
-            Some(log_end) if !broker.policy.begins_at_log_start => Ok((recovery_point, log_end)),
-            Some(log_end) => Ok((recovery_point.min(log_end), log_end)),
-            None => {
-                let last = self.segments.last_entry();
-                let log_end = match last {
-                    Some(mut last) => last.get_mut().read_next_offset(broker)?,
-                    None => 0,
-                };
-                Ok((recovery_point.min(log_end), log_end))
-            }
-        }
+        let Some(log_end) = existing_log_end else {
+            let log_end = self.read_log_end(broker)?;
+            return Ok(RecoveredOffsets {
+                recovery_point: checkpointed.recovery_point.min(log_end),
+                log_end,
+            });
+        };
+        let recovery_point =
+            if checkpointed.had_clean_shutdown || broker.policy.advances_recovery_point {
+                log_end
+            } else if broker.policy.begins_at_log_start {
+                checkpointed.recovery_point.min(log_end)
+            } else {
+                checkpointed.recovery_point
+            };
+        Ok(RecoveredOffsets {
+            recovery_point,
+            log_end,
+        })
     }
 
     /// Recovers the segments from the recovery point on. After the first truncation, all later
@@ -643,82 +722,81 @@ impl LogLoader {
             segments = unflushed.len(),
             skipped = self.segments.len().saturating_sub(unflushed.len()),
         };
-        broker.record_step(
-            &rules::WALK_FROM,
-            Some(Location::whole(&self.dir, 0)),
-            facts,
-            Vec::new(),
-        );
+        broker.record_step_at(&rules::WALK_FROM, Location::whole(&self.dir, 0), facts);
         if !broker.is_rule_enabled(&rules::WALK_FROM) {
             return Ok(());
         }
         self.invalidate_snapshot_list();
-        for (no, base) in unflushed.iter().enumerate() {
-            let Some(mut segment) = self.segments.get(base).cloned() else {
+        let deletes_later_segments = broker.is_rule_enabled(&rules::LATER_DELETED)
+            && broker.is_rule_enabled(&rules::LOG_TRUNCATED);
+        let mut remaining = unflushed.into_iter();
+        while let Some(base_offset) = remaining.next() {
+            // A copy is recovered, because rebuilding the producer state needs all segments.
+            let Some(mut segment) = self.segments.get(&base_offset).cloned() else {
                 continue;
             };
-            self.recovered.push(*base);
-            let path = segment.path();
-            broker.log_line(&server_log::UNFLUSHED, facts! { path = &path });
-            let recovered = self.recover_one_unflushed_segment(broker, &mut segment);
-            let truncated = match recovered {
-                Ok(truncated) => truncated,
-                Err(BrokerException::InvalidOffset)
-                    if broker.is_rule_enabled(&rules::SEGMENT_EMPTIED) =>
-                {
-                    let facts = facts! { path = &path, base = *base, bytes = segment.size };
-                    let place = Location::whole(&path, segment.size);
-                    broker.record_step(&rules::SEGMENT_EMPTIED, Some(place), facts, Vec::new());
-                    segment.truncate_to(broker, *base)?
-                }
-                Err(thrown) => {
-                    self.segments.insert(*base, segment);
-                    return Err(thrown);
-                }
-            };
-            if truncated > 0
-                && broker.is_rule_enabled(&rules::LATER_DELETED)
-                && broker.is_rule_enabled(&rules::LOG_TRUNCATED)
-            {
-                let next = segment.read_next_offset(broker)?;
-                self.segments.insert(*base, segment);
-                let later: Vec<i64> = unflushed
-                    .iter()
-                    .skip(no.saturating_add(1))
-                    .copied()
-                    .collect();
-                let facts = facts! { path = &path, next = next, later = long_len(later.len()) };
-                broker.record_step(
-                    &rules::LOG_TRUNCATED,
-                    Some(Location::before(&path, 0, 0)),
-                    facts,
-                    Vec::new(),
+            self.recovered.push(base_offset);
+            let result = self.recover_unflushed_segment(broker, &mut segment);
+            self.segments.insert(base_offset, segment);
+            let truncated_bytes = result?;
+            if truncated_bytes > 0 && deletes_later_segments {
+                return self.delete_segments_after_truncation(
+                    broker,
+                    base_offset,
+                    remaining.as_slice(),
                 );
-                self.remove_segments(broker, &later);
-                if broker.policy.marks_snapshots {
-                    for base in later {
-                        self.producers.mark_for_deletion(broker, base);
-                    }
-                }
-                return Ok(());
             }
-            self.segments.insert(*base, segment);
         }
         Ok(())
     }
 
-    /// Recovers one unflushed segment. The segment stays in `segments` while the producer state up
-    /// to it is rebuilt.
-    fn recover_one_unflushed_segment(
+    /// Deletes the segments at `later_base_offsets`, which follow a truncated segment.
+    fn delete_segments_after_truncation(
+        &mut self,
+        broker: &mut StartupContext<'_>,
+        truncated_base_offset: i64,
+        later_base_offsets: &[i64],
+    ) -> StartupResult {
+        let Some(segment) = self.segments.get_mut(&truncated_base_offset) else {
+            return Ok(());
+        };
+        let path = segment.path();
+        let next_offset = segment.read_next_offset(broker)?;
+        let later_count = long_len(later_base_offsets.len());
+        let facts = facts! { path = &path, next = next_offset, later = later_count };
+        broker.record_step_at(&rules::LOG_TRUNCATED, Location::before(&path, 0, 0), facts);
+        self.remove_segments(broker, later_base_offsets);
+        if broker.policy.marks_snapshots {
+            for &base_offset in later_base_offsets {
+                self.producers.mark_for_deletion(broker, base_offset);
+            }
+        }
+        Ok(())
+    }
+
+    /// Recovers one unflushed segment and returns the number of truncated bytes. A segment whose
+    /// offsets are out of order for its index is emptied.
+    fn recover_unflushed_segment(
         &mut self,
         broker: &mut StartupContext<'_>,
         segment: &mut LogSegment,
     ) -> StartupResult<u64> {
-        if broker.policy.old.is_some() {
-            let mut none = ProducerState::empty(&self.dir);
-            return Ok(segment.recover(broker, &mut none, None)?.truncated);
+        let path = segment.path();
+        broker.log_line(&server_log::UNFLUSHED, facts! { path = &path });
+        let is_legacy_release = broker.policy.old.is_some();
+        let result = if is_legacy_release {
+            segment.recover_legacy(broker)
+        } else {
+            self.recover_segment(broker, segment, EpochRecovery::Restore)
+        };
+        let has_invalid_offset = matches!(result, Err(BrokerException::InvalidOffset));
+        if !broker.rule_applies(&rules::SEGMENT_EMPTIED, has_invalid_offset) {
+            return result;
         }
-        self.recover_segment(broker, segment, true)
+        let location = Location::whole(&path, segment.size);
+        let facts = facts! { path = &path, base = segment.base_offset, bytes = segment.size };
+        broker.record_step_at(&rules::SEGMENT_EMPTIED, location, facts);
+        segment.truncate_to(broker, segment.base_offset)
     }
 
     /// Marks segments for deletion (`removeAndDeleteSegmentsAsync`).
@@ -734,32 +812,28 @@ impl LogLoader {
         }
     }
 
-    /// Returns the log end offset. If that is below the log start offset, deletes all segments and
-    /// returns `None`.
+    /// Returns the log end offset, or `None` if no segment remains. All segments are deleted if the
+    /// log ends before the log start offset.
     fn log_end_or_delete_segments(
         &mut self,
         broker: &mut StartupContext<'_>,
     ) -> StartupResult<Option<i64>> {
-        let Some(mut last) = self.segments.last_entry() else {
+        if self.segments.is_empty() {
             return Ok(None);
-        };
-        let log_end = last.get_mut().read_next_offset(broker)?;
+        }
+        let log_end = self.read_log_end(broker)?;
         let log_start = self.checkpointed.log_start;
         if !broker.rule_applies(&rules::LOG_START_BEYOND, log_end < log_start) {
             return Ok(Some(log_end));
         }
+        let location = Location::whole(&self.dir, 0);
         let facts = facts! { path = &self.dir, end = log_end, start = log_start };
-        broker.record_step(
-            &rules::LOG_START_BEYOND,
-            Some(Location::whole(&self.dir, 0)),
-            facts,
-            Vec::new(),
-        );
-        let all: Vec<i64> = self.segments.keys().copied().collect();
-        self.remove_segments(broker, &all);
+        broker.record_step_at(&rules::LOG_START_BEYOND, location, facts);
+        let base_offsets: Vec<i64> = self.segments.keys().copied().collect();
+        self.remove_segments(broker, &base_offsets);
         if broker.policy.marks_all_snapshots {
-            for base in all {
-                self.producers.mark_for_deletion(broker, base);
+            for base_offset in base_offsets {
+                self.producers.mark_for_deletion(broker, base_offset);
             }
         }
         if broker.policy.clears_state_with_segments {
@@ -769,6 +843,21 @@ impl LogLoader {
         }
         Ok(None)
     }
+}
+
+/// Returns the base offset of the batch at `position` in a segment that is being split.
+fn first_offset_to_split_off(
+    broker: &mut StartupContext<'_>,
+    segment: &LogSegment,
+    position: u64,
+) -> StartupResult<i64> {
+    let path = segment.path();
+    let file = broker.disk.shared(segment.log);
+    let mut batches = BatchReader::with_small_buffer(&*file, &path, position, segment.size);
+    let batch = batches
+        .next()?
+        .ok_or_else(|| fatal_exception_at(&path, position, "no batch to split off"))?;
+    batches.base_offset(&batch)
 }
 
 /// Deletes a segment's three index files before a rebuild, so that no old entries remain. Does

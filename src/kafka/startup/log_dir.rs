@@ -15,6 +15,9 @@ use crate::recovery::{Fact, Location, Rule};
 use crate::store::StorePath;
 use std::collections::{BTreeMap, BTreeSet};
 
+/// A partition folder with its parsed name, or with the exception that loading it will throw.
+type PartitionDir = (StorePath, Result<PartitionDirName, ExceptionDetails>);
+
 impl StartupContext<'_> {
     /// Reproduces `loadLogs`. The first uncaught exception fails startup, but the remaining
     /// partitions are still loaded.
@@ -22,115 +25,110 @@ impl StartupContext<'_> {
         let had_clean_shutdown = self.check_clean_shutdown_file();
         let recovery_points =
             self.read_checkpoint(layout::RECOVERY_POINTS, &rules::RECOVERY_POINTS)?;
-        let log_starts = match self.policy.old {
-            Some(_) => OffsetCheckpoint::default(),
-            None => self.read_checkpoint(layout::LOG_START_OFFSETS, &rules::LOG_STARTS)?,
+        let is_legacy_release = self.policy.old.is_some();
+        let log_starts = if is_legacy_release {
+            OffsetCheckpoint::default()
+        } else {
+            self.read_checkpoint(layout::LOG_START_OFFSETS, &rules::LOG_STARTS)?
         };
         self.observations.recovery_points = recovery_points.clone();
         self.observations.log_starts = log_starts.clone();
-        let mut first_failure = None;
+
+        let mut first_uncaught = None;
         for (dir, name) in self.partition_dirs()? {
             let first_step = self.next_step_number();
-            let name = match name {
-                Ok(name) => name,
-                Err(failure) => {
-                    let failed = self.handle_load_failure(
-                        &dir,
-                        BrokerException::Fatal(failure),
-                        &mut first_failure,
-                    );
-                    self.record_partition_load(dir, first_step, failed);
-                    continue;
-                }
+            let result = name.map_err(BrokerException::Fatal).and_then(|name| {
+                let checkpointed = CheckpointedState {
+                    had_clean_shutdown,
+                    recovery_point: checkpointed_offset(&recovery_points, &name),
+                    log_start: checkpointed_offset(&log_starts, &name),
+                    config: self.settings.segment_config(&name.topic, &self.policy),
+                };
+                self.load_partition(&dir, name, checkpointed)
+            });
+            let failure = match result {
+                Ok(()) => None,
+                Err(error @ BrokerException::Read(_)) => return Err(error),
+                Err(exception) => self.handle_load_failure(&dir, exception, &mut first_uncaught),
             };
-            let offset = |read: &OffsetCheckpoint| {
-                let key = format!("{}-{}", name.topic, name.partition);
-                read.offsets
-                    .as_ref()
-                    .and_then(|offsets| offsets.get(&key))
-                    .copied()
-            };
-            let known = CheckpointedState {
-                had_clean_shutdown,
-                recovery_point: offset(&recovery_points).unwrap_or(0),
-                log_start: offset(&log_starts).unwrap_or(0),
-                config: self.settings.segment_config(&name.topic, &self.policy),
-            };
-            let loaded = match self.policy.old {
-                Some(old) => PartitionLog::load_legacy(self, &dir, name, known, old),
-                None => PartitionLog::load(self, &dir, name, known),
-            };
-            let failed = match loaded {
-                Ok(mut log) => {
-                    if log.name.mark == DirSuffix::Delete
-                        && !self.is_rule_enabled(&rules::DIR_TO_DELETE)
-                    {
-                        log.name.mark = DirSuffix::None;
-                    }
-                    self.record_log_loaded(&log);
-                    if log.name.mark == DirSuffix::Delete || self.is_rule_enabled(&rules::LOADED) {
-                        self.logs.push(log);
-                    }
-                    None
-                }
-                Err(BrokerException::Read(error)) => return Err(BrokerException::Read(error)),
-                Err(thrown) => self.handle_load_failure(&dir, thrown, &mut first_failure),
-            };
-            self.record_partition_load(dir, first_step, failed);
+            self.record_partition_load(dir, first_step, failure);
         }
-        match first_failure {
-            Some(failure) => {
-                self.log_line_to_previous_step(&server_log::LOADING_FAILED, facts! {});
-                Err(BrokerException::Fatal(failure))
-            }
-            None => {
-                self.log_line_to_previous_step(&server_log::ALL_LOADED, facts! {});
-                self.run_scheduled_writes()?;
-                if self.policy.removes_shutdown_file_after_loading {
-                    self.remove_clean_shutdown_file();
-                }
-                Ok(())
-            }
+
+        if let Some(failure) = first_uncaught {
+            self.log_line_to_previous_step(&server_log::LOADING_FAILED, facts! {});
+            return Err(BrokerException::Fatal(failure));
         }
+        self.log_line_to_previous_step(&server_log::ALL_LOADED, facts! {});
+        self.run_scheduled_writes()?;
+        if self.policy.removes_shutdown_file_after_loading {
+            self.remove_clean_shutdown_file();
+        }
+        Ok(())
+    }
+
+    /// Loads the partition in `dir` and adds it to the broker's logs.
+    fn load_partition(
+        &mut self,
+        dir: &StorePath,
+        name: PartitionDirName,
+        checkpointed: CheckpointedState,
+    ) -> StartupResult {
+        let mut log = match self.policy.old {
+            Some(behavior) => PartitionLog::load_legacy(self, dir, name, checkpointed, behavior)?,
+            None => PartitionLog::load(self, dir, name, checkpointed)?,
+        };
+        if log.name.mark == DirSuffix::Delete && !self.is_rule_enabled(&rules::DIR_TO_DELETE) {
+            log.name.mark = DirSuffix::None;
+        }
+        self.record_log_loaded(&log);
+        if log.name.mark == DirSuffix::Delete || self.is_rule_enabled(&rules::LOADED) {
+            self.logs.push(log);
+        }
+        Ok(())
     }
 
     /// Predicts from file names and sizes how many log bytes startup reads. Returns `None` if an
     /// offset index is missing, because startup then recovers additional segments.
     pub(crate) fn predict_bytes_read(&mut self) -> StartupResult<Option<u64>> {
         let had_clean_shutdown = self.check_clean_shutdown_file();
-        let points = self.read_checkpoint(layout::RECOVERY_POINTS, &rules::RECOVERY_POINTS)?;
-        let points = points.offsets.unwrap_or_default();
-        let mut bytes = 0u64;
-        for (dir, name) in self.partition_dirs()? {
-            let Ok(name) = name else {
+        let recovery_points =
+            self.read_checkpoint(layout::RECOVERY_POINTS, &rules::RECOVERY_POINTS)?;
+        let mut total_bytes = 0u64;
+        for (dir, partition) in self.partition_dirs()? {
+            let Ok(partition) = partition else {
                 continue;
             };
-            let names = self.disk.names_in(&dir);
-            let has_index = |stem: &str| names.contains(&format!("{stem}{}", layout::INDEX));
-            let mut stems = names
-                .iter()
-                .filter_map(|name| name.strip_suffix(layout::LOG));
-            if !stems.all(has_index) {
+            let file_names = self.disk.names_in(&dir);
+            if !has_every_offset_index(&file_names) {
                 return Ok(None);
             }
-            if had_clean_shutdown || name.mark == DirSuffix::Delete {
+            if had_clean_shutdown || partition.mark == DirSuffix::Delete {
                 continue;
             }
-            let logs = names.iter().filter(|name| name.ends_with(layout::LOG));
-            let mut segments: Vec<(i64, u64)> = logs
-                .filter_map(|name| {
-                    let file = self.disk.find(&dir.join(name))?;
-                    Some((layout::offset_from_name(name).ok()?, self.disk.size(file)))
-                })
-                .collect();
-            segments.sort_unstable();
-            let key = format!("{}-{}", name.topic, name.partition);
-            let point = points.get(&key).copied().unwrap_or(0);
-            let flushed = segments.partition_point(|(base, _)| *base <= point);
-            let unflushed = segments.iter().skip(flushed.saturating_sub(1));
-            bytes = unflushed.fold(bytes, |sum, (_, size)| sum.saturating_add(*size));
+            let recovery_point = checkpointed_offset(&recovery_points, &partition);
+            let bytes = self.unflushed_bytes(&dir, &file_names, recovery_point);
+            total_bytes = total_bytes.saturating_add(bytes);
         }
-        Ok(Some(bytes))
+        Ok(Some(total_bytes))
+    }
+
+    /// Returns the total size of the segments in `dir`, from the one that holds `recovery_point`.
+    fn unflushed_bytes(&self, dir: &StorePath, file_names: &[String], recovery_point: i64) -> u64 {
+        let mut segments = Vec::new();
+        for name in file_names.iter().filter(|name| name.ends_with(layout::LOG)) {
+            if let Some(file) = self.disk.find(&dir.join(name))
+                && let Ok(base_offset) = layout::offset_from_name(name)
+            {
+                segments.push((base_offset, self.disk.size(file)));
+            }
+        }
+        segments.sort_unstable();
+        let first_later =
+            segments.partition_point(|(base_offset, _)| *base_offset <= recovery_point);
+        let unflushed = segments.iter().skip(first_later.saturating_sub(1));
+        unflushed
+            .map(|(_, size)| *size)
+            .fold(0, u64::saturating_add)
     }
 
     /// Returns the number that the next recorded step will have, counting from 1.
@@ -182,97 +180,64 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Handles an exception from loading a partition, which either takes the directory offline or
-    /// fails startup.
+    /// Handles an exception from loading a partition. One that the broker catches takes the
+    /// directory offline. Any other fails startup, and the first of those is kept in
+    /// `first_uncaught`. Returns `None` for a read error, or if the rule that threw is disabled.
     pub(super) fn handle_load_failure(
         &mut self,
         dir: &StorePath,
-        thrown: BrokerException,
-        first: &mut Option<ExceptionDetails>,
+        exception: BrokerException,
+        first_uncaught: &mut Option<ExceptionDetails>,
     ) -> Option<LoadFailure> {
-        let (failure, is_caught) = match thrown {
-            BrokerException::Io(failure) if !self.policy.takes_directories_offline => {
-                (failure, false)
-            }
-            BrokerException::Io(failure) => {
+        let is_caught = match exception {
+            BrokerException::Io(_) if self.policy.takes_directories_offline => {
                 self.marked_offline = true;
-                (failure, true)
+                true
             }
-            BrokerException::Storage(failure) => {
+            BrokerException::Storage(_) => {
                 self.marked_offline = true;
-                (failure, self.policy.continues_after_storage_exception)
+                self.policy.continues_after_storage_exception
             }
-            BrokerException::Corrupt(failure) => (
-                ExceptionDetails {
-                    rule: &rules::CORRUPT_UNCAUGHT,
-                    ..failure
-                },
-                false,
-            ),
-            BrokerException::Fatal(failure) => (failure, false),
-            BrokerException::InvalidOffset => (
-                self.unexpected_failure("a decreasing offset in an index"),
-                false,
-            ),
-            BrokerException::Overflow { .. } => (
-                self.unexpected_failure("an offset that does not fit"),
-                false,
-            ),
-            BrokerException::Read(_) => return None,
+            _ => false,
         };
-        if !self.is_rule_enabled(failure.rule) {
+        let failure = load_failure_details(exception)?;
+        let rule = failure.rule;
+        if !self.is_rule_enabled(rule) {
             return None;
         }
-        let rule = failure.rule;
         self.record_failure(failure.clone());
         self.log_line_to_previous_step(&server_log::PARTITION_FAILED, facts! { path = dir });
         if is_caught {
             self.offline.get_or_insert(failure);
         } else {
-            first.get_or_insert(failure);
+            first_uncaught.get_or_insert(failure);
         }
         Some(LoadFailure { rule, is_caught })
-    }
-
-    fn unexpected_failure(&self, why: &'static str) -> ExceptionDetails {
-        ExceptionDetails {
-            rule: &rules::LOAD_THROWS,
-            place: None,
-            facts: facts! { path = "", at = 0, why = why },
-        }
     }
 
     /// Returns true if `.kafka_cleanshutdown` exists. The file's contents are not read. From 2.8,
     /// this also deletes the file, so that a crash during loading counts as an unclean shutdown.
     fn check_clean_shutdown_file(&mut self) -> bool {
         let path = StorePath::new(layout::CLEAN_SHUTDOWN_FILE);
-        let found = self.disk.find(&path);
-        self.observations.clean_shutdown_file = found.map(|file| self.disk.shared(file));
-        match found {
-            Some(file) if self.is_rule_enabled(&rules::FLAG_PRESENT) => {
-                let size = self.disk.size(file);
-                self.record_step(
-                    &rules::FLAG_PRESENT,
-                    Some(Location::whole(&path, size)),
-                    facts! { path = &path },
-                    Vec::new(),
-                );
-                if !self.policy.removes_shutdown_file_after_loading {
-                    self.remove_clean_shutdown_file();
-                }
-                true
+        let shutdown_file = self.disk.find(&path);
+        self.observations.clean_shutdown_file = shutdown_file.map(|file| self.disk.shared(file));
+        if let Some(file) = shutdown_file
+            && self.is_rule_enabled(&rules::FLAG_PRESENT)
+        {
+            let location = Location::whole(&path, self.disk.size(file));
+            self.record_step_at(&rules::FLAG_PRESENT, location, facts! { path = &path });
+            if !self.policy.removes_shutdown_file_after_loading {
+                self.remove_clean_shutdown_file();
             }
-            _ if self.is_rule_enabled(&rules::FLAG_ABSENT) => {
-                self.record_step(
-                    &rules::FLAG_ABSENT,
-                    Some(Location::missing(&path)),
-                    facts! { path = &path },
-                    Vec::new(),
-                );
-                false
-            }
-            _ => true,
+            return true;
         }
+        // A broker without the rule for a missing file treats every shutdown as clean.
+        if !self.is_rule_enabled(&rules::FLAG_ABSENT) {
+            return true;
+        }
+        let location = Location::missing(&path);
+        self.record_step_at(&rules::FLAG_ABSENT, location, facts! { path = &path });
+        false
     }
 
     /// Reads an offset checkpoint. An unreadable one counts as empty and, depending on the release,
@@ -286,12 +251,8 @@ impl StartupContext<'_> {
         let Some(file) = self.disk.find(&path) else {
             if self.is_rule_enabled(&rules::CHECKPOINT_MADE) {
                 self.disk.create(path.clone(), 0);
-                self.record_step(
-                    &rules::CHECKPOINT_MADE,
-                    Some(Location::missing(&path)),
-                    facts! { path = &path },
-                    Vec::new(),
-                );
+                let location = Location::missing(&path);
+                self.record_step_at(&rules::CHECKPOINT_MADE, location, facts! { path = &path });
             }
             return Ok(OffsetCheckpoint {
                 was_there: false,
@@ -299,54 +260,16 @@ impl StartupContext<'_> {
             });
         };
         let bytes = self.read_text(file)?;
-        let place = Location::whole(&path, self.disk.size(file));
+        let location = Location::whole(&path, self.disk.size(file));
         let offsets = match parse_offset_checkpoint(&bytes, &self.policy) {
             Ok(offsets) if self.is_rule_enabled(rule) => {
-                self.record_step(
-                    rule,
-                    Some(place),
-                    facts! { path = &path, entries = offsets.len() },
-                    Vec::new(),
-                );
+                let facts = facts! { path = &path, entries = offsets.len() };
+                self.record_step_at(rule, location, facts);
                 Some(offsets)
             }
             Ok(_) => Some(CheckpointOffsets::new()),
-            Err(bad) => {
-                let is_plain_exception = !self.policy.takes_directories_offline
-                    || matches!(bad, TextFileError::Number(_))
-                        && !self.policy.bad_number_is_malformed;
-                let facts = super::malformed_file_message_args(&path, &bad);
-                let refuses = self
-                    .policy
-                    .old
-                    .is_some_and(|old| old.bad_checkpoint_is_fatal);
-                if self.rule_applies(&rules::CHECKPOINT_REFUSED, refuses) {
-                    let failure = ExceptionDetails {
-                        rule: &rules::CHECKPOINT_REFUSED,
-                        place: Some(place),
-                        facts,
-                    };
-                    self.record_failure(failure.clone());
-                    self.observations.recovery_points.was_there = true;
-                    return Err(BrokerException::Fatal(failure));
-                }
-                let is_ignored = if is_plain_exception {
-                    self.is_rule_enabled(&rules::CHECKPOINT_RESET)
-                } else {
-                    !self.is_rule_enabled(&rules::CHECKPOINT_UNREADABLE)
-                };
-                if !is_ignored {
-                    self.marked_offline = true;
-                    let failure = ExceptionDetails {
-                        rule: &rules::CHECKPOINT_UNREADABLE,
-                        place: Some(place),
-                        facts,
-                    };
-                    self.record_failure(failure.clone());
-                    self.offline.get_or_insert(failure);
-                } else {
-                    self.record_step(&rules::CHECKPOINT_RESET, Some(place), facts, Vec::new());
-                }
+            Err(error) => {
+                self.handle_malformed_checkpoint(&path, location, &error)?;
                 None
             }
         };
@@ -356,71 +279,92 @@ impl StartupContext<'_> {
         })
     }
 
+    /// Reacts to a malformed offset checkpoint as the release does: fails startup, ignores the
+    /// file, or takes the directory offline.
+    fn handle_malformed_checkpoint(
+        &mut self,
+        path: &StorePath,
+        location: Location,
+        error: &TextFileError,
+    ) -> StartupResult {
+        let facts = super::malformed_file_message_args(path, error);
+        let is_fatal = self
+            .policy
+            .old
+            .is_some_and(|behavior| behavior.bad_checkpoint_is_fatal);
+        if self.rule_applies(&rules::CHECKPOINT_REFUSED, is_fatal) {
+            let failure = ExceptionDetails::new(&rules::CHECKPOINT_REFUSED, location, facts);
+            self.record_failure(failure.clone());
+            self.observations.recovery_points.was_there = true;
+            return Err(BrokerException::Fatal(failure));
+        }
+        let is_number_exception =
+            matches!(error, TextFileError::Number(_)) && !self.policy.bad_number_is_malformed;
+        let is_storage_exception = self.policy.takes_directories_offline && !is_number_exception;
+        let goes_offline = if is_storage_exception {
+            self.is_rule_enabled(&rules::CHECKPOINT_UNREADABLE)
+        } else {
+            !self.is_rule_enabled(&rules::CHECKPOINT_RESET)
+        };
+        if goes_offline {
+            self.marked_offline = true;
+            let failure = ExceptionDetails::new(&rules::CHECKPOINT_UNREADABLE, location, facts);
+            self.record_failure(failure.clone());
+            self.offline.get_or_insert(failure);
+        } else {
+            self.record_step_at(&rules::CHECKPOINT_RESET, location, facts);
+        }
+        Ok(())
+    }
+
     /// Returns the partition folders with their parsed names. From 2.8, an invalid name fails
     /// startup before anything is loaded.
-    fn partition_dirs(
-        &mut self,
-    ) -> StartupResult<Vec<(StorePath, Result<PartitionDirName, ExceptionDetails>)>> {
-        let deleted = self.policy.old.map(|old| old.deleted);
-        let mut known_marks = match deleted {
-            None if self.policy.knows_future => vec![DirSuffix::Delete, DirSuffix::Future],
-            None | Some(DeletedDirParsing::ToLastDot) => vec![DirSuffix::Delete],
-            Some(DeletedDirParsing::ToFirstDot | DeletedDirParsing::Unknown) => Vec::new(),
-        };
-        if self.policy.knows_stray {
-            known_marks.push(DirSuffix::Stray);
-        }
+    fn partition_dirs(&mut self) -> StartupResult<Vec<PartitionDir>> {
+        let root = StorePath::new("");
+        let entries = self.store.list(&root).unwrap_or_default();
         let mut dirs = Vec::new();
-        let entries = self.store.list(&StorePath::new("")).unwrap_or_default();
         for entry in entries.into_iter().filter(|entry| entry.is_dir) {
-            let dir = StorePath::new("").join(&entry.name);
             if self.policy.knows_remote_cache && entry.name == layout::REMOTE_INDEX_CACHE {
                 continue;
             }
-            let name = match deleted {
-                Some(DeletedDirParsing::ToFirstDot) if entry.name.ends_with(layout::DELETE_DIR) => {
-                    layout::parse_deleted_dir_to_first_dot(&entry.name)
+            let dir = root.join(&entry.name);
+            if let Some(name) = parse_partition_dir_name(&entry.name, &self.policy) {
+                let is_metadata_log = self.policy.metadata_topic == Some(name.topic.as_str());
+                if self.rule_applies(&rules::METADATA_LOG, is_metadata_log) {
+                    self.record_file_step(&rules::METADATA_LOG, &dir);
+                } else {
+                    dirs.push((dir, Ok(name)));
                 }
-                _ => layout::parse_dir_name(&entry.name, &known_marks),
-            };
-            match name {
-                Some(name)
-                    if Some(name.topic.as_str()) == self.policy.metadata_topic
-                        && self.is_rule_enabled(&rules::METADATA_LOG) =>
-                {
-                    self.record_step(
-                        &rules::METADATA_LOG,
-                        Some(Location::whole(&dir, 0)),
-                        facts! { path = &dir },
-                        Vec::new(),
-                    )
+            } else if self.is_rule_enabled(&rules::DIR_NAME) {
+                let facts = facts! { path = &dir, name = Fact::path(entry.name) };
+                let failure =
+                    ExceptionDetails::new(&rules::DIR_NAME, Location::whole(&dir, 0), facts);
+                if self.policy.metadata_topic.is_some() {
+                    return Err(self.fail_before_loading(dir, failure));
                 }
-                Some(name) => dirs.push((dir, Ok(name))),
-                None if self.is_rule_enabled(&rules::DIR_NAME) => {
-                    let failure = ExceptionDetails {
-                        rule: &rules::DIR_NAME,
-                        place: Some(Location::whole(&dir, 0)),
-                        facts: facts! { path = &dir, name = Fact::path(entry.name) },
-                    };
-                    if self.policy.metadata_topic.is_none() {
-                        // Before 2.8, the name is parsed by the job that loads this folder, so the
-                        // other partitions still load.
-                        dirs.push((dir, Err(failure)));
-                        continue;
-                    }
-                    let first_step = self.next_step_number();
-                    self.record_failure(failure.clone());
-                    let failed = LoadFailure {
-                        rule: failure.rule,
-                        is_caught: false,
-                    };
-                    self.record_partition_load(dir, first_step, Some(failed));
-                    return Err(BrokerException::Fatal(failure));
-                }
-                None => {}
+                // Before 2.8, the name is parsed by the job that loads this folder, so the other
+                // partitions still load.
+                dirs.push((dir, Err(failure)));
             }
         }
         Ok(dirs)
+    }
+
+    /// Records that the folder `dir` fails startup before any log is loaded, and returns the
+    /// exception.
+    fn fail_before_loading(
+        &mut self,
+        dir: StorePath,
+        failure: ExceptionDetails,
+    ) -> BrokerException {
+        let first_step = self.next_step_number();
+        self.record_failure(failure.clone());
+        let load_failure = LoadFailure {
+            rule: failure.rule,
+            is_caught: false,
+        };
+        self.record_partition_load(dir, first_step, Some(load_failure));
+        BrokerException::Fatal(failure)
     }
 
     /// Records the step that completes the loading of a log.
@@ -443,69 +387,57 @@ impl StartupContext<'_> {
     /// Reproduces `shutdown`: flushes and closes every log, then writes the checkpoints and the
     /// clean shutdown file.
     pub(crate) fn shut_down(&mut self) -> StartupResult {
+        // Closing a log needs `self`, so the logs are moved out in the meantime.
         let mut logs = std::mem::take(&mut self.logs);
-        let closed = self.close_logs(&mut logs);
+        let result = self.close_logs(&mut logs);
         self.logs = logs;
-        closed?;
-        let live = || {
-            self.logs
-                .iter()
-                .filter(|log| !matches!(log.name.mark, DirSuffix::Delete | DirSuffix::Stray))
-        };
-        let by_partition = |offset: &dyn Fn(&PartitionLog) -> Option<i64>| -> Vec<String> {
-            let offsets: BTreeMap<(String, i32), i64> = live()
-                .filter_map(|log| {
-                    Some(((log.name.topic.clone(), log.name.partition), offset(log)?))
-                })
-                .collect();
-            offsets
-                .into_iter()
-                .map(|((topic, partition), offset)| format!("{topic} {partition} {offset}"))
-                .collect()
-        };
-        let points = by_partition(&|log| Some(log.recovery_point));
-        let starts = by_partition(&|log| {
-            let first = log.segments.keys().next()?;
-            (log.log_start > *first).then_some(log.log_start)
-        });
-        for (name, entries) in [
-            (layout::RECOVERY_POINTS, points),
-            (layout::LOG_START_OFFSETS, starts),
-        ] {
-            let is_unknown = name == layout::LOG_START_OFFSETS && self.policy.old.is_some();
-            if is_unknown || !self.is_rule_enabled(&rules::STOP_CHECKPOINT) {
-                continue;
-            }
-            let path = StorePath::new(name);
-            let count = entries.len();
-            let text = checkpoint::write(entries.into_iter());
-            self.replace_file(&path, &text)?;
-            self.record_step(
-                &rules::STOP_CHECKPOINT,
-                Some(Location::whole(&path, 0)),
-                facts! { path = &path, entries = count },
-                Vec::new(),
-            );
+        result?;
+
+        self.write_checkpoint(layout::RECOVERY_POINTS, |log| Some(log.recovery_point))?;
+        let is_legacy_release = self.policy.old.is_some();
+        if !is_legacy_release {
+            self.write_checkpoint(layout::LOG_START_OFFSETS, |log| {
+                let first_base_offset = *log.segments.keys().next()?;
+                (log.log_start > first_base_offset).then_some(log.log_start)
+            })?;
         }
-        if !self.is_rule_enabled(&rules::STOP_FLAG) {
+        if self.is_rule_enabled(&rules::STOP_FLAG) {
+            let path = StorePath::new(layout::CLEAN_SHUTDOWN_FILE);
+            self.replace_file(&path, self.policy.clean_shutdown_content.as_bytes())?;
+            let location = Location::missing(&path);
+            self.record_step_at(&rules::STOP_FLAG, location, facts! { path = &path });
+        }
+        Ok(())
+    }
+
+    /// Writes the checkpoint file `name`, with an entry for each live log that has an offset.
+    fn write_checkpoint(
+        &mut self,
+        name: &str,
+        offset_of: fn(&PartitionLog) -> Option<i64>,
+    ) -> StartupResult {
+        if !self.is_rule_enabled(&rules::STOP_CHECKPOINT) {
             return Ok(());
         }
-        let path = StorePath::new(layout::CLEAN_SHUTDOWN_FILE);
-        let flag = self.policy.clean_shutdown_content;
-        self.replace_file(&path, flag.as_bytes())?;
-        self.record_step(
-            &rules::STOP_FLAG,
-            Some(Location::missing(&path)),
-            facts! { path = &path },
-            Vec::new(),
-        );
+        let mut offsets = BTreeMap::new();
+        for log in self.logs.iter().filter(|log| is_live(log)) {
+            if let Some(offset) = offset_of(log) {
+                offsets.insert((log.name.topic.clone(), log.name.partition), offset);
+            }
+        }
+        let lines = offsets
+            .iter()
+            .map(|((topic, partition), offset)| format!("{topic} {partition} {offset}"));
+        let path = StorePath::new(name);
+        self.replace_file(&path, &checkpoint::write(lines))?;
+        let facts = facts! { path = &path, entries = offsets.len() };
+        self.record_step_at(&rules::STOP_CHECKPOINT, Location::whole(&path, 0), facts);
         Ok(())
     }
 
     /// Flushes and closes the logs at a clean shutdown, and takes a producer snapshot of each.
     fn close_logs(&mut self, logs: &mut [PartitionLog]) -> StartupResult {
-        let always = self.policy.always_flushes;
-        let with_future: Vec<PartitionDirName> = logs
+        let future_names: Vec<PartitionDirName> = logs
             .iter()
             .filter(|log| log.name.mark == DirSuffix::Future)
             .map(|log| log.name.clone())
@@ -514,29 +446,13 @@ impl StartupContext<'_> {
             // The broker closes one log per partition. If the partition also has a `-future`
             // folder, it closes only that log.
             let has_future = log.name.mark == DirSuffix::None
-                && with_future.iter().any(|other| {
-                    other.topic == log.name.topic && other.partition == log.name.partition
+                && future_names.iter().any(|future| {
+                    future.topic == log.name.topic && future.partition == log.name.partition
                 });
-            if has_future || matches!(log.name.mark, DirSuffix::Delete | DirSuffix::Stray) {
+            if has_future || !is_live(log) {
                 continue;
             }
-            let end = log.log_end;
-            let to = if always { end.saturating_add(1) } else { end };
-            if self.rule_applies(&rules::STOP_FLUSH, to > log.recovery_point) {
-                for base in segment_base_offsets_between(&log.segments, log.recovery_point, to) {
-                    if let Some(segment) = log.segments.get_mut(&base) {
-                        segment.flush(self)?;
-                    }
-                }
-                let facts = facts! { path = &log.dir, from = log.recovery_point, to = end };
-                self.record_step(
-                    &rules::STOP_FLUSH,
-                    Some(Location::whole(&log.dir, 0)),
-                    facts,
-                    Vec::new(),
-                );
-                log.recovery_point = end;
-            }
+            self.flush_log(log)?;
             log.producers.take_snapshot(self)?;
             for segment in log.segments.values_mut() {
                 segment.close(self)?;
@@ -544,6 +460,91 @@ impl StartupContext<'_> {
         }
         Ok(())
     }
+
+    /// Flushes the segments after the recovery point, and moves that point to the log end offset.
+    fn flush_log(&mut self, log: &mut PartitionLog) -> StartupResult {
+        let flush_end = if self.policy.always_flushes {
+            log.log_end.saturating_add(1)
+        } else {
+            log.log_end
+        };
+        if !self.rule_applies(&rules::STOP_FLUSH, flush_end > log.recovery_point) {
+            return Ok(());
+        }
+        for base_offset in
+            segment_base_offsets_between(&log.segments, log.recovery_point, flush_end)
+        {
+            if let Some(segment) = log.segments.get_mut(&base_offset) {
+                segment.flush(self)?;
+            }
+        }
+        let facts = facts! { path = &log.dir, from = log.recovery_point, to = log.log_end };
+        self.record_step_at(&rules::STOP_FLUSH, Location::whole(&log.dir, 0), facts);
+        log.recovery_point = log.log_end;
+        Ok(())
+    }
+}
+
+/// Returns true unless the log is in a `-delete` or `-stray` folder.
+fn is_live(log: &PartitionLog) -> bool {
+    !matches!(log.name.mark, DirSuffix::Delete | DirSuffix::Stray)
+}
+
+/// Returns the offset that `checkpoint` lists for a partition, or 0 if it lists none.
+fn checkpointed_offset(checkpoint: &OffsetCheckpoint, name: &PartitionDirName) -> i64 {
+    let key = format!("{}-{}", name.topic, name.partition);
+    let offsets = checkpoint.offsets.as_ref();
+    offsets
+        .and_then(|offsets| offsets.get(&key))
+        .copied()
+        .unwrap_or(0)
+}
+
+/// Returns true if each `.log` file among `file_names` has an `.index` file.
+fn has_every_offset_index(file_names: &[String]) -> bool {
+    file_names
+        .iter()
+        .filter_map(|name| name.strip_suffix(layout::LOG))
+        .all(|stem| file_names.contains(&format!("{stem}{}", layout::INDEX)))
+}
+
+/// Parses the name of a partition folder with the suffixes that the release knows.
+fn parse_partition_dir_name(name: &str, policy: &ReleaseBehavior) -> Option<PartitionDirName> {
+    let legacy_parsing = policy.old.map(|behavior| behavior.deleted);
+    let mut known_suffixes = match legacy_parsing {
+        Some(DeletedDirParsing::ToFirstDot) if name.ends_with(layout::DELETE_DIR) => {
+            return layout::parse_deleted_dir_to_first_dot(name);
+        }
+        Some(DeletedDirParsing::ToFirstDot | DeletedDirParsing::Unknown) => Vec::new(),
+        None if policy.knows_future => vec![DirSuffix::Delete, DirSuffix::Future],
+        None | Some(DeletedDirParsing::ToLastDot) => vec![DirSuffix::Delete],
+    };
+    if policy.knows_stray {
+        known_suffixes.push(DirSuffix::Stray);
+    }
+    layout::parse_dir_name(name, &known_suffixes)
+}
+
+/// Returns the details to report for an exception that ended the loading of a partition, or `None`
+/// for a read error, which is not the broker's.
+fn load_failure_details(exception: BrokerException) -> Option<ExceptionDetails> {
+    let unexpected = |reason: &'static str| ExceptionDetails {
+        rule: &rules::LOAD_THROWS,
+        place: None,
+        facts: facts! { path = "", at = 0, why = reason },
+    };
+    Some(match exception {
+        BrokerException::Io(failure)
+        | BrokerException::Storage(failure)
+        | BrokerException::Fatal(failure) => failure,
+        BrokerException::Corrupt(failure) => ExceptionDetails {
+            rule: &rules::CORRUPT_UNCAUGHT,
+            ..failure
+        },
+        BrokerException::InvalidOffset => unexpected("a decreasing offset in an index"),
+        BrokerException::Overflow { .. } => unexpected("an offset that does not fit"),
+        BrokerException::Read(_) => return None,
+    })
 }
 
 /// Parses an offset checkpoint. Up to 0.10, a partition that is listed twice counts once when the

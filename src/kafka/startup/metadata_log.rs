@@ -86,24 +86,22 @@ impl StartupContext<'_> {
         self.run_scheduled_writes()?;
         self.ensure_metadata_topic_id(log)?;
         let mut snapshots = self.recover_raft_snapshots(log)?;
-        let mut next = 0;
+        let mut snapshot_end = 0;
         if let Some((newest, path)) = snapshots.pop_last() {
-            let end = (log.epochs.latest().unwrap_or(0), log.log_end);
-            let is_ahead = (newest.epoch, newest.end_offset) > end;
-            next = newest.end_offset;
-            if self.rule_applies(&rules::RAFT_SNAPSHOT_AHEAD, is_ahead) {
-                self.truncate_to_snapshot(log, next, &snapshots)?;
+            snapshot_end = newest.end_offset;
+            let log_epoch = log.epochs.latest().unwrap_or(0);
+            let is_ahead_of_log = (newest.epoch, snapshot_end) > (log_epoch, log.log_end);
+            if self.rule_applies(&rules::RAFT_SNAPSHOT_AHEAD, is_ahead_of_log) {
+                self.truncate_to_snapshot(log, snapshot_end, &snapshots)?;
             }
             self.validate_raft_snapshot(&path)?;
-            if log.epochs.latest().is_none() && (log.log_start, log.log_end) != (next, next) {
-                return Err(fatal_exception_at(
-                    &log.dir,
-                    0,
-                    "a log without a leader epoch",
-                ));
+            let is_empty_at_snapshot = log.log_start == snapshot_end && log.log_end == snapshot_end;
+            if log.epochs.latest().is_none() && !is_empty_at_snapshot {
+                let reason = "a log without a leader epoch";
+                return Err(fatal_exception_at(&log.dir, 0, reason));
             }
         }
-        self.read_metadata_to_end(log, next)?;
+        self.read_metadata_to_end(log, snapshot_end)?;
         self.validate_quorum_state(&log.dir.join(layout::QUORUM_STATE))?;
         self.record_log_loaded(log);
         Ok(())
@@ -125,8 +123,8 @@ impl StartupContext<'_> {
     /// offset and deletes the others. Fails without deleting anything if the log needs a snapshot
     /// and has none.
     fn recover_raft_snapshots(&mut self, log: &PartitionLog) -> StartupResult<RaftSnapshots> {
-        let mut kept = RaftSnapshots::new();
-        let mut useless = Vec::new();
+        let mut retained = RaftSnapshots::new();
+        let mut obsolete_paths = Vec::new();
         for name in self.disk.names_in(&log.dir) {
             if layout::split_raft_snapshot_extension(&name).is_none() {
                 continue;
@@ -135,20 +133,20 @@ impl StartupContext<'_> {
             let snapshot = layout::parse_raft_snapshot_name(&name)
                 .ok_or_else(|| bad_file_name_exception(&path))?;
             if snapshot.state == SnapshotState::Complete && snapshot.end_offset >= log.log_start {
-                kept.insert(snapshot, path);
+                retained.insert(snapshot, path);
             } else if self.is_rule_enabled(&rules::RAFT_SNAPSHOT_DELETED) {
-                useless.push(path);
+                obsolete_paths.push(path);
             }
         }
-        if log.log_start > 0 && kept.is_empty() {
+        if log.log_start > 0 && retained.is_empty() {
             let facts = facts! { start = log.log_start };
             return Err(refusal_exception(&rules::RAFT_NO_SNAPSHOT, &log.dir, facts));
         }
-        for path in useless {
+        for path in obsolete_paths {
             self.disk.delete_all(&path);
             self.record_file_step(&rules::RAFT_SNAPSHOT_DELETED, &path);
         }
-        Ok(kept)
+        Ok(retained)
     }
 
     /// Reproduces `truncateToLatestSnapshot`: empties the metadata log and restarts it at the
@@ -157,24 +155,39 @@ impl StartupContext<'_> {
     fn truncate_to_snapshot(
         &mut self,
         log: &mut PartitionLog,
-        offset: i64,
-        older: &RaftSnapshots,
+        snapshot_end: i64,
+        older_snapshots: &RaftSnapshots,
     ) -> StartupResult {
-        let facts = facts! { path = &log.dir, end = log.log_end, snapshot = offset };
         let mut changes = Vec::new();
         for mut segment in std::mem::take(&mut log.segments).into_values() {
             changes.extend(self.map.diagram_changes_for_deletion(&segment.path()));
             segment.change_suffix(self, layout::DELETED);
         }
-        let place = Some(Location::whole(&log.dir, 0));
-        self.record_step(&rules::RAFT_SNAPSHOT_AHEAD, place, facts, changes);
-        let segment = LogSegment::open(self, &log.dir, offset, SegmentConfig::METADATA_LOG, "");
+        let location = Location::whole(&log.dir, 0);
+        let facts = facts! { path = &log.dir, end = log.log_end, snapshot = snapshot_end };
+        self.record_step(&rules::RAFT_SNAPSHOT_AHEAD, Some(location), facts, changes);
+        self.restart_metadata_log_at(log, snapshot_end)?;
+        for path in older_snapshots.values() {
+            if let Some(file) = self.disk.find(path) {
+                self.rename_file(file, StorePath::new(&format!("{path}{}", layout::DELETED)));
+                self.record_file_step(&rules::RAFT_SNAPSHOT_DELETED, path);
+            }
+        }
+        Ok(())
+    }
+
+    /// Gives a log without segments an empty one at `offset`, and resets its leader epochs and
+    /// producer state.
+    fn restart_metadata_log_at(&mut self, log: &mut PartitionLog, offset: i64) -> StartupResult {
+        let config = SegmentConfig::METADATA_LOG;
+        let segment = LogSegment::open(self, &log.dir, offset, config, layout::NO_SUFFIX);
         log.segments.insert(offset, Box::new(segment));
-        (log.log_start, log.log_end) = (offset, offset);
+        log.log_start = offset;
+        log.log_end = offset;
         log.recovery_point = log.recovery_point.min(offset);
         log.epochs.clear(self)?;
         log.producers.truncate_fully_and_start_at(self, offset);
-        let nothing = ProducerReplayParams {
+        let replay = ProducerReplayParams {
             log_start: offset,
             last_offset: offset,
             from_clean_shutdown: false,
@@ -185,15 +198,8 @@ impl StartupContext<'_> {
             &log.dir,
             &mut log.segments,
             &mut log.producers,
-            nothing,
-        )?;
-        for path in older.values() {
-            if let Some(file) = self.disk.find(path) {
-                self.rename_file(file, StorePath::new(&format!("{path}{}", layout::DELETED)));
-                self.record_file_step(&rules::RAFT_SNAPSHOT_DELETED, path);
-            }
-        }
-        Ok(())
+            replay,
+        )
     }
 
     /// Reproduces `maybeLoadSnapshot`: the node reads the voters from the newest snapshot, and does
@@ -247,13 +253,13 @@ impl StartupContext<'_> {
         let Some(file) = self.disk.find(path) else {
             return Ok(());
         };
-        let is_taken = |state: &QuorumState| match self.policy.release {
+        let is_supported = |state: &QuorumState| match self.policy.release {
             release if release < SupportedRelease::R3_7_2 => state.has_fields_of_version(0),
             SupportedRelease::R3_7_2 => state.version == 0 && state.has_fields_of_version(0),
             _ => state.has_fields_of_version(state.version),
         };
         match QuorumState::read(&self.read_text(file)?) {
-            Some(state) if is_taken(&state) => {}
+            Some(state) if is_supported(&state) => {}
             None if self.is_rule_enabled(&rules::RAFT_QUORUM_RESET) => {
                 self.disk.delete(file);
                 self.record_file_step(&rules::RAFT_QUORUM_RESET, path);
@@ -267,11 +273,6 @@ impl StartupContext<'_> {
             }
         }
         Ok(())
-    }
-
-    fn record_file_step(&mut self, rule: &'static Rule, path: &StorePath) {
-        let place = Some(Location::whole(path, 0));
-        self.record_step(rule, place, facts! { path = path }, Vec::new());
     }
 }
 
@@ -288,24 +289,25 @@ fn first_corrupt_snapshot_position(
     file: &dyn ReadAt,
     path: &StorePath,
 ) -> StartupResult<Option<u64>> {
-    if (1..HEADER_TO_MAGIC).contains(&file.size()) {
+    let is_shorter_than_header = (1..HEADER_TO_MAGIC).contains(&file.size());
+    if is_shorter_than_header {
         return Ok(Some(0));
     }
     let mut batches = BatchReader::new(file, path, 0, file.size());
     loop {
-        let at = batches.position();
-        match is_next_snapshot_batch_valid(&mut batches) {
-            Ok(Some(true)) => {}
-            Ok(None) => {
+        let position = batches.position();
+        match check_next_snapshot_batch(&mut batches) {
+            Ok(SnapshotBatch::Valid) => {}
+            Ok(SnapshotBatch::EndOfFile) => {
                 // `RecordsSnapshotReader` validates the length of a torn batch as soon as its first
                 // twelve bytes are present.
-                let torn = batches.peek(file.size().saturating_add(1))?;
-                return Ok(torn
-                    .filter(|torn| !is_plausible_header(&torn.header))
-                    .map(|_| at));
+                let torn_batch = batches.peek(file.size().saturating_add(1))?;
+                let is_corrupt =
+                    torn_batch.is_some_and(|batch| !is_plausible_header(&batch.header));
+                return Ok(is_corrupt.then_some(position));
             }
-            Err(BrokerException::Read(error)) => return Err(BrokerException::Read(error)),
-            Ok(Some(false)) | Err(_) => return Ok(Some(at)),
+            Err(error @ BrokerException::Read(_)) => return Err(error),
+            Ok(SnapshotBatch::Invalid) | Err(_) => return Ok(Some(position)),
         }
     }
 }
@@ -317,12 +319,23 @@ fn is_plausible_header(header: &BatchHeader) -> bool {
     is_long && (0..=2).contains(&header.magic().unwrap_or(0))
 }
 
-fn is_next_snapshot_batch_valid(batches: &mut BatchReader<'_>) -> StartupResult<Option<bool>> {
+/// The result of reading one batch of a KRaft snapshot.
+enum SnapshotBatch {
+    Valid,
+    Invalid,
+    /// No complete batch remains.
+    EndOfFile,
+}
+
+fn check_next_snapshot_batch(batches: &mut BatchReader<'_>) -> StartupResult<SnapshotBatch> {
     let Some(batch) = batches.next()? else {
-        return Ok(None);
+        return Ok(SnapshotBatch::EndOfFile);
     };
     batches.ensure_valid(&batch)?;
-    let is_in_place = batch.position > 0
-        || batches.control_record_type(&batch)? == Some(metadata_record::SNAPSHOT_HEADER);
-    Ok(Some(batch.magic == 2 && is_in_place))
+    let lacks_snapshot_header = batch.position == 0
+        && batches.control_record_type(&batch)? != Some(metadata_record::SNAPSHOT_HEADER);
+    if batch.magic != 2 || lacks_snapshot_header {
+        return Ok(SnapshotBatch::Invalid);
+    }
+    Ok(SnapshotBatch::Valid)
 }

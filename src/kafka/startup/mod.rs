@@ -63,6 +63,17 @@ pub(crate) struct ExceptionDetails {
     pub(crate) facts: Facts,
 }
 
+impl ExceptionDetails {
+    /// Returns the details of an exception that `rule` throws at `location`.
+    fn new(rule: &'static Rule, location: Location, facts: Facts) -> Self {
+        Self {
+            rule,
+            place: Some(location),
+            facts,
+        }
+    }
+}
+
 /// An exception that the simulated broker throws, classified by how the broker handles it.
 #[derive(Debug)]
 pub(crate) enum BrokerException {
@@ -166,7 +177,7 @@ impl<'s> StartupContext<'s> {
         rules: ActiveRules<'s>,
         progress: &'s mut dyn FnMut(Progress),
     ) -> Self {
-        let map = SegmentDiagramLayout::new(store);
+        let diagram_layout = SegmentDiagramLayout::new(store);
         Self {
             store,
             settings,
@@ -178,9 +189,9 @@ impl<'s> StartupContext<'s> {
             is_silent: false,
             read: Progress {
                 bytes: 0,
-                of: map.bytes(),
+                of: diagram_layout.bytes(),
             },
-            map,
+            map: diagram_layout,
             progress,
             logs: Vec::new(),
             metadata_log: None,
@@ -222,6 +233,16 @@ impl<'s> StartupContext<'s> {
         let printed = self.server_log.take();
         self.recorder
             .step_with_log(rule, place, facts, changes, Vec::new(), printed);
+    }
+
+    /// Records a recovery step at `location` that does not change the store map.
+    fn record_step_at(&mut self, rule: &'static Rule, location: Location, facts: Facts) {
+        self.record_step(rule, Some(location), facts, Vec::new());
+    }
+
+    /// Records a recovery step whose only fact is the path of a file or folder.
+    fn record_file_step(&mut self, rule: &'static Rule, path: &StorePath) {
+        self.record_step_at(rule, Location::whole(path, 0), facts! { path = path });
     }
 
     /// Records an exception as a recovery step.

@@ -22,6 +22,7 @@ use std::collections::{BTreeMap, VecDeque};
 /// The number of recent batches that are kept per producer to detect duplicates.
 const BATCHES_KEPT: usize = 5;
 const NO_EPOCH: i16 = -1;
+const NO_OFFSET: i64 = -1;
 
 /// The sequence numbers, offsets and timestamp of one of a producer's recent batches.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -71,6 +72,27 @@ impl ProducerEntry {
                 .into_iter()
                 .collect(),
         }
+    }
+
+    fn to_snapshot_entry(&self, producer_id: i64) -> SnapshotEntry {
+        let last_batch = self.batches.back();
+        SnapshotEntry {
+            producer_id,
+            epoch: self.epoch,
+            last_sequence: last_batch.map_or(NO_SEQUENCE, |batch| batch.last_sequence),
+            last_offset: self.last_offset(),
+            offset_delta: last_batch.map_or(0, |batch| batch.offset_delta),
+            timestamp: self.last_timestamp,
+            coordinator_epoch: self.coordinator_epoch,
+            current_txn_first_offset: self.txn_first_offset.unwrap_or(NO_OFFSET),
+        }
+    }
+
+    /// Returns the last offset of the newest retained batch, or [`NO_OFFSET`].
+    fn last_offset(&self) -> i64 {
+        self.batches
+            .back()
+            .map_or(NO_OFFSET, |batch| batch.last_offset)
     }
 
     fn set_epoch(&mut self, epoch: i16) {
@@ -162,10 +184,10 @@ impl ProducerAppendInfo {
         let decoded = batches.records(batch)?;
         match (decoded.records.first(), decoded.fault) {
             (Some(record), _) => self.append_marker(broker, batch, path, epoch, record),
-            (None, Some(fault)) => Err(exception_for_record_error(fault, path, batch.position)),
+            (None, Some(error)) => Err(exception_for_record_error(error, path, batch.position)),
             (None, None) if quirks.empty_marker_throws => {
-                let why = "a control batch without records";
-                Err(fatal_exception_at(path, batch.position, why))
+                let reason = "a control batch without records";
+                Err(fatal_exception_at(path, batch.position, reason))
             }
             (None, None) => Ok(None),
         }
@@ -182,7 +204,7 @@ impl ProducerAppendInfo {
         record: &Record,
     ) -> StartupResult<Option<CompletedTxn>> {
         let marker = end_marker(record)
-            .map_err(|fault| exception_for_record_error(fault, path, batch.position))?;
+            .map_err(|error| exception_for_record_error(error, path, batch.position))?;
         let is_fenced =
             epoch < self.entry.epoch || marker.coordinator_epoch < self.entry.coordinator_epoch;
         if broker.rule_applies(&rules::MARKER_FENCED, is_fenced) {
@@ -190,14 +212,16 @@ impl ProducerAppendInfo {
         }
         let mut first_offset = self.entry.txn_first_offset.take();
         if first_offset.is_none() && broker.policy.ends_empty_transactions {
+            // The marker is the only batch of its transaction, so it also opens it.
             self.started.push(batch.offset);
             first_offset = Some(batch.offset);
         }
         self.entry.set_epoch(epoch);
         if broker.policy.producer_quirks.keeps_one_batch {
-            let last = self.entry.batches.back();
+            let last_batch = self.entry.batches.back();
             self.entry.set_only_batch(BatchMeta {
-                last_sequence: last.map_or(NO_SEQUENCE, |last| last.last_sequence),
+                last_sequence: last_batch
+                    .map_or(NO_SEQUENCE, |last_batch| last_batch.last_sequence),
                 last_offset: batch.offset,
                 offset_delta: 0,
                 timestamp: record.timestamp,
@@ -239,41 +263,39 @@ impl ProducerAppendInfo {
         quirks: ProducerQuirks,
         batch: &LocatedBatchHeader,
         path: &StorePath,
-        epoch: i16,
+        producer_epoch: i16,
         is_transactional: bool,
     ) -> StartupResult {
         let last_offset = batch.last_offset(path)?;
         let timestamp = batch.max_timestamp(path)?;
-        self.entry.set_epoch(epoch);
+        self.entry.set_epoch(producer_epoch);
         let last_sequence = batch.field(path, batch.header.last_sequence())?;
         let (first_offset, offset_delta) = if quirks.counts_sequences {
             let base_sequence = batch.field(path, batch.header.base_sequence())?;
             let delta = last_sequence.wrapping_sub(base_sequence);
             (last_offset.wrapping_sub(i64::from(delta)), delta)
         } else {
-            (
-                batch.offset,
-                java_int(last_offset.wrapping_sub(batch.offset)),
-            )
+            let delta = java_int(last_offset.wrapping_sub(batch.offset));
+            (batch.offset, delta)
         };
-        let added = BatchMeta {
+        let batch_meta = BatchMeta {
             last_sequence,
             last_offset,
             offset_delta,
             timestamp,
         };
         if quirks.keeps_one_batch {
-            self.entry.set_only_batch(added);
+            self.entry.set_only_batch(batch_meta);
         } else {
-            self.entry.push_batch(added);
+            self.entry.push_batch(batch_meta);
         }
         self.entry.last_timestamp = timestamp;
-        let is_open = self.entry.txn_first_offset.is_some();
-        if is_open && !is_transactional {
-            let why = "a batch outside of its producer's open transaction";
-            return Err(fatal_exception_at(path, batch.position, why));
+        let has_open_txn = self.entry.txn_first_offset.is_some();
+        if has_open_txn && !is_transactional {
+            let reason = "a batch outside of its producer's open transaction";
+            return Err(fatal_exception_at(path, batch.position, reason));
         }
-        if !is_open && is_transactional {
+        if !has_open_txn && is_transactional {
             self.entry.txn_first_offset = Some(first_offset);
             self.started.push(first_offset);
         }
@@ -458,90 +480,63 @@ impl ProducerState {
         log_start: i64,
         log_end: i64,
     ) -> StartupResult {
-        let outside: Vec<i64> = self
-            .snapshots
-            .keys()
-            .copied()
-            .filter(|offset| *offset > log_end || *offset <= log_start)
-            .collect();
-        for offset in outside {
-            if broker.is_rule_enabled(&rules::SNAPSHOT_OUTSIDE) {
+        if broker.is_rule_enabled(&rules::SNAPSHOT_OUTSIDE) {
+            let offsets_outside_log: Vec<i64> = self
+                .snapshots
+                .keys()
+                .copied()
+                .filter(|&offset| offset <= log_start || offset > log_end)
+                .collect();
+            for offset in offsets_outside_log {
                 self.delete_snapshot_and_record_step(broker, offset, &rules::SNAPSHOT_OUTSIDE);
             }
         }
         if log_end != self.map_end {
             self.clear();
-            self.load_snapshot(broker, log_start)
-        } else {
-            self.unreplicated
-                .retain(|_, (_, last)| last.is_none_or(|last| last >= log_start));
-            self.map_end = self.map_end.max(log_start);
-            self.snap_end = self.latest_snapshot().unwrap_or(log_start);
-            Ok(())
+            return self.load_snapshot(broker, log_start);
         }
+        // The state is already current, so only what precedes the log start offset is removed.
+        self.unreplicated
+            .retain(|_, (_, last_offset)| last_offset.is_none_or(|offset| offset >= log_start));
+        self.map_end = self.map_end.max(log_start);
+        self.snap_end = self.latest_snapshot().unwrap_or(log_start);
+        Ok(())
     }
 
+    /// Loads the newest valid snapshot, and deletes the corrupt ones that are newer. Without a
+    /// valid snapshot, the state begins at `log_start`.
     fn load_snapshot(&mut self, broker: &mut StartupContext<'_>, log_start: i64) -> StartupResult {
-        while let Some((offset, path)) = self.snapshots.iter().next_back() {
-            if !broker.is_rule_enabled(&rules::SNAPSHOT_READ) {
-                break;
-            }
-            let (offset, path) = (*offset, path.clone());
-            let bytes = match broker.disk.find(&path) {
-                Some(file) => read_small_file(broker.disk.reader(file))
-                    .map_err(|error| error.in_file(path.as_str()))?,
-                None => return Err(missing_snapshot_exception(&path)),
-            };
+        while broker.is_rule_enabled(&rules::SNAPSHOT_READ)
+            && let Some((&offset, path)) = self.snapshots.last_key_value()
+        {
+            let path = path.clone();
+            let file = broker
+                .disk
+                .find(&path)
+                .ok_or_else(|| missing_snapshot_exception(&path))?;
+            let bytes = read_small_file(broker.disk.reader(file))
+                .map_err(|error| error.in_file(path.as_str()))?;
+            let location = Location::whole(&path, u64_of(bytes.len()));
             match snapshot::read(&bytes) {
                 Ok(entries) => {
                     for entry in &entries {
-                        let producer = ProducerEntry::from_snapshot_entry(
-                            entry,
-                            broker.policy.producer_quirks,
-                        );
-                        let last_record = producer.batches.back();
-                        let last_record = last_record.map_or(-1, |batch| batch.last_offset);
-                        if !broker.policy.markers_keep_producers && last_record < log_start {
-                            continue;
-                        }
-                        if producer.txn_first_offset.is_none()
-                            && broker.settings.is_producer_expired(producer.last_timestamp)
-                        {
-                            let forgotten = &mut broker.observations.expired_producers;
-                            forgotten.insert(entry.producer_id);
-                            continue;
-                        }
-                        if let Some(first) = producer.txn_first_offset {
-                            self.ongoing.insert(first, (entry.producer_id, None));
-                        }
-                        self.insert_or_replace(entry.producer_id, producer);
+                        self.restore_producer(broker, entry, log_start);
                     }
                     self.snap_end = offset;
                     self.map_end = offset;
-                    broker.record_step(
-                        &rules::SNAPSHOT_READ,
-                        Some(Location::whole(&path, u64_of(bytes.len()))),
-                        facts! { path = &path, offset = offset, producers = entries.len() },
-                        Vec::new(),
-                    );
+                    let facts = facts! { path = &path, offset = offset, producers = entries.len() };
+                    broker.record_step_at(&rules::SNAPSHOT_READ, location, facts);
                     return Ok(());
                 }
-                Err(bad) => {
-                    let is_refused = broker.policy.producer_quirks.bad_snapshot_is_fatal
-                        && !matches!(bad, SnapshotError::Crc { .. });
-                    if is_refused || !broker.is_rule_enabled(&rules::SNAPSHOT_BAD) {
-                        return Err(fatal_exception_at(
-                            &path,
-                            0,
-                            "a producer snapshot that is corrupt",
-                        ));
+                Err(error) => {
+                    let is_fatal = broker.policy.producer_quirks.bad_snapshot_is_fatal
+                        && !matches!(error, SnapshotError::Crc { .. });
+                    if is_fatal || !broker.is_rule_enabled(&rules::SNAPSHOT_BAD) {
+                        let reason = "a producer snapshot that is corrupt";
+                        return Err(fatal_exception_at(&path, 0, reason));
                     }
-                    broker.record_step(
-                        &rules::SNAPSHOT_BAD,
-                        Some(Location::whole(&path, u64_of(bytes.len()))),
-                        corrupt_snapshot_message_args(&path, bad),
-                        Vec::new(),
-                    );
+                    let facts = corrupt_snapshot_message_args(&path, error);
+                    broker.record_step_at(&rules::SNAPSHOT_BAD, location, facts);
                     self.remove_snapshot(broker, offset);
                 }
             }
@@ -549,6 +544,30 @@ impl ProducerState {
         self.snap_end = log_start;
         self.map_end = log_start;
         Ok(())
+    }
+
+    /// Adds a producer from a snapshot, unless it has expired or the release removes it together
+    /// with its last record.
+    fn restore_producer(
+        &mut self,
+        broker: &mut StartupContext<'_>,
+        entry: &SnapshotEntry,
+        log_start: i64,
+    ) {
+        let producer = ProducerEntry::from_snapshot_entry(entry, broker.policy.producer_quirks);
+        if !broker.policy.markers_keep_producers && producer.last_offset() < log_start {
+            return;
+        }
+        if let Some(first_offset) = producer.txn_first_offset {
+            self.ongoing.insert(first_offset, (entry.producer_id, None));
+        } else if broker.settings.is_producer_expired(producer.last_timestamp) {
+            broker
+                .observations
+                .expired_producers
+                .insert(entry.producer_id);
+            return;
+        }
+        self.insert_or_replace(entry.producer_id, producer);
     }
 
     /// Removes a snapshot and deletes its file. Returns true if the file existed.
@@ -621,24 +640,23 @@ impl ProducerState {
         if self.map_end <= self.snap_end || !broker.is_rule_enabled(&rules::SNAPSHOT_WRITTEN) {
             return Ok(());
         }
-        let path = layout::segment_file_path(&self.dir, self.map_end, layout::SNAPSHOT, "");
+        let path =
+            layout::segment_file_path(&self.dir, self.map_end, layout::SNAPSHOT, layout::NO_SUFFIX);
         let bytes = snapshot::write(&self.entries_in_hash_table_order(broker.policy.table));
         let length = u64_of(bytes.len());
         let file = match broker.disk.find(&path) {
             Some(file) => file,
             None => broker.disk.create(path.clone(), length),
         };
-        match broker.policy.producer_quirks.shortens_snapshots {
-            true => broker.disk.set_size(file, length),
-            false => broker.disk.extend(file, length),
+        if broker.policy.producer_quirks.shortens_snapshots {
+            broker.disk.set_size(file, length);
+        } else {
+            broker.disk.extend(file, length);
         }
         broker.disk.write(file, 0, &bytes)?;
-        broker.record_step(
-            &rules::SNAPSHOT_WRITTEN,
-            Some(Location::whole(&path, length)),
-            facts! { path = &path, offset = self.map_end, producers = self.entries.len() },
-            Vec::new(),
-        );
+        let location = Location::whole(&path, length);
+        let facts = facts! { path = &path, offset = self.map_end, producers = self.entries.len() };
+        broker.record_step_at(&rules::SNAPSHOT_WRITTEN, location, facts);
         self.snapshots.insert(self.map_end, path);
         self.snap_end = self.map_end;
         Ok(())
@@ -646,41 +664,28 @@ impl ProducerState {
 
     /// Returns the snapshot entries in the iteration order of the broker's hash table.
     fn entries_in_hash_table_order(&self, table: ProducerHashTableKind) -> Vec<SnapshotEntry> {
-        let mut entries: Vec<(u32, SnapshotEntry)> = self
+        let mut entries: Vec<SnapshotEntry> = self
             .entries
             .iter()
-            .map(|(id, entry)| {
-                let last = entry.batches.back();
-                let written = SnapshotEntry {
-                    producer_id: *id,
-                    epoch: entry.epoch,
-                    last_sequence: last.map_or(-1, |batch| batch.last_sequence),
-                    last_offset: last.map_or(-1, |batch| batch.last_offset),
-                    offset_delta: last.map_or(0, |batch| batch.offset_delta),
-                    timestamp: entry.last_timestamp,
-                    coordinator_epoch: entry.coordinator_epoch,
-                    current_txn_first_offset: entry.txn_first_offset.unwrap_or(-1),
-                };
-                (self.hash_slot(*id, table), written)
-            })
+            .map(|(id, producer)| producer.to_snapshot_entry(*id))
             .collect();
+        let slot = |entry: &SnapshotEntry| self.hash_slot(entry.producer_id, table);
         match table {
             // Scala 2.12 iterates from the last slot to the first, and within a slot from the
             // newest entry.
             ProducerHashTableKind::Scala2_12 => {
                 entries.reverse();
-                entries.sort_by_key(|(slot, _)| std::cmp::Reverse(*slot));
+                entries.sort_by_key(|entry| std::cmp::Reverse(slot(entry)));
             }
-            ProducerHashTableKind::Scala2_13 => {
-                let hash = |entry: &SnapshotEntry| {
-                    spread_hash(java_long_hash(entry.producer_id)).cast_signed()
-                };
-                entries.sort_by_key(|(slot, entry)| (*slot, hash(entry)));
-            }
+            // Scala 2.13 keeps each slot sorted by hash.
+            ProducerHashTableKind::Scala2_13 => entries.sort_by_key(|entry| {
+                let hash = spread_hash(java_long_hash(entry.producer_id));
+                (slot(entry), hash.cast_signed())
+            }),
             // Java iterates within a slot from the oldest entry.
-            ProducerHashTableKind::Java => entries.sort_by_key(|(slot, _)| *slot),
+            ProducerHashTableKind::Java => entries.sort_by_key(slot),
         }
-        entries.into_iter().map(|(_, entry)| entry).collect()
+        entries
     }
 
     fn hash_slot(&self, id: i64, table: ProducerHashTableKind) -> u32 {
@@ -703,27 +708,25 @@ impl ProducerState {
     pub fn remove_stray_snapshots(
         &mut self,
         broker: &mut StartupContext<'_>,
-        bases: &[i64],
+        base_offsets: &[i64],
     ) -> StartupResult {
-        self.snapshots = list_producer_snapshots(broker, &self.dir.clone())?;
+        self.snapshots = list_producer_snapshots(broker, &self.dir)?;
         if !broker.is_rule_enabled(&rules::SNAPSHOT_STRAY) {
             return Ok(());
         }
-        let all: Vec<i64> = self.snapshots.keys().copied().collect();
-        let mut latest = None;
-        for offset in all {
-            if bases.contains(&offset) {
-                continue;
-            }
-            if let Some(earlier) = latest {
-                self.delete_snapshot_and_record_step(broker, earlier, &rules::SNAPSHOT_STRAY);
-            }
-            latest = Some(offset);
-        }
-        if let (Some(stray), Some(last)) = (latest, bases.iter().max())
-            && stray < *last
-        {
-            self.delete_snapshot_and_record_step(broker, stray, &rules::SNAPSHOT_STRAY);
+        let mut stray_offsets: Vec<i64> = self
+            .snapshots
+            .keys()
+            .copied()
+            .filter(|offset| !base_offsets.contains(offset))
+            .collect();
+        stray_offsets.pop_if(|newest| {
+            base_offsets
+                .iter()
+                .all(|base_offset| *newest > *base_offset)
+        });
+        for offset in stray_offsets {
+            self.delete_snapshot_and_record_step(broker, offset, &rules::SNAPSHOT_STRAY);
         }
         Ok(())
     }

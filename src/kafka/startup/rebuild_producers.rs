@@ -6,11 +6,16 @@ use super::segment::{LogSegment, Segments, segment_base_offsets_between};
 use super::server_log;
 use super::{StartupContext, StartupResult, fatal_exception_at};
 use crate::facts;
+use crate::kafka::format::batch::NO_PRODUCER_ID;
 use crate::kafka::release::ReplaySnapshotPolicy;
 use crate::kafka::rules;
 use crate::recovery::Location;
 use crate::store::StorePath;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+/// The fetch size that the broker passes for no limit: Java's `Integer.MAX_VALUE`.
+const UNLIMITED_FETCH_BYTES: u64 = 0x7fff_ffff;
 
 /// The offset range and the circumstances of a producer state rebuild.
 #[derive(Clone, Copy)]
@@ -31,95 +36,99 @@ pub(crate) fn rebuild_producers(
     producers: &mut ProducerState,
     replay: ProducerReplayParams,
 ) -> StartupResult {
-    let ProducerReplayParams {
-        log_start,
-        last_offset,
-        from_clean_shutdown,
-        before_segment_recovery,
-    } = replay;
-    let old = broker.policy.producer_quirks;
-    if before_segment_recovery && old.replay != ReplaySnapshotPolicy::Complete {
+    let is_complete_replay = broker.policy.producer_quirks.replay == ReplaySnapshotPolicy::Complete;
+    if replay.before_segment_recovery && !is_complete_replay {
         return replay_producers_up_to_segment(broker, dir, segments, producers, replay);
     }
-    broker.log_line(
-        &server_log::PRODUCERS_LOADED,
-        facts! { path = dir, end = last_offset },
-    );
-    let mut bases = segments.keys().rev().copied();
-    let last = bases.next();
-    let before_last = bases.next();
-    let snapshot_at: BTreeSet<i64> = [before_last, last, Some(last_offset)]
-        .into_iter()
-        .flatten()
-        .collect();
-    if producers.latest_snapshot().is_none()
-        && broker.rule_applies(&rules::PRODUCERS_ASSUMED_NONE, from_clean_shutdown)
-    {
-        let facts = facts! { path = dir, end = last_offset };
-        broker.record_step(
-            &rules::PRODUCERS_ASSUMED_NONE,
-            Some(Location::whole(dir, 0)),
-            facts,
-            Vec::new(),
-        );
-        for offset in [before_last, last, Some(last_offset)].into_iter().flatten() {
+    let last_offset = replay.last_offset;
+    let facts = || facts! { path = dir, end = last_offset };
+    broker.log_line(&server_log::PRODUCERS_LOADED, facts());
+
+    // After a clean shutdown, a log without snapshots is assumed to have no producers.
+    let assumes_no_producers = replay.from_clean_shutdown && producers.latest_snapshot().is_none();
+    if broker.rule_applies(&rules::PRODUCERS_ASSUMED_NONE, assumes_no_producers) {
+        let location = Location::whole(dir, 0);
+        broker.record_step_at(&rules::PRODUCERS_ASSUMED_NONE, location, facts());
+        for offset in snapshot_offsets(segments, last_offset) {
             producers.map_end = offset;
             producers.take_snapshot(broker)?;
         }
         return Ok(());
     }
-    broker.log_line(
-        &server_log::PRODUCERS_RELOADED,
-        facts! { path = dir, end = last_offset },
-    );
-    let was_empty = producers.is_empty() && producers.map_end >= last_offset;
-    producers.truncate_and_reload(broker, log_start, last_offset)?;
-    if last_offset > producers.map_end && !was_empty {
-        let holds_last = segments
-            .range(..=last_offset)
-            .next_back()
-            .map(|(base, _)| *base);
-        for base in checked_segment_base_offsets(dir, segments, producers.map_end, last_offset)? {
-            let Some(segment) = segments.get_mut(&base) else {
-                continue;
-            };
-            let start = base.max(producers.map_end).max(log_start);
-            producers.map_end = start;
-            if snapshot_at.contains(&base) || old.replay != ReplaySnapshotPolicy::Complete {
-                producers.take_snapshot(broker)?;
-            }
-            let is_bounded = holds_last == Some(base) || old.reads_each_segment_to_offset;
-            let max_position = if is_bounded {
-                let found = segment.translate_offset(broker, last_offset)?;
-                found.map_or(segment.size, |batch| batch.position)
-            } else {
-                segment.size
-            };
-            let unlimited = u64::from(u32::MAX >> 1);
-            if let Some((from, to)) =
-                segment.byte_range_for_fetch(broker, start, unlimited, max_position)?
-                && broker.is_rule_enabled(&rules::PRODUCERS_REPLAYED)
-            {
-                let ignores_earlier_state =
-                    before_segment_recovery && broker.policy.replays_by_segment;
-                replay_producer_batches(
-                    broker,
-                    segment,
-                    producers,
-                    (from, to),
-                    ignores_earlier_state,
-                )?;
-            }
-        }
+
+    broker.log_line(&server_log::PRODUCERS_RELOADED, facts());
+    let was_empty_and_current = producers.is_empty() && producers.map_end >= last_offset;
+    producers.truncate_and_reload(broker, replay.log_start, last_offset)?;
+    if last_offset > producers.map_end && !was_empty_and_current {
+        replay_segments_after_snapshot(broker, dir, segments, producers, replay)?;
     }
     producers.map_end = last_offset;
-    if old.replay == ReplaySnapshotPolicy::Complete {
+    if is_complete_replay {
         producers.take_snapshot(broker)?;
     }
-    broker.log_line(
-        &server_log::PRODUCERS_RECOVERED,
-        facts! { path = dir, end = last_offset },
-    );
+    broker.log_line(&server_log::PRODUCERS_RECOVERED, facts());
+    Ok(())
+}
+
+/// Returns the offsets at which a rebuild writes snapshots: the base offsets of the last two
+/// segments, and then `last_offset`.
+fn snapshot_offsets(segments: &Segments, last_offset: i64) -> Vec<i64> {
+    let last_two_base_offsets = segments.keys().rev().take(2).rev().copied();
+    last_two_base_offsets.chain([last_offset]).collect()
+}
+
+/// Replays the batches between the loaded snapshot and `replay.last_offset`, and writes the
+/// snapshots that are due at segment boundaries.
+fn replay_segments_after_snapshot(
+    broker: &mut StartupContext<'_>,
+    dir: &StorePath,
+    segments: &mut Segments,
+    producers: &mut ProducerState,
+    replay: ProducerReplayParams,
+) -> StartupResult {
+    let quirks = broker.policy.producer_quirks;
+    let last_offset = replay.last_offset;
+    let snapshot_offsets = snapshot_offsets(segments, last_offset);
+    let snapshots_every_segment = quirks.replay != ReplaySnapshotPolicy::Complete;
+    let ignores_earlier_state = replay.before_segment_recovery && broker.policy.replays_by_segment;
+    let final_base_offset = segments
+        .range(..=last_offset)
+        .next_back()
+        .map(|(base_offset, _)| *base_offset);
+    for base_offset in checked_segment_base_offsets(dir, segments, producers.map_end, last_offset)?
+    {
+        let Some(segment) = segments.get_mut(&base_offset) else {
+            continue;
+        };
+        let start_offset = base_offset.max(producers.map_end).max(replay.log_start);
+        producers.map_end = start_offset;
+        if snapshots_every_segment || snapshot_offsets.contains(&base_offset) {
+            producers.take_snapshot(broker)?;
+        }
+        let stops_at_last_offset =
+            final_base_offset == Some(base_offset) || quirks.reads_each_segment_to_offset;
+        let mut max_position = segment.size;
+        if stops_at_last_offset
+            && let Some(batch) = segment.translate_offset(broker, last_offset)?
+        {
+            max_position = batch.position;
+        }
+        if let Some((start, end)) = segment.byte_range_for_fetch(
+            broker,
+            start_offset,
+            UNLIMITED_FETCH_BYTES,
+            max_position,
+        )? && broker.is_rule_enabled(&rules::PRODUCERS_REPLAYED)
+        {
+            replay_producer_batches(
+                broker,
+                segment,
+                producers,
+                start..end,
+                ignores_earlier_state,
+            )?;
+        }
+    }
     Ok(())
 }
 
@@ -132,85 +141,85 @@ fn replay_producers_up_to_segment(
     producers: &mut ProducerState,
     replay: ProducerReplayParams,
 ) -> StartupResult {
-    let end = replay.last_offset;
-    producers.truncate_and_reload(broker, replay.log_start, end)?;
-    let floor = segments.range(..=producers.map_end).next_back();
-    if floor.is_some_and(|(base, _)| *base > end) {
-        return Err(fatal_exception_at(
-            dir,
-            0,
-            "a log start offset after the segment being recovered",
-        ));
+    let end_offset = replay.last_offset;
+    producers.truncate_and_reload(broker, replay.log_start, end_offset)?;
+    let first_segment = segments.range(..=producers.map_end).next_back();
+    if first_segment.is_some_and(|(base_offset, _)| *base_offset > end_offset) {
+        let reason = "a log start offset after the segment being recovered";
+        return Err(fatal_exception_at(dir, 0, reason));
     }
-    for base in segment_base_offsets_between(segments, producers.map_end, end) {
-        let Some(segment) = segments.get_mut(&base) else {
+    let ignores_earlier_state = broker.policy.replays_by_segment;
+    for base_offset in segment_base_offsets_between(segments, producers.map_end, end_offset) {
+        let Some(segment) = segments.get_mut(&base_offset) else {
             continue;
         };
-        let start = base.max(producers.map_end);
+        let start_offset = base_offset.max(producers.map_end);
         let size = segment.size;
-        if let Some(byte_range) = segment.byte_range_for_fetch(broker, start, size, size)?
+        if let Some((start, end)) =
+            segment.byte_range_for_fetch(broker, start_offset, size, size)?
             && broker.is_rule_enabled(&rules::PRODUCERS_REPLAYED)
         {
-            let ignores_earlier_state = broker.policy.replays_by_segment;
             replay_producer_batches(
                 broker,
                 segment,
                 producers,
-                byte_range,
+                start..end,
                 ignores_earlier_state,
             )?;
         }
     }
-    producers.map_end = end;
+    producers.map_end = end_offset;
     if broker.policy.producer_quirks.replay == ReplaySnapshotPolicy::WithoutLogEnd {
         producers.take_snapshot(broker)?;
     }
     Ok(())
 }
 
-/// Replays a byte range of a segment into the producer state (`loadProducersFromRecords`).
+/// Replays a byte range of a segment into the producer state (`loadProducersFromRecords`). If
+/// `ignores_earlier_state` is true, each producer's changes begin from an empty entry.
 fn replay_producer_batches(
     broker: &mut StartupContext<'_>,
     segment: &LogSegment,
     producers: &mut ProducerState,
-    (from, to): (u64, u64),
+    byte_range: Range<u64>,
     ignores_earlier_state: bool,
 ) -> StartupResult {
     let path = segment.path();
     let file = broker.disk.shared(segment.log);
-    let mut batches =
-        BatchReader::new(&*file, &path, from, to).with_parallel_crc_verification(&*file, from..to);
-    let mut loaded: BTreeMap<i64, ProducerAppendInfo> = BTreeMap::new();
-    let mut completed = Vec::new();
-    let mut count = 0u64;
+    let Range { start, end } = byte_range;
+    let mut batches = BatchReader::new(&*file, &path, start, end)
+        .with_parallel_crc_verification(&*file, byte_range);
+    let mut pending_by_producer: BTreeMap<i64, ProducerAppendInfo> = BTreeMap::new();
+    let mut completed_txns = Vec::new();
+    let mut batch_count = 0u64;
     while let Some(batch) = batches.next()? {
         if !batch.is_v2() {
             continue;
         }
-        let id = batch.field(&path, batch.header.producer_id())?;
-        if id <= -1 {
+        let producer_id = batch.field(&path, batch.header.producer_id())?;
+        if producer_id <= NO_PRODUCER_ID {
             continue;
         }
-        count = count.saturating_add(1);
-        let appended = loaded.entry(id).or_insert_with(|| {
+        batch_count = batch_count.saturating_add(1);
+        let append_info = pending_by_producer.entry(producer_id).or_insert_with(|| {
             if ignores_earlier_state {
-                ProducerAppendInfo::for_new_producer(id)
+                ProducerAppendInfo::for_new_producer(producer_id)
             } else {
-                producers.prepare_update(id, broker.policy.producer_quirks)
+                producers.prepare_update(producer_id, broker.policy.producer_quirks)
             }
         });
-        completed.extend(appended.append(broker, &mut batches, &batch, &path)?);
+        completed_txns.extend(append_info.append(broker, &mut batches, &batch, &path)?);
     }
-    for (_, appended) in loaded {
-        producers.update(broker, appended);
+    for append_info in pending_by_producer.into_values() {
+        producers.update(broker, append_info);
     }
-    for txn in &completed {
+    for txn in &completed_txns {
         producers.complete_transaction(txn, &path)?;
     }
-    if count > 0 {
-        let facts = facts! { path = &path, batches = count, from = from, to = to };
-        let place = Location::before(&path, from, to.saturating_sub(from));
-        broker.record_step(&rules::PRODUCERS_REPLAYED, Some(place), facts, Vec::new());
+    if batch_count > 0 {
+        let facts = facts! { path = &path, batches = batch_count, from = start, to = end };
+        let location = Location::before(&path, start, end.saturating_sub(start));
+        broker.record_step_at(&rules::PRODUCERS_REPLAYED, location, facts);
     }
     Ok(())
 }

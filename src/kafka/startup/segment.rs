@@ -6,10 +6,11 @@ pub(crate) mod look_up;
 use super::batches::{BatchReader, LocatedBatchHeader, position_after};
 use super::epochs::LeaderEpochs;
 use super::index::{LazyIndex, MappedIndexKind, TxnIndex, log_position_of_entry, relative_offset};
-use super::producers::ProducerState;
+use super::producers::{CompletedTxn, ProducerState};
 use super::{BrokerException, StartupContext, StartupResult};
 use crate::decode::num::long_of;
 use crate::facts;
+use crate::kafka::format::batch::{NO_LEADER_EPOCH, NO_PRODUCER_ID};
 use crate::kafka::format::layout;
 use crate::kafka::options::SegmentConfig;
 use crate::kafka::release::{IndexMmapTiming, OffsetIndexMode};
@@ -54,6 +55,13 @@ pub(crate) struct SegmentRecoveryResult {
     pub truncated: u64,
 }
 
+/// The number of entries in a segment's offset index and time index.
+#[derive(Clone, Copy)]
+struct IndexEntryCounts {
+    offsets: u64,
+    timestamps: u64,
+}
+
 /// Totals for consecutive valid batches, which are reported together as one recovery step.
 #[derive(Default)]
 struct ValidBatchTotals {
@@ -80,34 +88,27 @@ impl LogSegment {
     ) -> Self {
         let path = |extension| layout::segment_file_path(dir, base_offset, extension, suffix);
         let log_path = path(layout::LOG);
+        let initial_size = config.preallocated.unwrap_or(0);
         let log = match broker.disk.find(&log_path) {
             Some(file) => file,
-            None => broker
-                .disk
-                .create(log_path.clone(), config.preallocated.unwrap_or(0)),
+            None => broker.disk.create(log_path.clone(), initial_size),
         };
         // A preallocated file that was just created holds no data, whatever its size.
-        let size = match broker.disk.size_before(log) {
-            None if config.preallocated.is_some() && suffix.is_empty() => 0,
-            _ => broker.disk.size(log),
+        let is_new = broker.disk.size_before(log).is_none();
+        let is_preallocated = config.preallocated.is_some() && suffix == layout::NO_SUFFIX;
+        let size = if is_new && is_preallocated {
+            0
+        } else {
+            broker.disk.size(log)
         };
-        let max = config.segment_index_bytes;
-        let entries = broker.policy.entries;
+        let max_index_size = config.segment_index_bytes;
+        let indexing = broker.policy.entries;
+        let lazy_index = |extension, kind| {
+            LazyIndex::new(path(extension), kind, base_offset, max_index_size, indexing)
+        };
         Self {
-            offset_index: LazyIndex::new(
-                path(layout::INDEX),
-                MappedIndexKind::Offset,
-                base_offset,
-                max,
-                entries,
-            ),
-            time_index: LazyIndex::new(
-                path(layout::TIME_INDEX),
-                MappedIndexKind::Time,
-                base_offset,
-                max,
-                entries,
-            ),
+            offset_index: lazy_index(layout::INDEX, MappedIndexKind::Offset),
+            time_index: lazy_index(layout::TIME_INDEX, MappedIndexKind::Time),
             txn_index: TxnIndex::open(
                 &broker.disk,
                 path(layout::TXN_INDEX),
@@ -165,60 +166,74 @@ impl LogSegment {
         &mut self,
         broker: &mut StartupContext<'_>,
         producers: &mut ProducerState,
-        mut epochs: Option<&mut LeaderEpochs>,
+        epochs: Option<&mut LeaderEpochs>,
     ) -> StartupResult<SegmentRecoveryResult> {
-        let has_times = broker.policy.has_time_index();
-        let mut entries = (self.offset_index.get(&mut broker.disk)?.entries, 0);
-        self.offset_index
-            .get(&mut broker.disk)?
-            .reset(&mut broker.disk)?;
-        if has_times {
-            entries.1 = self.time_index.get(&mut broker.disk)?.entries;
-            self.time_index
-                .get(&mut broker.disk)?
-                .reset(&mut broker.disk)?;
-        }
-        self.txn_index.reset(&mut broker.disk);
-        self.max_timestamp = None;
-        let mut valid = 0;
-        let stopped = self.validate_and_index_batches(broker, producers, &mut epochs, &mut valid);
-        match stopped {
+        let counts_before = self.reset_indexes(broker)?;
+        let mut valid_bytes = 0;
+        match self.validate_and_index_batches(broker, producers, epochs, &mut valid_bytes) {
             Ok(()) => {}
-            Err(BrokerException::Corrupt(found)) if broker.is_rule_enabled(found.rule) => {
-                broker.record_failure(found)
+            Err(BrokerException::Corrupt(failure)) if broker.is_rule_enabled(failure.rule) => {
+                broker.record_failure(failure);
             }
             // The caller has disabled the check that detects this corruption, so the simulation
             // treats all bytes of the segment as valid.
-            Err(BrokerException::Corrupt(_)) => valid = self.size,
-            Err(other) => return Err(other),
+            Err(BrokerException::Corrupt(_)) => valid_bytes = self.size,
+            Err(exception) => return Err(exception),
         }
-        let truncated = self.size.saturating_sub(valid);
-        if truncated > 0 && broker.is_rule_enabled(&rules::SEGMENT_CUT) {
-            self.truncate_file(broker, valid)?;
+        let truncated = self.size.saturating_sub(valid_bytes);
+        if broker.rule_applies(&rules::SEGMENT_CUT, truncated > 0) {
+            self.truncate_file(broker, valid_bytes)?;
         }
-        self.offset_index
-            .get(&mut broker.disk)?
-            .trim(&mut broker.disk)?;
-        if broker.policy.has_time_index() {
-            let (timestamp, offset) = self.max_timestamp(broker)?;
-            let index = self.time_index.get(&mut broker.disk)?;
-            if broker.is_rule_enabled(&rules::TIME_INDEX_LAST) {
-                index.maybe_append(&mut broker.disk, timestamp, offset, true)?;
-            }
-            index.trim(&mut broker.disk)?;
-        }
-        self.record_rebuilt_indexes(broker, entries)?;
+        self.finish_rebuilt_indexes(broker)?;
+        self.record_rebuilt_indexes(broker, counts_before)?;
         Ok(SegmentRecoveryResult { truncated })
     }
 
+    /// Empties the indexes before a rebuild, and returns how many entries they had.
+    fn reset_indexes(
+        &mut self,
+        broker: &mut StartupContext<'_>,
+    ) -> StartupResult<IndexEntryCounts> {
+        let offset_index = self.offset_index.get(&mut broker.disk)?;
+        let mut counts = IndexEntryCounts {
+            offsets: offset_index.entries,
+            timestamps: 0,
+        };
+        offset_index.reset(&mut broker.disk)?;
+        if broker.policy.has_time_index() {
+            let time_index = self.time_index.get(&mut broker.disk)?;
+            counts.timestamps = time_index.entries;
+            time_index.reset(&mut broker.disk)?;
+        }
+        self.txn_index.reset(&mut broker.disk);
+        self.max_timestamp = None;
+        Ok(counts)
+    }
+
+    /// Writes the final time index entry after a rebuild, and trims both indexes.
+    fn finish_rebuilt_indexes(&mut self, broker: &mut StartupContext<'_>) -> StartupResult {
+        let offset_index = self.offset_index.get(&mut broker.disk)?;
+        offset_index.trim(&mut broker.disk)?;
+        if !broker.policy.has_time_index() {
+            return Ok(());
+        }
+        let (timestamp, offset) = self.max_timestamp(broker)?;
+        let time_index = self.time_index.get(&mut broker.disk)?;
+        if broker.is_rule_enabled(&rules::TIME_INDEX_LAST) {
+            let skip_full_check = true;
+            time_index.maybe_append(&mut broker.disk, timestamp, offset, skip_full_check)?;
+        }
+        time_index.trim(&mut broker.disk)
+    }
+
     /// Validates the batches in order, and rebuilds the indexes, epochs and producer state from
-    /// them. `valid` ends up at the position after the last valid batch, also if there is an error.
+    /// them. `valid_bytes` ends up at the position after the last valid batch, also on an error.
     fn validate_and_index_batches(
         &mut self,
         broker: &mut StartupContext<'_>,
         producers: &mut ProducerState,
-        epochs: &mut Option<&mut LeaderEpochs>,
-        valid: &mut u64,
+        mut epochs: Option<&mut LeaderEpochs>,
+        valid_bytes: &mut u64,
     ) -> StartupResult {
         let path = self.path();
         let file = broker.disk.shared(self.log);
@@ -226,64 +241,82 @@ impl LogSegment {
             .with_parallel_crc_verification(&*file, 0..file.size())
             .with_max_message_size(self.config.largest_message)
             .with_read_mode(broker.policy.read_mode);
-        let mut last_index_entry = 0u64;
-        let mut run = ValidBatchTotals::default();
         self.counted = (!batches.is_legacy()).then_some((0, Some(0)));
-        let interval = self.config.index_interval_bytes;
-        let ended = loop {
-            let (batch, last) = match self.next_valid_batch(broker, &mut batches, &path) {
+        let mut last_indexed_position = 0;
+        let mut totals = ValidBatchTotals::default();
+        // An error that breaks the loop is reported after the step for the valid batches before it.
+        let result = loop {
+            let (batch, last_offset) = match self.next_valid_batch(broker, &mut batches, &path) {
                 Ok(Some(valid_batch)) => valid_batch,
                 Ok(None) => break Ok(()),
-                Err(thrown) => break Err(thrown),
+                Err(exception) => break Err(exception),
             };
-            let has_times = broker.policy.has_time_index();
-            if has_times {
-                let timestamp = batch.max_timestamp(&path)?;
-                if timestamp > self.max_timestamp(broker)?.0 {
-                    self.max_timestamp = Some((timestamp, last));
-                }
+            if broker.policy.has_time_index() {
+                self.update_max_timestamp(broker, batch.max_timestamp(&path)?, last_offset)?;
             }
-            if long_of(valid.saturating_sub(last_index_entry)) > interval
-                && broker.is_rule_enabled(&rules::INDEX_REBUILT)
-            {
-                // Finding a compressed legacy message's first offset needs decompression, so it is
-                // done only in releases whose index stores first offsets.
-                let is_by_first = broker.policy.entries == OffsetIndexMode::First;
-                let indexed = match is_by_first.then(|| batches.base_offset(&batch)) {
-                    None => last,
-                    Some(Ok(first)) => first,
-                    Some(Err(thrown)) => break Err(thrown),
-                };
-                let index = self.offset_index.get(&mut broker.disk)?;
-                if let Err(thrown) = index.append(&mut broker.disk, indexed, *valid) {
-                    break Err(thrown);
+            let unindexed_bytes = long_of(batch.position.saturating_sub(last_indexed_position));
+            let is_entry_due = unindexed_bytes > self.config.index_interval_bytes;
+            if broker.rule_applies(&rules::INDEX_REBUILT, is_entry_due) {
+                if let Err(exception) = self.index_batch(broker, &mut batches, &batch, last_offset)
+                {
+                    break Err(exception);
                 }
-                if has_times && let Err(thrown) = self.append_time_entry(broker) {
-                    break Err(thrown);
-                }
-                last_index_entry = *valid;
+                last_indexed_position = batch.position;
             }
-            *valid = position_after(&batch);
-            run.add_batch(&batch, last);
+            *valid_bytes = position_after(&batch);
+            totals.add_batch(&batch, last_offset);
             if batch.is_v2() {
-                let epoch = batch.header.leader_epoch().unwrap_or(-1);
-                if let Some(epochs) = epochs
-                    && epoch >= broker.policy.first_epoch
-                    && epochs.latest().is_none_or(|latest| epoch > latest)
-                {
-                    epochs.assign_and_write(broker, epoch, batch.offset)?;
+                if let Some(epochs) = &mut epochs {
+                    restore_leader_epoch(broker, epochs, &batch)?;
                 }
-                if let Err(thrown) = self.update_producers(broker, producers, &mut batches, &batch)
+                if let Err(exception) =
+                    self.update_producers(broker, producers, &mut batches, &batch)
                 {
-                    break Err(thrown);
+                    break Err(exception);
                 }
             }
-            if valid.saturating_sub(run.from) >= STEP_BYTES {
-                self.record_valid_batches_step(broker, &mut run, *valid);
+            if valid_bytes.saturating_sub(totals.from) >= STEP_BYTES {
+                self.record_valid_batches_step(broker, &mut totals, *valid_bytes);
             }
         };
-        self.record_valid_batches_step(broker, &mut run, *valid);
-        ended
+        self.record_valid_batches_step(broker, &mut totals, *valid_bytes);
+        result
+    }
+
+    /// Raises the segment's largest timestamp to that of a batch that ends at `last_offset`.
+    fn update_max_timestamp(
+        &mut self,
+        broker: &mut StartupContext<'_>,
+        timestamp: i64,
+        last_offset: i64,
+    ) -> StartupResult {
+        let (max_timestamp, _) = self.max_timestamp(broker)?;
+        if timestamp > max_timestamp {
+            self.max_timestamp = Some((timestamp, last_offset));
+        }
+        Ok(())
+    }
+
+    /// Adds a recovered batch to the offset index and the time index.
+    fn index_batch(
+        &mut self,
+        broker: &mut StartupContext<'_>,
+        batches: &mut BatchReader<'_>,
+        batch: &LocatedBatchHeader,
+        last_offset: i64,
+    ) -> StartupResult {
+        // Finding a compressed legacy message's first offset needs decompression, so it is done
+        // only in releases whose index stores first offsets.
+        let offset = match broker.policy.entries {
+            OffsetIndexMode::First => batches.base_offset(batch)?,
+            _ => last_offset,
+        };
+        let offset_index = self.offset_index.get(&mut broker.disk)?;
+        offset_index.append(&mut broker.disk, offset, batch.position)?;
+        if broker.policy.has_time_index() {
+            self.append_time_entry(broker)?;
+        }
+        Ok(())
     }
 
     /// Returns the next batch with its last offset, or `None` at the end of the segment. It fails
@@ -323,92 +356,108 @@ impl LogSegment {
         Ok(())
     }
 
-    /// Records one step for the batches that were validated since the last step, and begins a new
-    /// run at the position `to`.
+    /// Records the step that reports the segment's offset index as missing.
+    pub(super) fn record_missing_offset_index(&self, broker: &mut StartupContext<'_>) {
+        let index_path = &self.offset_index.path;
+        let facts = facts! { path = index_path, log = &self.path };
+        broker.record_step_at(&rules::INDEX_MISSING, Location::missing(index_path), facts);
+    }
+
+    /// Replaces a missing time index with an empty file, and records the step.
+    pub(super) fn create_empty_time_index(
+        &mut self,
+        broker: &mut StartupContext<'_>,
+    ) -> StartupResult {
+        if !broker.is_rule_enabled(&rules::TIME_INDEX_MISSING) {
+            return Ok(());
+        }
+        let time_index = self.time_index.get(&mut broker.disk)?;
+        time_index.resize(&mut broker.disk, 0)?;
+        let path = &self.time_index.path;
+        let location = Location::missing(path);
+        broker.record_step_at(&rules::TIME_INDEX_MISSING, location, facts! { path = path });
+        Ok(())
+    }
+
+    /// Records one step for the batches that were validated since the last step, and resets
+    /// `totals` to begin at the position `end`.
     fn record_valid_batches_step(
         &mut self,
         broker: &mut StartupContext<'_>,
-        run: &mut ValidBatchTotals,
-        to: u64,
+        totals: &mut ValidBatchTotals,
+        end: u64,
     ) {
-        let path = self.path();
-        let bytes = to.saturating_sub(run.from);
-        if run.batches > 0 {
-            self.counted = self.counted.map(|(_, before)| {
-                let both = before.zip(run.records);
-                (to, both.map(|(before, more)| before.saturating_add(more)))
-            });
-            let mut changes = Vec::new();
-            if let Some(axis) = broker.map.segment_start_position(&path) {
-                changes.push(Change::Verified {
-                    from: axis.saturating_add(long_of(run.from)),
-                    to: axis.saturating_add(long_of(to)),
-                    messages: run.records.unwrap_or(run.batches),
-                });
-            }
-            let facts = facts! {
-                path = &path,
-                bytes = bytes,
-                batches = run.batches,
-                first = run.first.unwrap_or(self.base_offset),
-                last = run.last,
-            };
-            let place = Location::before(&path, run.from, bytes);
-            broker.record_step(&rules::BATCHES_GOOD, Some(place), facts, changes);
-            broker.report_bytes_read(bytes);
-        }
-        *run = ValidBatchTotals {
-            from: to,
+        let next_totals = ValidBatchTotals {
+            from: end,
             ..ValidBatchTotals::default()
         };
+        let totals = std::mem::replace(totals, next_totals);
+        if totals.batches == 0 {
+            return;
+        }
+        if let Some((_, earlier_records)) = self.counted {
+            self.counted = Some((end, add_record_counts(earlier_records, totals.records)));
+        }
+        let mut changes = Vec::new();
+        if let Some(segment_start) = broker.map.segment_start_position(&self.path) {
+            changes.push(Change::Verified {
+                from: segment_start.saturating_add(long_of(totals.from)),
+                to: segment_start.saturating_add(long_of(end)),
+                messages: totals.records.unwrap_or(totals.batches),
+            });
+        }
+        let bytes = end.saturating_sub(totals.from);
+        let facts = facts! {
+            path = &self.path,
+            bytes = bytes,
+            batches = totals.batches,
+            first = totals.first.unwrap_or(self.base_offset),
+            last = totals.last,
+        };
+        let location = Location::before(&self.path, totals.from, bytes);
+        broker.record_step(&rules::BATCHES_GOOD, Some(location), facts, changes);
+        broker.report_bytes_read(bytes);
     }
 
+    /// Adds the rebuilt index entries to the broker's total, and records the steps for the offset
+    /// index and for the last time index entry.
     fn record_rebuilt_indexes(
         &mut self,
         broker: &mut StartupContext<'_>,
-        before: (u64, u64),
+        counts_before: IndexEntryCounts,
     ) -> StartupResult {
+        let has_time_index = broker.policy.has_time_index();
         let offset_entries = self.offset_index.get(&mut broker.disk)?.entries;
-        let has_times = broker.policy.has_time_index();
-        let time_entries = if has_times {
+        let time_entries = if has_time_index {
             self.time_index.get(&mut broker.disk)?.entries
         } else {
             0
         };
-        let rebuilt = offset_entries.saturating_add(time_entries);
-        let counts = &mut broker.counts;
-        counts.index_entries_rebuilt = counts
-            .index_entries_rebuilt
+        // A segment that is rebuilt twice is counted once.
+        let rebuilt_entries = offset_entries.saturating_add(time_entries);
+        let total = &mut broker.counts.index_entries_rebuilt;
+        *total = total
             .saturating_sub(self.rebuilt)
-            .saturating_add(rebuilt);
-        self.rebuilt = rebuilt;
-        let path = self.offset_index.path.clone();
+            .saturating_add(rebuilt_entries);
+        self.rebuilt = rebuilt_entries;
+
+        let path = &self.offset_index.path;
         let facts = facts! {
-            path = &path,
+            path = path,
             entries = offset_entries,
             times = time_entries,
-            before = before.0,
-            times_before = before.1,
+            before = counts_before.offsets,
+            times_before = counts_before.timestamps,
         };
-        broker.record_step(
-            &rules::INDEX_REBUILT,
-            Some(Location::before(&path, 0, 0)),
-            facts,
-            Vec::new(),
-        );
-        let path = self.time_index.path.clone();
-        let (timestamp, offset) = if has_times {
-            self.max_timestamp(broker)?
-        } else {
-            (-1, -1)
-        };
+        broker.record_step_at(&rules::INDEX_REBUILT, Location::before(path, 0, 0), facts);
+        if !has_time_index {
+            return Ok(());
+        }
+        let (timestamp, offset) = self.max_timestamp(broker)?;
         if timestamp >= 0 {
-            broker.record_step(
-                &rules::TIME_INDEX_LAST,
-                Some(Location::before(&path, 0, 0)),
-                facts! { path = &path, time = timestamp, offset = offset },
-                Vec::new(),
-            );
+            let path = &self.time_index.path;
+            let facts = facts! { path = path, time = timestamp, offset = offset };
+            broker.record_step_at(&rules::TIME_INDEX_LAST, Location::before(path, 0, 0), facts);
         }
         Ok(())
     }
@@ -445,32 +494,42 @@ impl LogSegment {
         batch: &LocatedBatchHeader,
     ) -> StartupResult {
         let path = self.path();
-        if batch.header.producer_id().unwrap_or(-1) > -1 {
-            let mut appended = producers.prepare_update(
-                batch.header.producer_id().unwrap_or(-1),
-                broker.policy.producer_quirks,
-            );
-            let completed = appended.append(broker, batches, batch, &path)?;
-            producers.update(broker, appended);
-            if let Some(completed) = completed {
-                let counts_own_transactions = broker.policy.producer_quirks.counts_own_transactions;
-                let stable = producers.last_stable_offset(&completed, counts_own_transactions);
-                if broker.rule_applies(&rules::TXN_INDEX_REBUILT, completed.aborts) {
-                    let txn = completed.to_aborted_txn(stable);
-                    self.txn_index.append(&mut broker.disk, txn)?;
-                    let facts = facts! {
-                        path = &self.txn_index.path,
-                        producer = txn.producer_id,
-                        first = txn.first_offset,
-                        last = txn.last_offset,
-                    };
-                    let place = Location::before(&path, batch.position, batch.size);
-                    broker.record_step(&rules::TXN_INDEX_REBUILT, Some(place), facts, Vec::new());
+        let producer_id = batch.header.producer_id().unwrap_or(NO_PRODUCER_ID);
+        if producer_id > NO_PRODUCER_ID {
+            let mut append_info =
+                producers.prepare_update(producer_id, broker.policy.producer_quirks);
+            let completed_txn = append_info.append(broker, batches, batch, &path)?;
+            producers.update(broker, append_info);
+            if let Some(txn) = completed_txn {
+                if broker.rule_applies(&rules::TXN_INDEX_REBUILT, txn.aborts) {
+                    self.index_aborted_txn(broker, producers, &txn, batch)?;
                 }
-                producers.complete_transaction(&completed, &path)?;
+                producers.complete_transaction(&txn, &path)?;
             }
         }
         producers.map_end = batch.last_offset(&path)?.wrapping_add(1);
+        Ok(())
+    }
+
+    /// Adds the transaction that the batch `marker` aborts to the transaction index.
+    fn index_aborted_txn(
+        &mut self,
+        broker: &mut StartupContext<'_>,
+        producers: &ProducerState,
+        txn: &CompletedTxn,
+        marker: &LocatedBatchHeader,
+    ) -> StartupResult {
+        let counts_own_transactions = broker.policy.producer_quirks.counts_own_transactions;
+        let entry = txn.to_aborted_txn(producers.last_stable_offset(txn, counts_own_transactions));
+        self.txn_index.append(&mut broker.disk, entry)?;
+        let facts = facts! {
+            path = &self.txn_index.path,
+            producer = entry.producer_id,
+            first = entry.first_offset,
+            last = entry.last_offset,
+        };
+        let location = Location::before(&self.path, marker.position, marker.size);
+        broker.record_step_at(&rules::TXN_INDEX_REBUILT, location, facts);
         Ok(())
     }
 
@@ -481,34 +540,33 @@ impl LogSegment {
         broker: &mut StartupContext<'_>,
         offset: i64,
     ) -> StartupResult<u64> {
-        let found = self.translate_offset(broker, offset)?;
-        let is_left = broker.policy.old.is_some()
+        let first_removed_batch = self.translate_offset(broker, offset)?;
+        // Releases up to 1.0 leave the indexes alone if there is no batch to remove.
+        let is_up_to_1_0 = broker.policy.old.is_some()
             || broker.policy.indexes == IndexMmapTiming::AtOnceOrRebuilt;
-        if found.is_none() && is_left {
+        if first_removed_batch.is_none() && is_up_to_1_0 {
             return Ok(0);
         }
-        let max = self.config.segment_index_bytes;
-        let mut index = self.offset_index.get(&mut broker.disk)?.clone();
-        index.truncate_to(&broker.disk, offset)?;
-        index.resize(&mut broker.disk, max)?;
-        self.offset_index.opened = Some(index);
-        let has_times = broker.policy.has_time_index();
-        if has_times {
-            let mut times = self.time_index.get(&mut broker.disk)?.clone();
-            times.truncate_to(&broker.disk, offset)?;
-            times.resize(&mut broker.disk, max)?;
-            self.time_index.opened = Some(times);
+        let has_time_index = broker.policy.has_time_index();
+        self.offset_index
+            .truncate_and_grow(&mut broker.disk, offset)?;
+        if has_time_index {
+            self.time_index
+                .truncate_and_grow(&mut broker.disk, offset)?;
         }
         self.txn_index.truncate_to(&mut broker.disk, offset)?;
-        let before = self.size;
-        if let Some(batch) = found {
+        let size_before = self.size;
+        if let Some(batch) = first_removed_batch {
             self.truncate_file(broker, batch.position)?;
         }
         self.bytes_since_last_index_entry = 0;
-        if has_times && self.max_timestamp(broker)?.0 >= 0 {
-            self.max_timestamp = Some(self.read_largest_timestamp(broker)?);
+        if has_time_index {
+            let (max_timestamp, _) = self.max_timestamp(broker)?;
+            if max_timestamp >= 0 {
+                self.max_timestamp = Some(self.read_largest_timestamp(broker)?);
+            }
         }
-        Ok(before.saturating_sub(self.size))
+        Ok(size_before.saturating_sub(self.size))
     }
 
     fn read_largest_timestamp(
@@ -547,37 +605,51 @@ impl LogSegment {
         source: &LogSegment,
         start: u64,
     ) -> StartupResult<u64> {
-        const CHUNK: u64 = 1 << 20;
         let path = source.path();
         let file = broker.disk.shared(source.log);
         let mut position = start;
         loop {
             let mut batches = BatchReader::with_small_buffer(&*file, &path, position, source.size);
-            let mut chunk = Vec::new();
-            let mut bytes = 0u64;
-            while let Some(batch) = batches.next()? {
-                let fits = relative_offset(self.base_offset, batch.last_offset(&path)?).is_some();
-                let has_space = bytes == 0 || bytes.saturating_add(batch.size) < CHUNK;
-                if !fits || !has_space {
-                    break;
-                }
-                bytes = bytes.saturating_add(batch.size);
-                chunk.push(batch);
-            }
-            if bytes == 0 {
+            let chunk = self.next_chunk_to_append(&mut batches)?;
+            if chunk.is_empty() {
                 return Ok(position.saturating_sub(start));
             }
-            let at = self.size;
-            self.size = at.saturating_add(bytes);
+            let chunk_start = self.size;
+            let chunk_bytes = total_batch_bytes(&chunk);
+            self.size = chunk_start.saturating_add(chunk_bytes);
             broker.disk.set_size(self.log, self.size);
             for batch in &chunk {
-                let copied = batches.bytes(batch)?.to_vec();
-                let to = at.saturating_add(batch.position.saturating_sub(position));
-                broker.disk.write(self.log, to, &copied)?;
+                let destination =
+                    chunk_start.saturating_add(batch.position.saturating_sub(position));
+                broker
+                    .disk
+                    .write(self.log, destination, batches.bytes(batch)?)?;
             }
-            self.index_appended_batches(broker, &path, &chunk, at)?;
-            position = position.saturating_add(bytes);
+            self.index_appended_batches(broker, &path, &chunk, chunk_start)?;
+            position = position.saturating_add(chunk_bytes);
         }
+    }
+
+    /// Reads the batches for one append: those whose offsets fit in this segment's indexes, up to
+    /// 1 MiB unless the first batch is larger.
+    fn next_chunk_to_append(
+        &self,
+        batches: &mut BatchReader<'_>,
+    ) -> StartupResult<Vec<LocatedBatchHeader>> {
+        const MAX_CHUNK_BYTES: u64 = 1 << 20;
+        let mut chunk = Vec::new();
+        let mut chunk_bytes = 0u64;
+        while let Some(batch) = batches.next()? {
+            let last_offset = batch.last_offset(batches.path())?;
+            let fits_index = relative_offset(self.base_offset, last_offset).is_some();
+            chunk_bytes = chunk_bytes.saturating_add(batch.size);
+            let fits_chunk = chunk.is_empty() || chunk_bytes < MAX_CHUNK_BYTES;
+            if !fits_index || !fits_chunk {
+                break;
+            }
+            chunk.push(batch);
+        }
+        Ok(chunk)
     }
 
     /// Adds the index entries for appended batches. From 3.0, the index interval is checked for
@@ -585,37 +657,33 @@ impl LogSegment {
     fn index_appended_batches(
         &mut self,
         broker: &mut StartupContext<'_>,
-        path: &StorePath,
+        source_path: &StorePath,
         chunk: &[LocatedBatchHeader],
-        at: u64,
+        chunk_start: u64,
     ) -> StartupResult {
-        let by_batch = broker.policy.index_by_batch;
-        let total: u64 = chunk
-            .iter()
-            .fold(0, |sum, batch| sum.saturating_add(batch.size));
-        let mut physical = at;
-        for (no, batch) in chunk.iter().enumerate() {
-            let last = batch.last_offset(path)?;
-            let timestamp = batch.max_timestamp(path)?;
-            if timestamp > self.max_timestamp(broker)?.0 {
-                self.max_timestamp = Some((timestamp, last));
+        let batches_per_check = if broker.policy.index_by_batch {
+            1
+        } else {
+            chunk.len().max(1)
+        };
+        let mut position = chunk_start;
+        for group in chunk.chunks(batches_per_check) {
+            let mut last_offset = self.base_offset;
+            for batch in group {
+                last_offset = batch.last_offset(source_path)?;
+                self.update_max_timestamp(broker, batch.max_timestamp(source_path)?, last_offset)?;
             }
-            let is_last = no.saturating_add(1) == chunk.len();
-            if by_batch || is_last {
-                if self.bytes_since_last_index_entry > self.config.index_interval_bytes {
-                    let index = self.offset_index.get(&mut broker.disk)?;
-                    index.append(&mut broker.disk, last, physical)?;
-                    let (timestamp, offset) = self.max_timestamp(broker)?;
-                    let index = self.time_index.get(&mut broker.disk)?;
-                    index.maybe_append(&mut broker.disk, timestamp, offset, false)?;
-                    self.bytes_since_last_index_entry = 0;
-                }
-                let size = if by_batch { batch.size } else { total };
-                physical = physical.saturating_add(size);
-                self.bytes_since_last_index_entry = self
-                    .bytes_since_last_index_entry
-                    .saturating_add(long_of(size));
+            if self.bytes_since_last_index_entry > self.config.index_interval_bytes {
+                let offset_index = self.offset_index.get(&mut broker.disk)?;
+                offset_index.append(&mut broker.disk, last_offset, position)?;
+                self.append_time_entry(broker)?;
+                self.bytes_since_last_index_entry = 0;
             }
+            let group_bytes = total_batch_bytes(group);
+            position = position.saturating_add(group_bytes);
+            self.bytes_since_last_index_entry = self
+                .bytes_since_last_index_entry
+                .saturating_add(long_of(group_bytes));
         }
         Ok(())
     }
@@ -694,14 +762,37 @@ impl ValidBatchTotals {
         self.records = if self.batches == 0 {
             records
         } else {
-            self.records
-                .zip(records)
-                .map(|(sum, more)| sum.saturating_add(more))
+            add_record_counts(self.records, records)
         };
         self.batches = self.batches.saturating_add(1);
         self.first.get_or_insert(batch.offset);
         self.last = last;
     }
+}
+
+fn total_batch_bytes(batches: &[LocatedBatchHeader]) -> u64 {
+    batches
+        .iter()
+        .map(|batch| batch.size)
+        .fold(0, u64::saturating_add)
+}
+
+/// Adds two record counts. The sum is unknown if either count is.
+fn add_record_counts(left: Option<u64>, right: Option<u64>) -> Option<u64> {
+    Some(left?.saturating_add(right?))
+}
+
+/// Adds the leader epoch of a v2 batch to `epochs` if it is newer than the latest one.
+fn restore_leader_epoch(
+    broker: &mut StartupContext<'_>,
+    epochs: &mut LeaderEpochs,
+    batch: &LocatedBatchHeader,
+) -> StartupResult {
+    let epoch = batch.header.leader_epoch().unwrap_or(NO_LEADER_EPOCH);
+    if epoch >= broker.policy.first_epoch && epochs.latest().is_none_or(|latest| epoch > latest) {
+        epochs.assign_and_write(broker, epoch, batch.offset)?;
+    }
+    Ok(())
 }
 
 /// Returns the base offsets of the segments from the one that contains `from` to the last one that

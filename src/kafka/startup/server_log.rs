@@ -343,10 +343,10 @@ impl StartupContext<'_> {
 
 /// Adds values for the log line placeholders that derive from the `path` entry of `facts`, such as
 /// `{dir}`. Startup logs several lines per segment, so only the placeholders in the template
-/// `wording` are computed, to save time.
+/// are computed, to save time.
 fn with_path_placeholder_values(
     mut facts: Facts,
-    wording: &'static str,
+    template: &'static str,
     release: SupportedRelease,
 ) -> Facts {
     let Some(path) = facts.get("path").and_then(Fact::as_text) else {
@@ -363,20 +363,22 @@ fn with_path_placeholder_values(
     } else {
         "LogLoader"
     };
-    for (slot, _) in wording.split('{').filter_map(|rest| rest.split_once('}')) {
-        let value = match slot {
+    for (placeholder, _) in template.split('{').filter_map(|rest| rest.split_once('}')) {
+        let value = match placeholder {
             "loader" => Fact::text(format!("[{loader} partition={}, dir=$STORE]", partition())),
             "partition" => Fact::queue(partition()),
             "dir" => Fact::path(dir),
             "name" => Fact::path(path.name()),
             "stem" => Fact::path(path.name().split('.').next().unwrap_or_default()),
-            "base" if !facts.contains_key(slot) => match layout::offset_from_name(path.name()) {
-                Ok(base) => base.into(),
-                Err(_) => continue,
-            },
+            "base" if !facts.contains_key(placeholder) => {
+                match layout::offset_from_name(path.name()) {
+                    Ok(base_offset) => base_offset.into(),
+                    Err(_) => continue,
+                }
+            }
             _ => continue,
         };
-        facts.insert(slot.into(), value);
+        facts.insert(placeholder.into(), value);
     }
     facts
 }

@@ -9,6 +9,7 @@
 
 use super::batch::{BatchHeaderFields, encode_batch};
 use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult};
+use crate::decode::num::long_len;
 use crate::kafka::analysis::recover_without;
 use crate::kafka::format::checkpoint::{self, offset_entry};
 use crate::kafka::format::layout;
@@ -41,33 +42,44 @@ pub fn edits_to_empty(store: &Store) -> Vec<Edit> {
     folders.chain(offsets).chain([flag]).collect()
 }
 
-/// Simulates appending `message` after the successful startup `started`, with the broker stopping
-/// at the write stage `until`. Returns the resulting directory.
+/// Simulates appending `message` after the successful startup `recovery`, with the broker stopping
+/// at the write stage `until`. Returns the resulting directory, or `None` if the append cannot be
+/// simulated on these files.
 pub fn simulate_append(
-    started: &RecoveryResult,
+    recovery: &RecoveryResult,
     options: &RecoveryOptions,
     message: &SimulatedMessageSpec,
     until: WriteStage,
 ) -> Result<Option<Store>, BadRequest> {
-    let Some(ready) = started.stages.first().map(|stage| stage.after.to_store()) else {
+    let Some(startup) = recovery.stages.first() else {
         return Ok(None);
     };
-    let Ok(Some((stored, end))) = append_batch(&ready, message) else {
+    let Ok(Some((appended_store, log_end))) = append_batch(&startup.after.to_store(), message)
+    else {
         return Ok(None);
     };
     let mut edits = vec![Edit::delete(StorePath::new(layout::CLEAN_SHUTDOWN_FILE))];
     if matches!(until, WriteStage::Forced | WriteStage::Stopped) {
-        edits.extend(advance_recovery_point(&stored, message, end).ok());
+        edits.extend(advance_recovery_point(&appended_store, message, log_end).ok());
     }
-    let Ok(left) = edit::apply(&stored, &edits) else {
+    let Ok(crashed_store) = edit::apply(&appended_store, &edits) else {
         return Ok(None);
     };
     if until != WriteStage::Stopped {
-        return Ok(Some(left));
+        return Ok(Some(crashed_store));
     }
-    let (release, _) = Release::choose(options.release.as_deref(), &left, detect_release)?;
-    let stopped = recover_without(&left, options, release, false, None, &mut |_| {})?;
-    Ok(stopped.stages.last().map(|stage| stage.after.to_store()))
+    // The last stage of a simulated recovery holds the files after a clean shutdown.
+    let (release, _) = Release::choose(options.release.as_deref(), &crashed_store, detect_release)?;
+    let with_state = false;
+    let restart = recover_without(
+        &crashed_store,
+        options,
+        release,
+        with_state,
+        None,
+        &mut |_| {},
+    )?;
+    Ok(restart.stages.last().map(|stage| stage.after.to_store()))
 }
 
 fn partition_dir(message: &SimulatedMessageSpec) -> StorePath {
@@ -77,55 +89,70 @@ fn partition_dir(message: &SimulatedMessageSpec) -> StorePath {
 /// Appends a batch to the partition's last segment. Returns the new store and the new log end
 /// offset.
 fn append_batch(
-    ready: &Store,
+    store: &Store,
     message: &SimulatedMessageSpec,
 ) -> Result<Option<(Store, i64)>, ReadError> {
-    let folder = partition_dir(message);
-    let is_segment =
-        |path: &&StorePath| path.parent() == folder && path.name().ends_with(layout::LOG);
-    let segments = ready.files().map(|(path, _)| path).filter(is_segment);
-    let first = layout::segment_file_path(&folder, 0, layout::LOG, "");
-    let path = segments.max().cloned().unwrap_or(first);
-    let mut end = layout::offset_from_name(path.name()).unwrap_or(0);
-    let mut time = FIRST_TIME;
-    let size = match ready.get(&path) {
-        None => 0,
-        Some(file) => {
-            let mut batches = BatchReader::new(&**file, &path, 0, file.size());
-            while let Ok(Some(batch)) = batches.next() {
-                end = batch.last_offset(&path).unwrap_or(end).saturating_add(1);
-                time = batch.max_timestamp(&path).unwrap_or(time);
-            }
-            file.size()
+    let path = active_segment_path(store, &partition_dir(message));
+    let segment_file = store.get(&path);
+    let mut next_offset = layout::offset_from_name(path.name()).unwrap_or(0);
+    let mut last_timestamp = FIRST_TIME;
+    if let Some(file) = segment_file {
+        let mut batches = BatchReader::new(&**file, &path, 0, file.size());
+        while let Ok(Some(batch)) = batches.next() {
+            next_offset = batch
+                .last_offset(&path)
+                .unwrap_or(next_offset)
+                .saturating_add(1);
+            last_timestamp = batch.max_timestamp(&path).unwrap_or(last_timestamp);
         }
-    };
-    let records: Vec<Record> = (0..message.count.clamp(1, MAX_RECORDS))
-        .map(|number| {
-            let delta = i64::from(number);
-            Record {
-                offset: end.saturating_add(delta),
-                timestamp: time.saturating_add(1000).saturating_add(delta),
-                key: (!message.keys.is_empty()).then(|| message.keys.clone().into_bytes()),
-                value: Some(message.body_of(number).into_bytes()),
-                ..Record::default()
-            }
-        })
-        .collect();
-    let end = end.saturating_add(i64::try_from(records.len()).unwrap_or(0));
-    let Some(bytes) = encode_batch(&BatchHeaderFields::PLAIN, &records) else {
+    }
+    let first_timestamp = last_timestamp.saturating_add(BATCH_INTERVAL_MS);
+    let records = simulated_records(message, next_offset, first_timestamp);
+    let Some(bytes) = encode_batch(&BatchHeaderFields::PLAIN, &records).map(HexBytes) else {
         return Ok(None);
     };
-    let bytes = HexBytes(bytes);
-    let edit = match ready.get(&path) {
+    let edit = match segment_file {
         None => Edit::Create { path, bytes },
-        Some(_) => Edit::Write {
+        Some(file) => Edit::Write {
             path,
-            offset: size,
+            offset: file.size(),
             bytes,
         },
     };
-    Ok(Some((edit::apply(ready, &[edit])?, end)))
+    let log_end = next_offset.saturating_add(long_len(records.len()));
+    Ok(Some((edit::apply(store, &[edit])?, log_end)))
 }
+
+/// Returns the path of the last segment in `dir`, or that of a new one at offset 0.
+fn active_segment_path(store: &Store, dir: &StorePath) -> StorePath {
+    store
+        .files()
+        .map(|(path, _)| path)
+        .filter(|path| path.parent() == *dir && path.name().ends_with(layout::LOG))
+        .max()
+        .cloned()
+        .unwrap_or_else(|| layout::segment_file_path(dir, 0, layout::LOG, layout::NO_SUFFIX))
+}
+
+/// Returns the records of `message`, with consecutive offsets and timestamps.
+fn simulated_records(
+    message: &SimulatedMessageSpec,
+    first_offset: i64,
+    first_timestamp: i64,
+) -> Vec<Record> {
+    (0..message.count.clamp(1, MAX_RECORDS))
+        .map(|number| Record {
+            offset: first_offset.saturating_add(number.into()),
+            timestamp: first_timestamp.saturating_add(number.into()),
+            key: (!message.keys.is_empty()).then(|| message.keys.clone().into_bytes()),
+            value: Some(message.body_of(number).into_bytes()),
+            ..Record::default()
+        })
+        .collect()
+}
+
+/// The time between a segment's last batch and the simulated one.
+const BATCH_INTERVAL_MS: i64 = 1000;
 
 /// The maximum number of records in one simulated batch.
 const MAX_RECORDS: u32 = 1000;

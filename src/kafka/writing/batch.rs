@@ -1,8 +1,8 @@
 //! Encodes a v2 record batch. [`crate::kafka::format::batch`] and [`crate::kafka::format::record`]
 //! describe the layout.
 
-use crate::decode::num::long_len;
-use crate::kafka::format::batch::{HEADER, computed_crc};
+use crate::decode::num::{u64_of, usize_of};
+use crate::kafka::format::batch::{CRC_POSITION, HEADER, LOG_OVERHEAD, computed_crc};
 use crate::kafka::format::record::Record;
 use crate::kafka::format::varint::{put_varint, put_varlong};
 
@@ -29,47 +29,57 @@ impl BatchHeaderFields {
 
 /// Encodes an uncompressed batch (`DefaultRecordBatch.writeHeader`, `DefaultRecord.writeTo`).
 /// Returns `None` if there are no records or a field overflows.
-pub fn encode_batch(head: &BatchHeaderFields, records: &[Record]) -> Option<Vec<u8>> {
-    let (first, last) = (records.first()?, records.last()?);
-    let latest = records.iter().map(|record| record.timestamp).max()?;
-    let offset_delta =
-        |record: &Record| i32::try_from(record.offset.checked_sub(first.offset)?).ok();
+pub fn encode_batch(fields: &BatchHeaderFields, records: &[Record]) -> Option<Vec<u8>> {
+    const MAGIC: u8 = 2;
+    const CRC_PLACEHOLDER: [u8; 4] = [0; 4];
+    let first = records.first()?;
+    let last_offset_delta = offset_delta(records.last()?, first)?;
+    let max_timestamp = records.iter().map(|record| record.timestamp).max()?;
+    let record_count = i32::try_from(records.len()).ok()?;
     let mut bytes = vec![0; HEADER];
     for record in records {
-        let mut fields = vec![0];
-        put_varlong(&mut fields, record.timestamp.checked_sub(first.timestamp)?);
-        put_varint(&mut fields, offset_delta(record)?);
-        put_length_prefixed_bytes(&mut fields, record.key.as_deref())?;
-        put_length_prefixed_bytes(&mut fields, record.value.as_deref())?;
-        put_varint(&mut fields, i32::try_from(record.headers.len()).ok()?);
-        for (name, value) in &record.headers {
-            put_length_prefixed_bytes(&mut fields, Some(name))?;
-            put_length_prefixed_bytes(&mut fields, value.as_deref())?;
-        }
-        put_varint(&mut bytes, i32::try_from(fields.len()).ok()?);
-        bytes.extend(fields);
+        put_record(&mut bytes, record, first)?;
     }
-    let length = i32::try_from(long_len(bytes.len()).checked_sub(12)?).ok()?;
-    let count = i32::try_from(records.len()).ok()?;
-    let header: [&[u8]; 13] = [
+    let length = i32::try_from(u64_of(bytes.len()).checked_sub(LOG_OVERHEAD)?).ok()?;
+    let header: &[&[u8]] = &[
         &first.offset.to_be_bytes(),
         &length.to_be_bytes(),
-        &head.leader_epoch.to_be_bytes(),
-        &[2],
-        &[0; 4],
-        &head.attributes.to_be_bytes(),
-        &offset_delta(last)?.to_be_bytes(),
+        &fields.leader_epoch.to_be_bytes(),
+        &[MAGIC],
+        &CRC_PLACEHOLDER,
+        &fields.attributes.to_be_bytes(),
+        &last_offset_delta.to_be_bytes(),
         &first.timestamp.to_be_bytes(),
-        &latest.to_be_bytes(),
-        &head.producer_id.to_be_bytes(),
-        &head.producer_epoch.to_be_bytes(),
-        &head.base_sequence.to_be_bytes(),
-        &count.to_be_bytes(),
+        &max_timestamp.to_be_bytes(),
+        &fields.producer_id.to_be_bytes(),
+        &fields.producer_epoch.to_be_bytes(),
+        &fields.base_sequence.to_be_bytes(),
+        &record_count.to_be_bytes(),
     ];
     bytes.get_mut(..HEADER)?.copy_from_slice(&header.concat());
     let crc = computed_crc(&bytes).to_be_bytes();
-    bytes.get_mut(17..21)?.copy_from_slice(&crc);
+    *bytes.get_mut(usize_of(CRC_POSITION)..)?.first_chunk_mut()? = crc;
     Some(bytes)
+}
+
+fn offset_delta(record: &Record, first: &Record) -> Option<i32> {
+    i32::try_from(record.offset.checked_sub(first.offset)?).ok()
+}
+
+/// Appends a record, with its offset and timestamp relative to the batch's `first` record.
+fn put_record(into: &mut Vec<u8>, record: &Record, first: &Record) -> Option<()> {
+    const NO_ATTRIBUTES: u8 = 0;
+    let mut body = vec![NO_ATTRIBUTES];
+    put_varlong(&mut body, record.timestamp.checked_sub(first.timestamp)?);
+    put_varint(&mut body, offset_delta(record, first)?);
+    put_length_prefixed_bytes(&mut body, record.key.as_deref())?;
+    put_length_prefixed_bytes(&mut body, record.value.as_deref())?;
+    put_varint(&mut body, i32::try_from(record.headers.len()).ok()?);
+    for (name, value) in &record.headers {
+        put_length_prefixed_bytes(&mut body, Some(name))?;
+        put_length_prefixed_bytes(&mut body, value.as_deref())?;
+    }
+    put_length_prefixed_bytes(into, Some(&body))
 }
 
 /// Appends a length-prefixed field, with the length -1 for null.

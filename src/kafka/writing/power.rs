@@ -15,48 +15,53 @@ use crate::recovery::Location;
 use crate::recovery::lab_action::UnflushedRange;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 
-/// Returns the byte ranges from the batch at `place` to the end of its partition, or nothing if
+/// Returns the byte ranges from the batch at `location` to the end of its partition, or nothing if
 /// that batch is already flushed.
-pub fn unflushed_ranges(store: &Store, place: &Location) -> Result<Vec<UnflushedRange>, ReadError> {
+pub fn unflushed_ranges(
+    store: &Store,
+    location: &Location,
+) -> Result<Vec<UnflushedRange>, ReadError> {
     let is_segment = |path: &StorePath| path.name().ends_with(layout::LOG);
-    let was_stopped = store.get(&StorePath::new(layout::CLEAN_SHUTDOWN_FILE));
-    let Some(file) = store
-        .get(&place.file)
-        .filter(|_| is_segment(&place.file) && was_stopped.is_none())
-    else {
-        return Ok(Vec::new());
-    };
-    let Some(chosen) =
-        first_matching_batch(&**file, &place.file, |batch| batch.end() > place.offset)
-    else {
-        return Ok(Vec::new());
-    };
-    let folder = place.file.parent();
-    let flushed = recovery_point(store, &folder)?;
-    if chosen
-        .last_offset(&place.file)
-        .is_ok_and(|last| last < flushed)
-    {
+    let had_clean_shutdown = store
+        .get(&StorePath::new(layout::CLEAN_SHUTDOWN_FILE))
+        .is_some();
+    if had_clean_shutdown || !is_segment(&location.file) {
         return Ok(Vec::new());
     }
-    let mut written = Vec::new();
-    for (path, file) in store
-        .files()
-        .filter(|(path, _)| is_segment(path) && path.parent() == folder)
-    {
-        if let Some(first) =
-            first_matching_batch(&**file, path, |batch| batch.offset >= chosen.offset)
+    let Some(selected_batch) = batch_at(store, location) else {
+        return Ok(Vec::new());
+    };
+    let dir = location.file.parent();
+    let recovery_point = recovery_point(store, &dir)?;
+    let last_offset = selected_batch.last_offset(&location.file);
+    if last_offset.is_ok_and(|offset| offset < recovery_point) {
+        return Ok(Vec::new());
+    }
+    let is_unflushed = |batch: &LocatedBatchHeader| batch.offset >= selected_batch.offset;
+    let mut ranges = Vec::new();
+    for (path, file) in store.files() {
+        if is_segment(path)
+            && path.parent() == dir
+            && let Some(batch) = first_matching_batch(&**file, path, is_unflushed)
         {
-            written.push(UnflushedRange {
+            ranges.push(UnflushedRange {
                 file: path.clone(),
-                from: first.position,
+                from: batch.position,
                 to: file.size(),
                 is_log: true,
                 grows: true,
             });
         }
     }
-    Ok(written)
+    Ok(ranges)
+}
+
+/// Returns the batch that contains the first byte of `location`.
+fn batch_at(store: &Store, location: &Location) -> Option<LocatedBatchHeader> {
+    let file = store.get(&location.file)?;
+    first_matching_batch(&**file, &location.file, |batch| {
+        batch.end() > location.offset
+    })
 }
 
 /// Returns the first batch of a segment that satisfies `is_wanted`.
