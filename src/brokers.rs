@@ -182,66 +182,32 @@ impl<'b> BrokerList<'b> {
         input.record_failed_reads();
         let failed_reads = input.failed_reads.clone();
         let folders = self.store_folders(&input);
-        // A saved analysis beside a store describes an earlier state of it.
         if !folders.is_empty() {
-            let manifest = input
-                .files()
-                .find(|(path, _)| path.name() == capsule::MANIFEST_FILE);
-            findings.extend(manifest.map(|(path, _)| {
-                let facts = facts! { path = Fact::path(display_path(&path.parent())) };
-                Finding::new(ids::CAPSULE_UNUSED, Severity::Info, None, facts)
-            }));
+            findings.extend(unused_capsule_finding(&input));
         } else if let Some(capsule) = capsule::open::open(&input) {
             let mut opened = opened_store_from_capsule(capsule, &input, findings);
             opened.store.failed_reads = failed_reads;
             return Ok((opened, Cache::default()));
         }
-        let (conf, other_files) = self.find_settings_file(&input, &folders, options);
-        findings.extend(other_files);
+
+        let (conf, conf_findings) = self.find_settings_file(&input, &folders, options);
+        findings.extend(conf_findings);
         if let Some(conf) = &conf {
-            let names: Vec<&str> = conf.settings.keys().map(String::as_str).collect();
-            let facts = facts! { path = &conf.file, count = names.len(), names = Fact::word(names.join(", ")) };
-            let id = match options.file_settings {
-                Some(_) => ids::CONF_REPLACED,
-                None => ids::CONF_USED,
-            };
-            findings.push(Finding::new(id, Severity::Info, None, facts));
+            findings.push(settings_file_finding(conf, options));
             // Remove the configuration file from the input, so that it is not treated as a file of
             // the store.
             input.remove(&conf.file);
         }
         let server_log = self.read_server_log(&input, &folders, &mut findings);
         let lesson = extract_lesson_file(&mut input);
+
         let options = options.with_config(conf.as_ref());
         let mut opened = match &options.store {
-            Some(name) => {
-                let named = |folder: &&StorePath| {
-                    display_path(folder) == display_path(&StorePath::new(name))
-                };
-                let Some(folder) = folders.iter().find(named) else {
-                    return Err(BadRequest::Store {
-                        asked: name.clone(),
-                        stores: folders.iter().map(display_path).collect(),
-                    });
-                };
-                let mut opened = self.open_folder(&input, folder, &folders, &options, findings);
-                opened
-                    .store
-                    .set_replicas(self.open_other_node_stores(&input, &folders, folder, &options));
-                opened
-            }
+            Some(name) => self.open_named_store(&input, name, &folders, &options, findings)?,
             None => self.open_default_store(input, &folders, &options, findings),
         };
-        if let Some((log, salvager)) = server_log
-            .as_ref()
-            .zip(self.of(&opened.store, &options).salvager())
-        {
-            opened.findings.extend(salvager.logged_truncations(log));
-        }
         if let Some(log) = &server_log {
-            let (store, broker) = (&opened.store, self.of(&opened.store, &options));
-            let finding = interrupted::interrupted_recovery_finding(broker, store, &options, log);
-            opened.findings.extend(finding);
+            self.add_server_log_findings(&mut opened, log, &options);
         }
         self.explain_lone_log(&mut opened);
         opened.store.failed_reads = failed_reads;
@@ -249,13 +215,60 @@ impl<'b> BrokerList<'b> {
             opened.store.host_settings = conf.host_settings.clone().into();
         }
         let cache = Cache::wrap_store_files(&mut opened.store);
-        let opened = OpenedStore {
-            conf,
-            own_log: server_log,
-            lesson,
-            ..opened
-        };
+        opened.conf = conf;
+        opened.own_log = server_log;
+        opened.lesson = lesson;
         Ok((opened, cache))
+    }
+
+    /// Opens the one of `folders` that the user named, with the other nodes' stores as its
+    /// replicas.
+    fn open_named_store(
+        self,
+        input: &Store,
+        name: &str,
+        folders: &[StorePath],
+        options: &RecoveryOptions,
+        findings: Vec<Finding>,
+    ) -> Result<OpenedStore, BadRequest> {
+        let wanted = display_path(&StorePath::new(name));
+        let Some(folder) = folders.iter().find(|folder| display_path(folder) == wanted) else {
+            return Err(BadRequest::Store {
+                asked: name.to_owned(),
+                stores: folders.iter().map(display_path).collect(),
+            });
+        };
+        let mut opened = self.open_folder(input, folder, folders, options, findings);
+        let replicas = self.open_other_node_stores(input, folders, folder, options);
+        opened.store.set_replicas(replicas);
+        Ok(opened)
+    }
+
+    /// Reports the truncations and the interrupted recoveries that the server log shows.
+    fn add_server_log_findings(
+        self,
+        opened: &mut OpenedStore,
+        log: &str,
+        options: &RecoveryOptions,
+    ) {
+        if let Some(salvager) = self.of(&opened.store, options).salvager() {
+            opened.findings.extend(salvager.logged_truncations(log));
+        }
+        let broker = self.of(&opened.store, options);
+        let finding =
+            interrupted::interrupted_recovery_finding(broker, &opened.store, options, log);
+        opened.findings.extend(finding);
+    }
+
+    /// Returns the main folder, if a broker takes `folders` for the parts of one store.
+    fn split_store_main_folder<'f>(
+        self,
+        input: &Store,
+        folders: &'f [StorePath],
+    ) -> Option<&'f StorePath> {
+        self.0
+            .iter()
+            .find_map(|broker| broker.main_folder_of_split_store(input, folders))
     }
 
     /// Finds the settings file of the store that will be opened. If the input has several nodes,
@@ -266,38 +279,40 @@ impl<'b> BrokerList<'b> {
         folders: &[StorePath],
         options: &RecoveryOptions,
     ) -> (Option<BrokerConf>, Vec<Finding>) {
-        let mut all = self.0.iter();
-        let (main, is_joined) = match (
-            &options.store,
-            all.find_map(|broker| broker.main_folder_of_split_store(input, folders)),
-        ) {
-            (Some(name), _) => (StorePath::new(name), false),
-            (None, Some(main)) => (main.clone(), true),
-            (None, None) => (
-                folders
-                    .first()
-                    .cloned()
-                    .unwrap_or_else(|| StorePath::new("")),
-                false,
-            ),
+        let split_main = self.split_store_main_folder(input, folders);
+        let main = match (&options.store, split_main.or(folders.first())) {
+            (Some(name), _) => StorePath::new(name),
+            (None, Some(folder)) => folder.clone(),
+            (None, None) => StorePath::new(""),
         };
-        let others = folders.iter().filter(|folder| **folder != main).cloned();
-        let (more, others): (Vec<_>, Vec<_>) = others.partition(|_| is_joined);
+        let mut store_folders = vec![main.clone()];
+        let mut other_folders: Vec<_> = folders
+            .iter()
+            .filter(|folder| **folder != main)
+            .cloned()
+            .collect();
+        let is_split_store = options.store.is_none() && split_main.is_some();
+        if is_split_store {
+            store_folders.append(&mut other_folders);
+        }
         let brokers = match folders {
             [] => self.0.to_vec(),
             _ => vec![self.detect_broker(input, &main)],
         };
-        let is_given = options.file_settings.is_some();
+        // Settings from a file that the user supplied take precedence over any file found here.
+        let has_file_settings = options.file_settings.is_some();
         let search = settings_file::SettingsSearch {
             input,
             brokers,
-            own: std::iter::once(main.clone()).chain(more).collect(),
             main,
-            others,
-            looks_outside: !is_given && !folders.is_empty(),
+            store_folders,
+            other_folders,
+            looks_outside: !has_file_settings && !folders.is_empty(),
         };
         let (conf, mut findings) = search.run();
-        findings.retain(|_| !is_given);
+        if has_file_settings {
+            findings.clear();
+        }
         (conf, findings)
     }
 
@@ -362,6 +377,8 @@ impl<'b> BrokerList<'b> {
         !self.is_store(&rest, &StorePath::new(""))
     }
 
+    /// Opens the most likely of the store `folders`. Without any, the input is treated as an empty
+    /// store or as loose files.
     fn open_default_store(
         self,
         input: Store,
@@ -369,20 +386,20 @@ impl<'b> BrokerList<'b> {
         options: &RecoveryOptions,
         mut findings: Vec<Finding>,
     ) -> OpenedStore {
-        let mut all = self.0.iter();
-        if let Some(folder) =
-            all.find_map(|broker| broker.main_folder_of_split_store(&input, folders))
-        {
-            return self.open_multi_folder_store(&input, folder, folders, options, findings);
+        if let Some(main) = self.split_store_main_folder(&input, folders) {
+            return self.open_multi_folder_store(&input, main, folders, options, findings);
         }
         if let Some(folder) = folders.first() {
             return self.open_folder(&input, folder, folders, options, findings);
         }
-        let mut all = self.0.iter();
-        if findings
+        let has_error = findings
             .iter()
-            .all(|finding| finding.severity != Severity::Error)
-            && all.any(|broker| broker.is_empty_store(&input, options))
+            .any(|finding| finding.severity == Severity::Error);
+        if !has_error
+            && self
+                .0
+                .iter()
+                .any(|broker| broker.is_empty_store(&input, options))
         {
             // The input may be a folder above the empty directory, whose name is then not that of a
             // partition.
@@ -391,29 +408,30 @@ impl<'b> BrokerList<'b> {
         if input.is_empty() && findings.is_empty() {
             findings.push(Finding::new(ids::EMPTY, Severity::Error, None, facts! {}));
         }
-        let is_error = |finding: &Finding| finding.severity == Severity::Error;
         // If the only file is an archive that could not be opened, its error is the only useful
         // finding.
-        let is_reported = input.is_empty() || input.len() == 1 && findings.iter().any(is_error);
-        let mut store = input;
-        if !is_reported {
-            let files = store.len();
-            if let Some((gathered, placed)) = self
-                .0
-                .iter()
-                .find_map(|broker| broker.arrange_loose_files(&store))
-            {
-                store = gathered;
-                findings.extend(placed);
-            }
-            if !self.is_store(&store, &StorePath::new("")) {
-                findings.push(Finding::new(
-                    ids::NOT_A_STORE,
-                    Severity::Error,
-                    None,
-                    facts! { files = files },
-                ));
-            }
+        let is_broken_archive = input.len() == 1 && has_error;
+        if input.is_empty() || is_broken_archive {
+            return OpenedStore::new(input, findings);
+        }
+        self.open_loose_files(input, findings)
+    }
+
+    /// Lets a broker arrange loose files into a store, and reports an error if they do not form
+    /// one.
+    fn open_loose_files(self, mut store: Store, mut findings: Vec<Finding>) -> OpenedStore {
+        let file_count = store.len();
+        let arranged = self
+            .0
+            .iter()
+            .find_map(|broker| broker.arrange_loose_files(&store));
+        if let Some((arranged_store, placement_findings)) = arranged {
+            store = arranged_store;
+            findings.extend(placement_findings);
+        }
+        if !self.is_store(&store, &StorePath::new("")) {
+            let facts = facts! { files = file_count };
+            findings.push(Finding::new(ids::NOT_A_STORE, Severity::Error, None, facts));
         }
         OpenedStore::new(store, findings)
     }
@@ -430,27 +448,32 @@ impl<'b> BrokerList<'b> {
         let broker = self.detect_broker(input, main);
         let mut opened =
             self.open_folder(input, main, std::slice::from_ref(main), options, findings);
-        if let Some((store, finding)) = broker.join_store_folders(input, main, folders) {
-            let others = folders.iter().filter(|folder| *folder != main);
-            let owners = others.filter_map(|folder| {
+        let Some((mut store, join_finding)) = broker.join_store_folders(input, main, folders)
+        else {
+            return opened;
+        };
+        // Notes about permissions are given only for the main folder, and problems for all.
+        let permission_problems = folders
+            .iter()
+            .filter(|folder| *folder != main)
+            .filter_map(|folder| {
                 owners::check_file_permissions(broker, input, folder, &store, options)
-            });
-            opened.findings.extend(
-                owners
-                    .filter(|finding| finding.severity < Severity::Info)
-                    .chain([finding]),
-            );
-            let misplaced = misplaced_folders::folder_in_place_of_a_file(broker, &store);
-            history::append_new_findings(&mut opened.findings, misplaced.as_slice());
-            opened.store = store;
-            let unlisted = archives::unreadable_path_findings(&mut opened.store, |path| {
-                broker.is_read_at_startup(path)
-            });
-            history::append_new_findings(&mut opened.findings, &Vec::from_iter(unlisted));
-        }
+            })
+            .filter(|finding| finding.severity < Severity::Info);
+        opened.findings.extend(permission_problems);
+        opened.findings.push(join_finding);
+
+        let misplaced = misplaced_folders::folder_in_place_of_a_file(broker, &store);
+        history::append_new_findings(&mut opened.findings, misplaced.as_slice());
+        let unreadable =
+            archives::unreadable_path_findings(&mut store, |path| broker.is_read_at_startup(path));
+        history::append_new_findings(&mut opened.findings, &unreadable);
+        opened.store = store;
         opened
     }
 
+    /// Opens the store in `folder`, and reports problems with access to its files. `folders` are
+    /// all stores of the input.
     fn open_folder(
         self,
         input: &Store,
@@ -462,30 +485,20 @@ impl<'b> BrokerList<'b> {
         let broker = self.detect_broker(input, folder);
         let (mut store, open_findings) = broker.open_store(input, folder, options);
         findings.extend(open_findings);
-        let owners = owners::check_file_permissions(broker, input, folder, &store, options);
-        findings.extend(owners);
+        findings.extend(owners::check_file_permissions(
+            broker, input, folder, &store, options,
+        ));
         findings.extend(misplaced_folders::folder_in_place_of_a_file(broker, &store));
         findings.extend(archives::unreadable_path_findings(&mut store, |path| {
             broker.is_read_at_startup(path)
         }));
         let stores: Vec<String> = folders.iter().map(display_path).collect();
         if stores.len() > 1 {
-            let others = stores
-                .iter()
-                .filter(|store| **store != display_path(folder));
-            let others: Vec<&str> = others.map(String::as_str).collect();
-            let facts = facts! {
-                count = stores.len(),
-                chosen = Fact::path(display_path(folder)),
-                others = Fact::path(others.join(", ")),
-            };
-            findings.push(match options.store {
-                Some(_) => Finding::new(ids::SEVERAL_STORES, Severity::Info, None, facts),
-                // The user did not choose a store, so the result covers only a part of the input.
-                None => {
-                    Finding::new(ids::SEVERAL_STORES, Severity::Warning, None, facts).limiting()
-                }
-            });
+            findings.push(several_stores_finding(
+                &stores,
+                &display_path(folder),
+                options,
+            ));
         }
         OpenedStore {
             stores,
@@ -494,8 +507,57 @@ impl<'b> BrokerList<'b> {
     }
 }
 
+/// Reports that the input has several `stores`, of which only `chosen` is analysed.
+fn several_stores_finding(stores: &[String], chosen: &str, options: &RecoveryOptions) -> Finding {
+    let others: Vec<&str> = stores
+        .iter()
+        .map(String::as_str)
+        .filter(|store| *store != chosen)
+        .collect();
+    let facts = facts! {
+        count = stores.len(),
+        chosen = Fact::path(chosen),
+        others = Fact::path(others.join(", ")),
+    };
+    match options.store {
+        Some(_) => Finding::new(ids::SEVERAL_STORES, Severity::Info, None, facts),
+        // The user did not choose a store, so the result covers only a part of the input.
+        None => Finding::new(ids::SEVERAL_STORES, Severity::Warning, None, facts).limiting(),
+    }
+}
+
+/// Reports a saved analysis beside a store. It is not used, because it describes an earlier state.
+fn unused_capsule_finding(input: &Store) -> Option<Finding> {
+    let (manifest, _) = input
+        .files()
+        .find(|(path, _)| path.name() == capsule::MANIFEST_FILE)?;
+    let facts = facts! { path = Fact::path(display_path(&manifest.parent())) };
+    Some(Finding::new(
+        ids::CAPSULE_UNUSED,
+        Severity::Info,
+        None,
+        facts,
+    ))
+}
+
+/// Reports the settings file that was found, and whether the user's own file replaces it.
+fn settings_file_finding(conf: &BrokerConf, options: &RecoveryOptions) -> Finding {
+    let names: Vec<&str> = conf.settings.keys().map(String::as_str).collect();
+    let facts = facts! {
+        path = &conf.file,
+        count = names.len(),
+        names = Fact::word(names.join(", ")),
+    };
+    let id = match options.file_settings {
+        Some(_) => ids::CONF_REPLACED,
+        None => ids::CONF_USED,
+    };
+    Finding::new(id, Severity::Info, None, facts)
+}
+
 /// Returns the store in a saved analysis (capsule), with the findings that were recorded when the
-/// original store was opened.
+/// original store was opened. An unreadable capsule gives an empty store, with `findings` and the
+/// error.
 fn opened_store_from_capsule(
     capsule: Result<Capsule, ReadError>,
     input: &Store,

@@ -30,29 +30,31 @@ pub(super) struct Assessment {
 }
 
 impl Assessment {
-    /// Assesses the startup of `analysis`.
+    /// Simulates the other broker versions, then searches for plans and collects the losses of
+    /// `recovery`. An unreadable store gets no plans.
     pub fn new(
         analysis: &Analysis,
-        started: &RecoveryResult,
+        recovery: &RecoveryResult,
         progress: &mut dyn FnMut(Progress),
     ) -> Self {
-        let mut lost = LossRunCollector::new(&started.outcome);
+        let mut collector = LossRunCollector::new(&recovery.outcome);
         let store = analysis.store();
         let options = analysis.options();
         let mut candidates = Vec::new();
-        let others = what_if::simulate_other_versions(store, options, &started.outcome, progress);
-        let plans = others.and_then(|others| {
-            candidates.clone_from(&others.candidates);
-            if started.outcome.end.kind == EndKind::Unreadable {
+        let other_versions =
+            what_if::simulate_other_versions(store, options, &recovery.outcome, progress);
+        let plans = other_versions.and_then(|other_versions| {
+            candidates.clone_from(&other_versions.candidates);
+            if recovery.outcome.end.kind == EndKind::Unreadable {
                 return Ok(Vec::new());
             }
-            let visit = &mut |loss| lost.add(loss);
+            let visit = &mut |loss| collector.add(loss);
             assess(
                 store,
-                started,
+                recovery,
                 options,
                 analysis.scope,
-                others,
+                other_versions,
                 visit,
                 progress,
             )
@@ -60,8 +62,8 @@ impl Assessment {
         Self {
             plans,
             candidates,
-            lost_topics: lost.topics(),
-            losses: lost.into_rows(),
+            lost_topics: collector.topics(),
+            losses: collector.into_rows(),
         }
     }
 }

@@ -60,14 +60,19 @@ impl Analysis {
 /// Returns the findings that limit the advice, stop the startup or call for a step before it, and
 /// one for each decisive premise.
 fn grounds_of_advice(outcome: &Outcome, plans: &[Plan]) -> Vec<Finding> {
-    let findings = outcome.findings.iter();
-    let decisive = findings.filter(|finding| {
-        finding.limits && finding.severity < Severity::Info || finding.blocks_startup()
-    });
-    let mut grounds: Vec<Finding> = decisive.cloned().collect();
+    let is_decisive = |finding: &&Finding| {
+        let limits_advice = finding.limits && finding.severity < Severity::Info;
+        limits_advice || finding.blocks_startup()
+    };
+    let mut grounds: Vec<Finding> = outcome
+        .findings
+        .iter()
+        .filter(is_decisive)
+        .cloned()
+        .collect();
     let unrepaired = plans.iter().filter(|plan| plan.is_unrepaired());
-    let prerequisites = plans.first().into_iter().chain(unrepaired);
-    for prerequisite in prerequisites.filter_map(|plan| plan.prerequisite.as_ref()) {
+    let relevant_plans = plans.first().into_iter().chain(unrepaired);
+    for prerequisite in relevant_plans.filter_map(|plan| plan.prerequisite.as_ref()) {
         let mut finding = prerequisite.finding.clone();
         // A precaution, such as one against retention, is no fault of the store.
         if prerequisite.action == AdvisedAction::Start {
@@ -94,26 +99,23 @@ fn consequence_of_startup(outcome: &Outcome, plans: &[Plan]) -> Option<Finding> 
     if let AdvisedAction::Start | AdvisedAction::Unknown = AdvisedAction::of(outcome, Some(plans)) {
         return None;
     }
-    let stopped_at = outcome
-        .trace
-        .steps
-        .iter()
-        .rev()
-        .find_map(|step| step.place.as_ref());
-    let losses = plans.iter().flat_map(|plan| &plan.first_losses);
-    let lost_at = losses.filter_map(|loss| loss.place.as_ref()).next();
-    let (id, place) = match (outcome.end.gets_ready(), stopped_at, lost_at) {
-        (false, Some(place), _) => (ids::STARTUP_STOPS, place),
-        (true, _, Some(place)) => (ids::STARTUP_LOSES, place),
-        _ => {
-            return Some(Finding::new(
-                ids::STARTUP_HARMS,
-                Severity::Warning,
-                None,
-                facts! {},
-            ));
-        }
+    let (id, location) = if outcome.end.gets_ready() {
+        let mut losses = plans.iter().flat_map(|plan| &plan.first_losses);
+        let first_loss = losses.find_map(|loss| loss.place.as_ref());
+        (ids::STARTUP_LOSES, first_loss)
+    } else {
+        let steps = &outcome.trace.steps;
+        let last_step = steps.iter().rev().find_map(|step| step.place.as_ref());
+        (ids::STARTUP_STOPS, last_step)
     };
-    let facts = facts! { path = &place.file };
-    Some(Finding::new(id, Severity::Error, Some(place.clone()), facts).decisive())
+    let Some(location) = location else {
+        return Some(Finding::new(
+            ids::STARTUP_HARMS,
+            Severity::Warning,
+            None,
+            facts! {},
+        ));
+    };
+    let facts = facts! { path = &location.file };
+    Some(Finding::new(id, Severity::Error, Some(location.clone()), facts).decisive())
 }

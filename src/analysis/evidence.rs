@@ -7,7 +7,7 @@ use crate::brokers::OpenedStore;
 use crate::evidence::{Evidence, inputs};
 use crate::recovery::result::check_report::CheckReport;
 use crate::recovery::result::outcome::{EndKind, LARGE_LOG_BYTES};
-use crate::recovery::{Finding, Progress};
+use crate::recovery::{Finding, Outcome, Progress};
 use crate::store::Store;
 use crate::what_if::SimulationError;
 use crate::what_if::assessment::AssessmentScope;
@@ -23,47 +23,33 @@ impl Analysis {
         {
             return Ok(evidence.clone());
         }
-        let started = self.startup(progress)?.clone();
-        self.set_scope(self.scope.for_report_or_capsule(&started.outcome));
+        let recovery = self.startup(progress)?.clone();
+        self.set_scope(self.scope.for_report_or_capsule(&recovery.outcome));
         let assessment = self.assessment(progress)?;
         // An answer that a failed read prevents is left out. The outcome is completed last, so that
         // its findings name every such read.
-        let is_read = assessment.plans.is_ok();
-        let has_verdict = started.outcome.end.kind != EndKind::Unreadable;
+        let is_assessed = assessment.plans.is_ok();
+        let has_verdict = recovery.outcome.end.kind != EndKind::Unreadable;
         let is_small =
-            self.scope.whole_log || started.outcome.ledger.total.bytes <= LARGE_LOG_BYTES;
-        let (mut damage, mut inputs, mut positions) = (None, None, None);
-        if is_read && is_small {
+            self.scope.whole_log || recovery.outcome.ledger.total.bytes <= LARGE_LOG_BYTES;
+        let mut damage = None;
+        let mut inputs = None;
+        if is_assessed && is_small {
             damage = Some(self.damage(progress)?.clone());
             inputs = inputs::checksum_files(self.store(), progress).ok();
         }
+        let mut positions = None;
+        let mut plans = None;
         if has_verdict {
             positions = self.consumer_offsets(progress).ok().cloned();
+            plans = assessment.plans.clone().ok();
         }
-        let retention = self
-            .options_with_startup_time()
-            .at
-            .and_then(|at| self.retention(at));
-        let mut first_hour = retention.unwrap_or_default().findings;
-        first_hour.retain(|finding| finding.hazard.is_some());
-
-        // The findings from opening are stored apart, and the advice is derived again from them and
-        // the plans.
-        let mut outcome = started.outcome.clone();
-        outcome.findings.drain(..self.opened.findings.len());
-        self.record_assessment(&mut outcome, progress)?;
-        outcome.advice = None;
+        let first_hour = self.retention_hazards();
+        let outcome = self.outcome_to_store(&recovery.outcome, progress)?;
         let mut evidence = Evidence {
-            // Edits and lab actions are already applied to the files, so the stored options must
-            // not repeat them.
-            asked: RecoveryOptions {
-                store: None,
-                edits: Vec::new(),
-                actions: Vec::new(),
-                ..self.options.clone()
-            },
+            asked: self.options_to_store(),
             findings: self.opened.findings.clone(),
-            plans: assessment.plans.clone().ok().filter(|_| has_verdict),
+            plans,
             checked: damage.map(|damage| CheckReport {
                 losses: outcome.losses,
                 ..damage
@@ -71,17 +57,51 @@ impl Analysis {
             positions,
             inputs,
             first_hour,
-            lost_topics: is_read.then(|| assessment.lost_topics.clone()),
-            losses: is_read.then(|| assessment.losses.clone()),
+            lost_topics: is_assessed.then(|| assessment.lost_topics.clone()),
+            losses: is_assessed.then(|| assessment.losses.clone()),
             outcome,
         };
+        // For an edited store, the losses are counted against the files before the edits.
         if self.unedited.is_some() {
-            let mut lost = LossRunCollector::new(&started.outcome);
-            evidence.outcome.losses = self.losses(&mut |loss| lost.add(loss), progress)?;
-            evidence.lost_topics = Some(lost.topics());
-            evidence.losses = Some(lost.into_rows());
+            let mut collector = LossRunCollector::new(&recovery.outcome);
+            evidence.outcome.losses = self.losses(&mut |loss| collector.add(loss), progress)?;
+            evidence.lost_topics = Some(collector.topics());
+            evidence.losses = Some(collector.into_rows());
         }
         Ok(evidence)
+    }
+
+    /// Returns the hazards of retention in the first hour, if the startup time is known.
+    fn retention_hazards(&self) -> Vec<Finding> {
+        let startup_time = self.options_with_startup_time().at;
+        let forecast = startup_time.and_then(|time_ms| self.retention(time_ms));
+        let mut findings = forecast.unwrap_or_default().findings;
+        findings.retain(|finding| finding.hazard.is_some());
+        findings
+    }
+
+    /// Returns the assessed outcome without the findings from opening, which are stored apart, and
+    /// without the advice, which is derived again from them and the plans.
+    fn outcome_to_store(
+        &self,
+        startup: &Outcome,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Outcome, SimulationError> {
+        let mut outcome = startup.clone();
+        outcome.findings.drain(..self.opened.findings.len());
+        self.record_assessment(&mut outcome, progress)?;
+        outcome.advice = None;
+        Ok(outcome)
+    }
+
+    /// Returns the options without edits and lab actions, which are already applied to the files.
+    fn options_to_store(&self) -> RecoveryOptions {
+        RecoveryOptions {
+            store: None,
+            edits: Vec::new(),
+            actions: Vec::new(),
+            ..self.options.clone()
+        }
     }
 }
 

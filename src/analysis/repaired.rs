@@ -18,6 +18,14 @@ use std::rc::Rc;
 /// The endings of segments that retention or compaction had already taken out of the log.
 const OBSOLETE_SUFFIXES: [&str; 2] = [".deleted", ".cleaned"];
 
+/// Returns true for a commit log file or a segment that is still part of the log.
+fn is_live_log_file(file: &FileFate) -> bool {
+    let is_obsolete = OBSOLETE_SUFFIXES
+        .iter()
+        .any(|suffix| file.path.name().ends_with(suffix));
+    ["commitLog", "segment"].contains(&file.role.as_str()) && !is_obsolete
+}
+
 impl Analysis {
     /// Returns the options for a startup under `plan`. They name the version, because a repair can
     /// delete the files that showed it.
@@ -72,14 +80,9 @@ impl Analysis {
         &self,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Vec<(StorePath, Range<u64>)>, SimulationError> {
-        let is_log = |file: &&FileFate| {
-            ["commitLog", "segment"].contains(&file.role.as_str())
-                && !OBSOLETE_SUFFIXES
-                    .iter()
-                    .any(|end| file.path.name().ends_with(end))
-        };
         let mut ranges = Vec::new();
-        for fate in self.startup(progress)?.outcome.files.iter().filter(is_log) {
+        let file_fates = &self.startup(progress)?.outcome.files;
+        for fate in file_fates.iter().filter(|fate| is_live_log_file(fate)) {
             let start = match fate.fate {
                 Fate::Deleted => Some(0),
                 Fate::Cut => fate.written.or(fate.after),

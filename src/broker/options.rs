@@ -85,25 +85,22 @@ impl RecoveryOptions {
         let Some(conf) = conf else {
             return options;
         };
+        let is_first_file = self.file_settings.is_none();
         for (key, value) in &conf.settings {
             let is_from_file = conf
                 .file_settings
                 .as_ref()
                 .is_some_and(|keys| keys.contains(key));
-            if !is_from_file || self.file_settings.is_none() {
+            if !is_from_file || is_first_file {
                 options
                     .settings
                     .entry(key.clone())
                     .or_insert_with(|| value.clone());
             }
         }
-        if let Some(keys) = conf
-            .file_settings
-            .as_ref()
-            .filter(|_| self.file_settings.is_none())
-        {
-            let taken = keys.iter().filter(|key| !self.settings.contains_key(*key));
-            options.file_settings = Some(taken.cloned().collect());
+        if is_first_file && let Some(keys) = &conf.file_settings {
+            let applied_keys = keys.iter().filter(|key| !self.settings.contains_key(*key));
+            options.file_settings = Some(applied_keys.cloned().collect());
             options.host_settings.clone_from(&conf.host_settings);
         }
         if options.topics.is_empty() {

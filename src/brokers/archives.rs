@@ -29,28 +29,27 @@ pub(super) fn expand_archives(
     progress: &mut dyn FnMut(u64, u64),
 ) -> (Store, Vec<Finding>) {
     let mut findings = Vec::new();
-    let mut alone = extract_embedded_capsules(input);
+    let mut expanded = extract_embedded_capsules(input);
     for _ in 0..MAX_DEPTH {
-        archive::join_split_archives(&mut alone, &|input| find_stores(input).is_empty());
-        let Some((path, file)) = only_file(&alone).filter(|(path, file)| {
-            is_archive(path) || ArchiveFormat::by_content(&**file).is_ok_and(|kind| kind.is_some())
-        }) else {
-            return expand_into_folders(alone, findings, find_stores, progress);
+        archive::join_split_archives(&mut expanded, &|input| find_stores(input).is_empty());
+        let Some((path, file)) = only_archive(&expanded) else {
+            return expand_into_folders(expanded, findings, find_stores, progress);
         };
         match open_archive(&path, &file, progress, &mut findings) {
-            Ok(mut store) => {
-                if let Err(unread) = alone.is_listed() {
-                    store.note_unlisted(StorePath::new(""), unread);
+            Ok(mut contents) => {
+                // The contents are incomplete if the enclosing input was.
+                if let Err(error) = expanded.is_listed() {
+                    contents.note_unlisted(StorePath::new(""), error);
                 }
-                alone = store;
+                expanded = contents;
             }
-            Err(unread) => {
-                alone.note_unlisted(StorePath::new(""), unread);
-                return (alone, findings);
+            Err(error) => {
+                expanded.note_unlisted(StorePath::new(""), error);
+                return (expanded, findings);
             }
         }
     }
-    (alone, findings)
+    (expanded, findings)
 }
 
 /// Replaces each HTML file that embeds a saved analysis (capsule) with the .zip file of that
@@ -86,45 +85,64 @@ fn only_file(store: &Store) -> Option<(StorePath, Rc<dyn ReadAt>)> {
     alone.then(|| (path.clone(), file.clone()))
 }
 
+/// Returns the store's only file, if its name or its content shows that it is an archive.
+fn only_archive(store: &Store) -> Option<(StorePath, Rc<dyn ReadAt>)> {
+    only_file(store).filter(|(path, file)| {
+        is_archive(path) || ArchiveFormat::by_content(&**file).is_ok_and(|kind| kind.is_some())
+    })
+}
+
+/// Unpacks the archives at the top level of the input. If that gives no store, it also unpacks
+/// those in subfolders, unless there are more than [`MAX_NESTED`].
 fn expand_into_folders(
-    input: Store,
+    mut input: Store,
     mut findings: Vec<Finding>,
     find_stores: StoreFinder<'_>,
     progress: &mut dyn FnMut(u64, u64),
 ) -> (Store, Vec<Finding>) {
-    let archives = input.files().filter(|(path, _)| is_archive(path));
-    let (at_top, nested): (Vec<_>, Vec<_>) = archives
+    let (top_level, nested): (Vec<_>, Vec<_>) = input
+        .files()
+        .filter(|(path, _)| is_archive(path))
         .map(|(path, file)| (path.clone(), file.clone()))
         .partition(|(path, _)| path.parent().as_str().is_empty());
-    let has_store = |store: &Store| !find_stores(store).is_empty();
-    let mut unpack = |store: &mut Store, archives: Vec<(StorePath, Rc<dyn ReadAt>)>| {
-        let mut contents = Vec::new();
-        for (path, file) in archives {
-            // An archive that cannot be opened has a finding, and stays in the store as an ordinary
-            // file.
-            if let Ok(inner) = open_archive(&path, &file, progress, &mut findings) {
-                store.remove(&path);
-                contents.push((path.parent(), inner));
-            }
-        }
-        match assemble_store(store, &contents, find_stores) {
-            Some(assembled) => *store = assembled,
-            None => contents
-                .iter()
-                .for_each(|(parent, inner)| insert_as_subfolder(store, parent, inner)),
-        }
-    };
-    let mut opened = input;
-    if !(at_top.is_empty() && nested.is_empty() || has_store(&opened)) {
+    let has_archives = !top_level.is_empty() || !nested.is_empty();
+    if has_archives && find_stores(&input).is_empty() {
         // Forget the recorded file owners and permissions. They describe the archives, and not the
         // store's files inside them.
-        opened.accesses = Default::default();
+        input.accesses = Default::default();
     }
-    unpack(&mut opened, at_top);
-    if (1..=MAX_NESTED).contains(&nested.len()) && !has_store(&opened) {
-        unpack(&mut opened, nested);
+    unpack_archives(&mut input, top_level, find_stores, progress, &mut findings);
+    if (1..=MAX_NESTED).contains(&nested.len()) && find_stores(&input).is_empty() {
+        unpack_archives(&mut input, nested, find_stores, progress, &mut findings);
     }
-    (opened, findings)
+    (input, findings)
+}
+
+/// Replaces `archives` in `store` by their contents: in place if together they form one store, and
+/// otherwise each in a folder of its own.
+fn unpack_archives(
+    store: &mut Store,
+    archives: Vec<(StorePath, Rc<dyn ReadAt>)>,
+    find_stores: StoreFinder<'_>,
+    progress: &mut dyn FnMut(u64, u64),
+    findings: &mut Vec<Finding>,
+) {
+    let mut unpacked = Vec::new();
+    for (path, file) in archives {
+        // An archive that cannot be opened has a finding, and stays in the store as an ordinary
+        // file.
+        if let Ok(contents) = open_archive(&path, &file, progress, findings) {
+            store.remove(&path);
+            unpacked.push((path.parent(), contents));
+        }
+    }
+    if let Some(assembled) = assemble_store(store, &unpacked, find_stores) {
+        *store = assembled;
+        return;
+    }
+    for (parent, contents) in &unpacked {
+        insert_as_subfolder(store, parent, contents);
+    }
 }
 
 fn is_archive(path: &StorePath) -> bool {
@@ -139,7 +157,7 @@ fn open_archive(
     findings: &mut Vec<Finding>,
 ) -> Result<Store, ReadError> {
     let size = file.size();
-    let unread = |offset: u64, why: String| ReadError {
+    let read_error_from = |offset: u64, why: String| ReadError {
         file: path.as_str().to_owned(),
         offset,
         len: size.saturating_sub(offset),
@@ -149,14 +167,15 @@ fn open_archive(
         Ok(mut unpacked) => {
             report_archive_problems(path, size, &unpacked, findings);
             if let Some(damage) = unpacked.damage {
-                let unread = unread(damage.offset.min(size), damage.why);
-                unpacked.store.note_unlisted(StorePath::new(""), unread);
+                // The entries after the damage are unknown, so the listing is incomplete.
+                let error = read_error_from(damage.offset.min(size), damage.why);
+                unpacked.store.note_unlisted(StorePath::new(""), error);
             }
             Ok(unpacked.store)
         }
-        Err(refused) => {
-            findings.push(archive_error_finding(path, size, &refused));
-            Err(unread(0, refused.to_string()))
+        Err(error) => {
+            findings.push(archive_error_finding(path, size, &error));
+            Err(read_error_from(0, error.to_string()))
         }
     }
 }
@@ -182,31 +201,33 @@ fn assemble_store(
 ) -> Option<Store> {
     // An archive beside a store that is already unpacked is more likely a backup of one of its
     // folders than a part of it.
-    let is_unpacked = || {
+    let has_unpacked_store = || {
         find_stores(loose)
             .iter()
             .any(|root| loose.dirs().filter(|dir| dir.parent() == *root).count() > 1)
     };
-    if archives.is_empty() || is_unpacked() {
+    if archives.is_empty() || has_unpacked_store() {
         return None;
     }
     let mut assembled = loose.clone();
-    for (parent, inner) in archives {
-        if inner
+    for (parent, contents) in archives {
+        let overwrites_file = contents
             .files()
-            .any(|(path, _)| assembled.get(&parent.join(path.as_str())).is_some())
-        {
+            .any(|(path, _)| assembled.get(&parent.join(path.as_str())).is_some());
+        if overwrites_file {
             return None;
         }
-        insert_at(&mut assembled, parent.clone(), inner);
+        insert_at(&mut assembled, parent.clone(), contents);
     }
     let stores = find_stores(&assembled);
     let [root] = stores.as_slice() else {
         return None;
     };
-    let mut sources = usize::from(loose.files().any(|(path, _)| path.below(root).is_some()));
-    for (parent, inner) in archives {
-        let dirs = inner.dirs().map(|dir| parent.join(dir.as_str()));
+    // The store must have parts from at least two sources. All loose files count as one.
+    let has_loose_part = loose.files().any(|(path, _)| path.below(root).is_some());
+    let mut sources = usize::from(has_loose_part);
+    for (parent, contents) in archives {
+        let dirs = contents.dirs().map(|dir| parent.join(dir.as_str()));
         // An archive with several of the store's folders is a store by itself.
         match dirs.filter(|dir| dir.parent() == *root).count() {
             0 => {}
@@ -249,8 +270,8 @@ fn report_archive_problems(
             facts! { path = path, offset = damage.offset, why = damage.why.clone() },
         ));
     }
-    for (why, left) in &unpacked.left_out {
-        let severity = match why {
+    for (reason, skipped) in &unpacked.left_out {
+        let severity = match reason {
             SkipReason::Cut | SkipReason::Damaged | SkipReason::Encrypted | SkipReason::Method => {
                 Severity::Error
             }
@@ -258,17 +279,17 @@ fn report_archive_problems(
             SkipReason::Special => Severity::Info,
         };
         findings.push(Finding::new(
-            &format!("archive-left-{}", why.as_str()),
+            &format!("archive-left-{}", reason.as_str()),
             severity,
             Some(Location::whole(path, size)),
-            facts! { path = path, count = left.count, first = Fact::path(left.first.as_str()) },
+            facts! { path = path, count = skipped.count, first = Fact::path(skipped.first.as_str()) },
         ));
     }
 }
 
 /// Returns the finding that explains why an archive was not opened.
-fn archive_error_finding(path: &StorePath, size: u64, refused: &ArchiveError) -> Finding {
-    let (id, facts) = match refused {
+fn archive_error_finding(path: &StorePath, size: u64, error: &ArchiveError) -> Finding {
+    let (id, facts) = match error {
         ArchiveError::NoArchive => (ids::ARCHIVE_NONE, facts! { path = path }),
         ArchiveError::Foreign { packer } => (
             ids::ARCHIVE_FOREIGN,
@@ -298,37 +319,36 @@ fn archive_error_finding(path: &StorePath, size: u64, refused: &ArchiveError) ->
 }
 
 /// Returns findings for the paths that could not be listed or opened. Paths that the broker does
-/// not read are only informational, because most disks have an unreadable `lost+found`.
+/// not read are only informational, because most disks have an unreadable `lost+found`. The store
+/// forgets those paths, so that they do not make it incomplete.
 pub(super) fn unreadable_path_findings(
     store: &mut Store,
-    is_read: impl Fn(&StorePath) -> bool,
+    is_read_by_broker: impl Fn(&StorePath) -> bool,
 ) -> Vec<Finding> {
     // Skip the root path. It counts as unlisted when an archive is truncated, and another finding
     // already reports that truncation.
-    let places = store
+    let unreadable = store
         .unlisted()
         .filter(|(path, _)| !path.as_str().is_empty());
-    let (read, unused): (Vec<_>, Vec<_>) = places
-        .map(|(path, why)| (path.clone(), why.why.clone()))
-        .partition(|(path, _)| is_read(path));
+    let (needed, unused): (Vec<_>, Vec<_>) = unreadable
+        .map(|(path, error)| (path.clone(), error.why.clone()))
+        .partition(|(path, _)| is_read_by_broker(path));
     for (path, _) in &unused {
         store.forget_unlisted(path);
     }
-    let progress = |id, severity, places: &[(StorePath, String)]| {
-        let (path, why) = places.first()?;
-        let facts = facts! { path = path, why = why.to_owned(), count = places.len() };
-        Some(Finding::new(
-            id,
-            severity,
-            Some(Location::before(path, 0, 0)),
-            facts,
-        ))
-    };
-    [
-        progress("unlisted", Severity::Error, &read),
-        progress(ids::UNLISTED_ASIDE, Severity::Info, &unused),
-    ]
-    .into_iter()
-    .flatten()
-    .collect()
+    let errors = unreadable_paths_summary("unlisted", Severity::Error, &needed);
+    let notes = unreadable_paths_summary(ids::UNLISTED_ASIDE, Severity::Info, &unused);
+    errors.into_iter().chain(notes).collect()
+}
+
+/// Returns one finding that counts `paths` and names the first with its reason, if there is any.
+fn unreadable_paths_summary(
+    id: &str,
+    severity: Severity,
+    paths: &[(StorePath, String)],
+) -> Option<Finding> {
+    let (path, reason) = paths.first()?;
+    let facts = facts! { path = path, why = reason.to_owned(), count = paths.len() };
+    let location = Location::before(path, 0, 0);
+    Some(Finding::new(id, severity, Some(location), facts))
 }

@@ -1,9 +1,10 @@
 //! Reads the logs among the input files, detects which broker wrote them, and explains them.
 
 use super::{BrokerList, OpenedStore, server_log};
-use crate::broker::RecoveryOptions;
+use crate::broker::{BrokerModel, RecoveryOptions};
 use crate::decode::num::{u64_of, usize_of};
 use crate::facts;
+use crate::recovery::server_log::LogCatalog;
 use crate::recovery::server_log::explain::{self, LogExplanation, LogText};
 use crate::recovery::{Fact, Finding, Progress, Severity, ids};
 use crate::store::{ReadAt, ReadError, Store, StorePath, read_range};
@@ -60,37 +61,65 @@ impl BrokerList<'_> {
         mut findings: Vec<Finding>,
     ) -> Result<ExplainedInput, ReadError> {
         let mut logs = Vec::new();
-        let is_small = input.len() <= MAX_FILES_OF_ANY_NAME;
-        for (path, file) in input.files().filter(|(path, _)| may_be_log(path, is_small)) {
+        let is_any_name_allowed = input.len() <= MAX_FILES_OF_ANY_NAME;
+        for (path, file) in input
+            .files()
+            .filter(|(path, _)| may_be_log(path, is_any_name_allowed))
+        {
             if let Some(file) = server_log::decompress_if_gzip(path, file, &mut findings) {
                 logs.push(read_log(path, &*file).map_err(|error| error.in_file(path.as_str()))?);
             }
         }
-        let brokers = self
-            .named_in(options)
-            .map_or_else(|| self.0.to_vec(), |named| vec![named]);
-        let catalogs = brokers.into_iter().filter_map(|broker| {
-            let name = broker.info().name;
-            let catalog = broker.known_log_lines()?;
-            let scores = logs
-                .iter()
-                .map(|log| explain::resemblance(&catalog, &log.text));
-            let scores: Vec<usize> = scores.collect();
-            Some((name, catalog, scores))
-        });
-        let best = catalogs.max_by_key(|(.., scores)| scores.iter().copied().max());
-        let (mut own, mut ignored) = (Vec::new(), Vec::new());
+        let brokers = match self.named_in(options) {
+            Some(broker) => vec![broker],
+            None => self.0.to_vec(),
+        };
+        // The logs are attributed to the broker whose known lines any one of them resembles most.
+        let best_match = brokers
+            .into_iter()
+            .filter_map(|broker| BrokerMatch::new(broker, &logs))
+            .max_by_key(|candidate| candidate.scores.iter().copied().max());
+        let mut broker_logs = Vec::new();
+        let mut ignored = Vec::new();
         for (index, log) in logs.into_iter().enumerate() {
-            match best.as_ref().and_then(|(.., scores)| scores.get(index)) {
-                Some(1..) => own.push(log),
+            match best_match.as_ref().and_then(|best| best.scores.get(index)) {
+                Some(1..) => broker_logs.push(log),
                 _ => ignored.push(log.name),
             }
         }
-        let best = best.filter(|_| !own.is_empty());
+        let explanation = match best_match {
+            Some(best) if !broker_logs.is_empty() => {
+                Some(explain::explain(best.name, &best.catalog, &broker_logs))
+            }
+            _ => None,
+        };
         Ok(ExplainedInput {
-            explanation: best.map(|(name, catalog, _)| explain::explain(name, &catalog, &own)),
+            explanation,
             ignored,
             findings,
+        })
+    }
+}
+
+/// How much each log resembles the known log lines of one broker.
+struct BrokerMatch {
+    name: &'static str,
+    catalog: LogCatalog,
+    /// One score for each log. It is 0 for a log that is not this broker's.
+    scores: Vec<usize>,
+}
+
+impl BrokerMatch {
+    fn new(broker: &dyn BrokerModel, logs: &[LogText]) -> Option<Self> {
+        let catalog = broker.known_log_lines()?;
+        let scores = logs
+            .iter()
+            .map(|log| explain::resemblance(&catalog, &log.text))
+            .collect();
+        Some(Self {
+            name: broker.info().name,
+            catalog,
+            scores,
         })
     }
 }

@@ -9,14 +9,17 @@ use crate::recovery::{Fact, Finding, Severity, ids};
 use crate::store::Store;
 use crate::view_model::results::startup_time::DEFAULT_DISK_SPEED;
 
-/// Returns a warning if the server log ends with interrupted recoveries.
+const BYTES_PER_MB: u64 = 1_000_000;
+
+/// Returns a warning if the server log ends with interrupted recoveries. It estimates the time that
+/// a recovery must be allowed to run.
 pub(super) fn interrupted_recovery_finding(
     broker: &dyn BrokerModel,
     store: &Store,
     options: &RecoveryOptions,
     log: &str,
 ) -> Option<Finding> {
-    let found = find_interrupted_recoveries(log, broker.recovery_progress_log_lines()?)?;
+    let interruptions = find_interrupted_recoveries(log, broker.recovery_progress_log_lines()?)?;
     // If file names and sizes do not show what recovery reads, assume all of it. A limit that is
     // too long does no harm.
     let bytes = match broker
@@ -26,10 +29,10 @@ pub(super) fn interrupted_recovery_finding(
         Ok(Some(bytes)) => bytes,
         Ok(None) | Err(_) => store.bytes(),
     };
-    let reading = bytes.div_ceil(DEFAULT_DISK_SPEED.saturating_mul(1_000_000));
-    let seconds = found.seconds.max(reading).max(1);
+    let read_seconds = bytes.div_ceil(DEFAULT_DISK_SPEED.saturating_mul(BYTES_PER_MB));
+    let seconds = interruptions.seconds.max(read_seconds).max(1);
     let facts = facts! {
-        count = found.count,
+        count = interruptions.count,
         seconds = seconds,
         time = Fact::word(format_duration(long_of(seconds))),
         bytes = bytes,

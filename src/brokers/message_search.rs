@@ -77,30 +77,31 @@ impl MessageSearch {
         // Verifying a checksum reads the entire message body, so do it only if the filter selects
         // invalid messages.
         let recovered_log = recovered_log.with_sums(self.filter.only == Some(RowCategory::Wrong));
-        let (marks, rows) = (&mut self.checkpoints, &mut self.rows);
-        let mut last = marks.last().map_or((0, 0), |mark| (mark.row, mark.bytes));
-        let mut before = None;
+        let mut previous_position = None;
         self.read = super::model_for(store, &self.options).search_messages(
             BrowseContext::of(store, &self.options, &recovered_log),
             &self.filter,
             from,
             budget,
-            &mut |at, bytes, hit| {
-                let far = rows.saturating_sub(last.0) >= CHECKPOINT_ROWS
-                    || bytes.saturating_sub(last.1) >= CHECKPOINT_BYTES;
+            &mut |position, bytes, hit| {
+                let is_due = self.checkpoints.last().is_none_or(|last| {
+                    self.rows.saturating_sub(last.row) >= CHECKPOINT_ROWS
+                        || bytes.saturating_sub(last.bytes) >= CHECKPOINT_BYTES
+                });
                 // The records of a batch share one position, so only the first of them can be a
                 // checkpoint.
-                let begins = before.replace(at) != Some(at);
-                if begins && (far || marks.is_empty()) {
-                    last = (*rows, bytes);
-                    marks.push(SearchCheckpoint {
-                        row: *rows,
-                        at,
+                let starts_batch = previous_position != Some(position);
+                previous_position = Some(position);
+                if starts_batch && is_due {
+                    self.checkpoints.push(SearchCheckpoint {
+                        row: self.rows,
+                        at: position,
                         file: hit.place.file.clone(),
                         bytes,
                     });
                 }
-                *rows = rows.saturating_add(1);
+                self.rows = self.rows.saturating_add(1);
+                // Only the budget or the end of the log stops the search.
                 true
             },
         )?;
@@ -115,35 +116,38 @@ impl MessageSearch {
         recovered_log: &RecoveredLogState,
         place: &Location,
     ) -> Result<Option<u64>, ReadError> {
-        let wanted = (&place.file, place.offset);
-        let after = self
-            .checkpoints
-            .partition_point(|mark| (&mark.file, mark.at.pos) <= wanted);
-        let Some(mark) = after.checked_sub(1).and_then(|at| self.checkpoints.get(at)) else {
+        let target = (&place.file, place.offset);
+        let Some(checkpoint) = self
+            .last_checkpoint_where(|checkpoint| (&checkpoint.file, checkpoint.at.pos) <= target)
+        else {
             return Ok(None);
         };
-        let is_wanted = |hit: &MessageRow| match (place.inner, hit.place.inner) {
-            (Some(wanted), Some(inner)) => wanted == inner,
+        // Records that share their bytes differ only in the inner position.
+        let matches_inner = |hit: &MessageRow| match (place.inner, hit.place.inner) {
+            (Some(wanted_inner), Some(inner)) => wanted_inner == inner,
             _ => true,
         };
-        let (mut row, mut found) = (mark.row, None);
+        let mut row = checkpoint.row;
+        let mut matching_row = None;
         super::model_for(store, &self.options).search_messages(
             BrowseContext::of(store, &self.options, recovered_log),
             &self.filter,
-            mark.at,
+            checkpoint.at,
             u64::MAX,
             &mut |_, _, hit| {
                 let end = hit.place.offset.saturating_add(hit.place.length.max(1));
-                let before = (&hit.place.file, end) <= wanted;
-                let holds = !before && (&hit.place.file, hit.begins()) <= wanted;
-                if holds && is_wanted(hit) && row < self.rows {
-                    found = Some(row);
+                let ends_before = (&hit.place.file, end) <= target;
+                let contains_byte = !ends_before && (&hit.place.file, hit.begins()) <= target;
+                if contains_byte && matches_inner(hit) && row < self.rows {
+                    matching_row = Some(row);
                 }
                 row = row.saturating_add(1);
-                (before || holds) && found.is_none() && row < self.rows
+                let is_past_target = !ends_before && !contains_byte;
+                let is_done = matching_row.is_some() || is_past_target || row >= self.rows;
+                !is_done
             },
         )?;
-        Ok(found)
+        Ok(matching_row)
     }
 
     /// Returns up to `count` of the rows found so far, starting at row `from`.
@@ -154,30 +158,40 @@ impl MessageSearch {
         from: u64,
         count: u64,
     ) -> Result<Vec<MessageRow>, ReadError> {
-        let to = from.saturating_add(count).min(self.rows);
-        let after = self.checkpoints.partition_point(|mark| mark.row <= from);
-        let mut found = Vec::new();
-        let Some(mark) = after.checked_sub(1).and_then(|at| self.checkpoints.get(at)) else {
-            return Ok(found);
-        };
-        if from >= to {
-            return Ok(found);
+        let end = from.saturating_add(count).min(self.rows);
+        if from >= end {
+            return Ok(Vec::new());
         }
-        let mut row = mark.row;
+        let Some(checkpoint) = self.last_checkpoint_where(|checkpoint| checkpoint.row <= from)
+        else {
+            return Ok(Vec::new());
+        };
+        let mut messages = Vec::new();
+        let mut row = checkpoint.row;
         super::model_for(store, &self.options).search_messages(
             BrowseContext::of(store, &self.options, recovered_log),
             &self.filter,
-            mark.at,
+            checkpoint.at,
             u64::MAX,
             &mut |_, _, hit| {
                 if row >= from {
-                    found.push(hit.clone());
+                    messages.push(hit.clone());
                 }
                 row = row.saturating_add(1);
-                row < to
+                row < end
             },
         )?;
-        Ok(found)
+        Ok(messages)
+    }
+
+    /// Returns the last checkpoint that satisfies `is_reached`, which must hold for a prefix of
+    /// them.
+    fn last_checkpoint_where(
+        &self,
+        is_reached: impl FnMut(&SearchCheckpoint) -> bool,
+    ) -> Option<&SearchCheckpoint> {
+        let count = self.checkpoints.partition_point(is_reached);
+        self.checkpoints.get(count.checked_sub(1)?)
     }
 }
 

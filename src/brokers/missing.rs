@@ -25,44 +25,60 @@ pub(super) fn report_missing_parts(
         return Ok(());
     }
     let names: Vec<&str> = parts.iter().map(StorePath::as_str).collect();
-    let names = facts! { parts = Fact::word(names.join(", ")) };
+    let facts = facts! { parts = Fact::word(names.join(", ")) };
     let mut findings =
-        vec![Finding::new(ids::PARTS_MISSING, Severity::Warning, None, names).limiting()];
-    if let Some(stop) = broker
-        .info()
-        .stop_file
-        .map(StorePath::new)
-        .filter(|stop| parts.contains(stop))
+        vec![Finding::new(ids::PARTS_MISSING, Severity::Warning, None, facts).limiting()];
+    if let Some(marker) = broker.info().stop_file.map(StorePath::new)
+        && parts.contains(&marker)
     {
-        let cut = |outcome: &Outcome| {
-            let ledger = &outcome.ledger;
-            let readable = ledger.cut_readable.bytes;
-            readable.saturating_add(ledger.cut_unreadable.bytes)
-        };
-        let mut facts = facts! { path = &stop, cut = cut(outcome) };
-        let is_large = outcome.ledger.total.bytes > MAX_RERUN_BYTES || outcome.has_many_files();
-        let (id, severity) = if is_large {
-            (ids::STOP_OPEN, Severity::Warning)
-        } else {
-            let mut with_stop = store.clone();
-            with_stop.insert(stop.clone(), Rc::new(Vec::new()));
-            // Pin the broker version, because the added marker file could change the version that
-            // is inferred from the files.
-            let options = RecoveryOptions {
-                release: Some(outcome.broker.release_option(&outcome.broker.release)),
-                ..options.clone()
-            };
-            let other = broker.simulate_startup(&with_stop, &options, false, &mut |_| {})?;
-            let other = other.outcome;
-            facts.insert("other".into(), cut(&other).into());
-            match (other.end.kind == outcome.end.kind, cut(&other)) {
-                (false, _) => (ids::STOP_ENDS, Severity::Warning),
-                (true, same) if same == cut(outcome) => (ids::STOP_SAME, Severity::Info),
-                (true, _) => (ids::STOP_DIFFERS, Severity::Warning),
-            }
-        };
-        findings.push(Finding::new(id, severity, None, facts));
+        findings.push(missing_marker_finding(
+            broker, store, options, outcome, &marker,
+        )?);
     }
     outcome.findings.splice(0..0, findings);
     Ok(())
+}
+
+/// Reports how `outcome` changes if the shutdown `marker` file is added. For a large store, the
+/// finding leaves that question open.
+fn missing_marker_finding(
+    broker: &dyn BrokerModel,
+    store: &Store,
+    options: &RecoveryOptions,
+    outcome: &Outcome,
+    marker: &StorePath,
+) -> Result<Finding, BadRequest> {
+    let mut facts = facts! { path = marker, cut = truncated_bytes(outcome) };
+    if outcome.ledger.total.bytes > MAX_RERUN_BYTES || outcome.has_many_files() {
+        return Ok(Finding::new(ids::STOP_OPEN, Severity::Warning, None, facts));
+    }
+    let mut with_marker = store.clone();
+    with_marker.insert(marker.clone(), Rc::new(Vec::new()));
+    // Pin the broker version, because the added marker file could change the version that is
+    // inferred from the files.
+    let options = RecoveryOptions {
+        release: Some(outcome.broker.release_option(&outcome.broker.release)),
+        ..options.clone()
+    };
+    let with_state = false;
+    let rerun = broker
+        .simulate_startup(&with_marker, &options, with_state, &mut |_| {})?
+        .outcome;
+    facts.insert("other".into(), truncated_bytes(&rerun).into());
+    let (id, severity) = if rerun.end.kind != outcome.end.kind {
+        (ids::STOP_ENDS, Severity::Warning)
+    } else if truncated_bytes(&rerun) == truncated_bytes(outcome) {
+        (ids::STOP_SAME, Severity::Info)
+    } else {
+        (ids::STOP_DIFFERS, Severity::Warning)
+    };
+    Ok(Finding::new(id, severity, None, facts))
+}
+
+fn truncated_bytes(outcome: &Outcome) -> u64 {
+    let ledger = &outcome.ledger;
+    ledger
+        .cut_readable
+        .bytes
+        .saturating_add(ledger.cut_unreadable.bytes)
 }

@@ -20,13 +20,11 @@ impl BrokerList<'_> {
     ) -> Vec<(String, OpenedStore)> {
         let (input, _) = self.expand_archives(input, progress);
         let folders = self.store_folders(&input);
-        let is_one_store = self.0.iter().any(|broker| {
-            broker
-                .main_folder_of_split_store(&input, &folders)
-                .is_some()
-        });
-        let nodes = node_folders(&folders).into_iter().filter(|_| !is_one_store);
-        nodes
+        if self.split_store_main_folder(&input, &folders).is_some() {
+            return Vec::new();
+        }
+        node_folders(&folders)
+            .into_iter()
             .filter_map(|node| Some((node.to_string(), self.open_node(&input, &node, options)?)))
             .collect()
     }
@@ -66,29 +64,30 @@ impl BrokerList<'_> {
 /// Returns one folder for each broker node. These are the direct subfolders of the stores' deepest
 /// common ancestor.
 fn node_folders(stores: &[StorePath]) -> BTreeSet<StorePath> {
-    let Some(first) = stores.first().filter(|_| stores.len() > 1) else {
+    let [first, _, ..] = stores else {
         return BTreeSet::new();
     };
     let parent = |folder: &StorePath| (!folder.as_str().is_empty()).then(|| folder.parent());
     let mut ancestors = std::iter::successors(Some(first.parent()), parent);
-    let is_common = |folder: &StorePath| {
+    let contains_all_stores = |folder: &StorePath| {
         folder.as_str().is_empty() || stores.iter().all(|store| store.below(folder).is_some())
     };
-    let common = ancestors
-        .find(is_common)
+    let common_ancestor = ancestors
+        .find(contains_all_stores)
         .unwrap_or_else(|| StorePath::new(""));
-    let node = |store: &StorePath| {
-        let rest = if common.as_str().is_empty() {
+    let node_folder_of = |store: &StorePath| {
+        let relative_path = if common_ancestor.as_str().is_empty() {
             store.as_str()
         } else {
-            store.below(&common)?
+            store.below(&common_ancestor)?
         };
-        rest.split('/')
+        relative_path
+            .split('/')
             .next()
             .filter(|name| !name.is_empty())
-            .map(|name| common.join(name))
+            .map(|name| common_ancestor.join(name))
     };
-    stores.iter().filter_map(node).collect()
+    stores.iter().filter_map(node_folder_of).collect()
 }
 
 #[cfg(test)]

@@ -26,15 +26,14 @@ pub fn recover(
     with_state: bool,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<RecoveryResult, BadRequest> {
-    if let Some(evidence) =
-        Evidence::from_capsule_if_options_match(store, options).filter(|_| !with_state)
+    if let Some(evidence) = Evidence::from_capsule_if_options_match(store, options)
+        && !with_state
     {
         return Ok(RecoveryResult::of(evidence.outcome.clone(), Vec::new()));
     }
     let broker = model_for(store, options);
     let mut recovered = broker.simulate_startup(store, options, with_state, progress)?;
     let outcome = &mut recovered.outcome;
-    let root = StorePath::new("");
     if let Some(other) = SUPPORTED.detect_mismatched_broker(broker, store) {
         outcome.end = StartupEnd {
             facts: facts! {
@@ -46,24 +45,30 @@ pub fn recover(
         return Ok(recovered);
     }
     missing::report_missing_parts(broker, store, options, outcome)?;
+    if is_verdict_without_store(store, outcome) {
+        outcome.end = StartupEnd::without_verdict("no-store");
+    }
+    let blocker = outcome.hazards().find(|hazard| hazard.blocks_startup());
+    if let Some(finding) = blocker
+        && outcome.end.kind == EndKind::Started
+    {
+        outcome.end = StartupEnd::refused_by(finding);
+    }
+    failed_reads::limit_outcome(store, outcome);
+    Ok(recovered)
+}
+
+/// Returns true if the outcome has a verdict that says nothing, because the files are not a store.
+fn is_verdict_without_store(store: &Store, outcome: &Outcome) -> bool {
     let is_unformatted = outcome.hazards().any(|hazard| hazard.id == NOT_FORMATTED);
     // Kafka refuses any foreign folder, which says nothing about a store if no file is named after
     // an offset.
     let has_offset_name = |path: &StorePath| path.name().starts_with("00000");
     let has_no_log = outcome.end.kind == EndKind::Refused
         && !store.files().any(|(path, _)| has_offset_name(path));
-    if (outcome.end.kind == EndKind::Started || has_no_log)
-        && !SUPPORTED.is_store(store, &root)
+    (outcome.end.kind == EndKind::Started || has_no_log)
+        && !SUPPORTED.is_store(store, &StorePath::new(""))
         && !is_unformatted
-    {
-        outcome.end = StartupEnd::without_verdict("no-store");
-    }
-    let in_the_way = outcome.hazards().find(|hazard| hazard.blocks_startup());
-    if let (Some(finding), EndKind::Started) = (in_the_way, outcome.end.kind) {
-        outcome.end = StartupEnd::refused_by(finding);
-    }
-    failed_reads::limit_outcome(store, outcome);
-    Ok(recovered)
 }
 
 /// Returns a preview to show while the log of a large store is scanned. Returns `None` for a small
@@ -129,12 +134,12 @@ impl BrokerList<'_> {
     pub fn losses(
         self,
         original: &Store,
-        started: &RecoveryResult,
+        recovery: &RecoveryResult,
         options: &RecoveryOptions,
         visit: &mut dyn FnMut(Loss),
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Option<LossCount>, ReadError> {
-        if !started.outcome.end.is_loaded() {
+        if !recovery.outcome.end.is_loaded() {
             return Ok(None);
         }
         if let Some(evidence) = Evidence::from_capsule_if_options_match(original, options)
@@ -143,13 +148,13 @@ impl BrokerList<'_> {
             losses.iter().cloned().for_each(visit);
             return Ok(evidence.outcome.losses);
         }
-        let mut count = LossCount::from_torn_bytes(&started.outcome);
+        let mut count = LossCount::from_torn_bytes(&recovery.outcome);
         let visit = &mut |loss| {
             count.add(&loss);
             visit(loss);
         };
         let broker = self.of(original, options);
-        let search = || broker.for_each_lost_message(original, started, options, visit, progress);
+        let search = || broker.for_each_lost_message(original, recovery, options, visit, progress);
         count.blocking = original.failed_reads.require_none_during(search)?;
         Ok(Some(count))
     }
@@ -269,23 +274,25 @@ pub fn check_store_with_outcome(
     outcome: &Outcome,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<CheckReport, BadRequest> {
-    if let Some(result) = Evidence::from_capsule_if_options_match(store, options)
+    if let Some(saved_report) = Evidence::from_capsule_if_options_match(store, options)
         .and_then(|evidence| evidence.checked.clone())
     {
-        return Ok(result);
+        return Ok(saved_report);
     }
     let broker = model_for(store, options);
-    let mut checked = broker.check_integrity(store, options, outcome, progress)?;
+    let mut report = broker.check_integrity(store, options, outcome, progress)?;
     // Skip the search for earlier truncations if a file cannot be read. The check has already
     // reported that error.
-    if let Some(salvager) = broker.salvager().filter(|_| checked.unread.is_none()) {
+    if let Some(salvager) = broker.salvager()
+        && report.unread.is_none()
+    {
         let mut findings = salvager
             .earlier_truncations(store, options)
             .unwrap_or_default();
-        findings.retain(|finding| !checked.findings.iter().any(|known| known.id == finding.id));
-        checked.findings.splice(0..0, findings);
+        findings.retain(|finding| !report.findings.iter().any(|known| known.id == finding.id));
+        report.findings.splice(0..0, findings);
     }
-    failed_reads::add_failed_read_findings(store, &mut checked.findings);
-    checked.findings.sort_by_key(|finding| finding.severity);
-    Ok(checked)
+    failed_reads::add_failed_read_findings(store, &mut report.findings);
+    report.findings.sort_by_key(|finding| finding.severity);
+    Ok(report)
 }

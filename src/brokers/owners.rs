@@ -24,67 +24,55 @@ pub(super) fn check_file_permissions(
     store: &Store,
     options: &RecoveryOptions,
 ) -> Option<Finding> {
-    let (accesses, named) = (&input.accesses, options.user);
+    let accesses = &input.accesses;
     let note = |id| Finding::new(id, Severity::Info, None, facts! {});
-    let read_only = || note(ids::STORE_READ_ONLY);
-    let Some(top) = accesses.get(folder) else {
-        return named.map(|_| note(ids::OWNERS_UNKNOWN));
+    let Some(root_ownership) = accesses.get(folder) else {
+        return options.user.is_some().then(|| note(ids::OWNERS_UNKNOWN));
     };
-    match named {
+    // Root may access everything, and replaced or uniform owners do not show the broker's user.
+    match options.user {
         Some(user) if user.uid == ROOT => return None,
         None if accesses.may_be_replaced => return None,
         None if accesses.has_uniform_owner_and_mode() => {
-            return (accesses.is_read_only_here || !top.allows_read_and_write(top.uid, top.gid))
-                .then(read_only);
+            let owner_may_write =
+                root_ownership.allows_read_and_write(root_ownership.uid, root_ownership.gid);
+            return (accesses.is_read_only_here || !owner_may_write)
+                .then(|| note(ids::STORE_READ_ONLY));
         }
         _ => {}
     }
-    let use_of = broker.required_permissions(store, options);
-    let inner = input.files().filter_map(|(path, _)| path.below(folder));
-    let files: Vec<StorePath> = inner
-        .map(StorePath::new)
-        .filter(|path| use_of(path) != RequiredFileAccess::Unused)
-        .collect();
-    let written = files
-        .iter()
-        .filter(|path| use_of(path) != RequiredFileAccess::Read);
-    let access = |path: &StorePath| match path.as_str() {
-        "" => top,
-        inner => accesses.get(&folder.join(inner)).unwrap_or(top),
+    let required_access = broker.required_permissions(store, options);
+    let ownership = |path: &StorePath| match path.as_str() {
+        "" => root_ownership,
+        relative => accesses
+            .get(&folder.join(relative))
+            .unwrap_or(root_ownership),
     };
-    let owners = written.clone().map(access);
-    let (uid, gid) = match named {
+    let mut used_files = files_below(input, folder);
+    used_files.retain(|path| required_access(path) != RequiredFileAccess::Unused);
+    let mut written_files = used_files
+        .iter()
+        .filter(|path| required_access(path) != RequiredFileAccess::Read);
+    let owners = written_files.clone().map(ownership);
+    let (uid, gid) = match options.user {
         Some(user) => (user.uid, infer_broker_gid(user, owners)),
         None => infer_broker_uid_and_gid(owners)?,
     };
     let permissions = Permissions {
         store,
-        use_of: &use_of,
-        access: &access,
+        use_of: &required_access,
+        access: &ownership,
         uid,
         gid,
     };
-    if named.is_none() && !written.clone().any(|path| permissions.may_write(path)) {
-        return Some(read_only());
+    let is_user_inferred = options.user.is_none();
+    if is_user_inferred && !written_files.any(|path| permissions.may_write(path)) {
+        return Some(note(ids::STORE_READ_ONLY));
     }
-    let paths: BTreeSet<StorePath> = files.iter().flat_map(path_and_ancestors).collect();
-    let report = |id, denied: Vec<&StorePath>| {
-        let first = *denied.first()?;
-        let word = |id: u32| Fact::word(id.to_string());
-        let facts = facts! {
-            path = Fact::path(super::display_path(first)),
-            count = denied.len(),
-            owner = word(access(first).uid),
-            user = word(uid),
-        };
-        let place = Some(Location::whole(first, 0));
-        Some(Finding::new(id, Severity::Warning, place, facts))
-    };
-    let stops_startup = |path: &&StorePath| permissions.denies_access_at_startup(path);
-    let fails_later = |path: &&StorePath| permissions.denies_access_after_startup(path);
-    report(MIXED_OWNERS, paths.iter().filter(stops_startup).collect())
-        .or_else(|| report(UNSAVED_STATE, paths.iter().filter(fails_later).collect()))
-        .or_else(|| (accesses.is_read_only_here && named.is_none()).then(read_only))
+    if let Some(warning) = permissions.denied_access_finding(&used_files) {
+        return Some(warning);
+    }
+    (is_user_inferred && accesses.is_read_only_here).then(|| note(ids::STORE_READ_ONLY))
 }
 
 /// What the broker's user may do with the paths of a store.
@@ -97,6 +85,29 @@ struct Permissions<'s> {
 }
 
 impl Permissions<'_> {
+    /// Reports those of `files` and their folders for which the broker lacks a permission. Paths
+    /// that stop startup take precedence over those that fail later.
+    fn denied_access_finding(&self, files: &[StorePath]) -> Option<Finding> {
+        let paths: BTreeSet<StorePath> = files.iter().flat_map(path_and_ancestors).collect();
+        let stops_startup = |path: &&StorePath| self.denies_access_at_startup(path);
+        let fails_later = |path: &&StorePath| self.denies_access_after_startup(path);
+        self.warning(MIXED_OWNERS, paths.iter().filter(stops_startup).collect())
+            .or_else(|| self.warning(UNSAVED_STATE, paths.iter().filter(fails_later).collect()))
+    }
+
+    /// Returns a warning that counts the `denied` paths and names the first, if there is any.
+    fn warning(&self, id: &str, denied: Vec<&StorePath>) -> Option<Finding> {
+        let first = *denied.first()?;
+        let facts = facts! {
+            path = Fact::path(super::display_path(first)),
+            count = denied.len(),
+            owner = Fact::word((self.access)(first).uid.to_string()),
+            user = Fact::word(self.uid.to_string()),
+        };
+        let location = Location::whole(first, 0);
+        Some(Finding::new(id, Severity::Warning, Some(location), facts))
+    }
+
     fn has_permission(&self, path: &StorePath, allows: fn(Ownership, u32, u32) -> bool) -> bool {
         match (self.access)(path) {
             // If the broker's user appears to be root, the real user is unknown. Check each path
@@ -154,6 +165,12 @@ impl Permissions<'_> {
         matches!((self.use_of)(path), Extended | Scanned | Saved | Optional)
             && !self.may_write(path)
     }
+}
+
+/// Returns the paths of the files in `folder` and its subfolders, relative to `folder`.
+fn files_below(input: &Store, folder: &StorePath) -> Vec<StorePath> {
+    let paths = input.files().filter_map(|(path, _)| path.below(folder));
+    paths.map(StorePath::new).collect()
 }
 
 /// Yields a path and then each of its parent folders, up to the store's root.

@@ -26,21 +26,22 @@ pub(super) fn read_server_log(
     files.sort_by_key(|(age, ..)| age.clone());
     // Keep only one broker's logs, because the input may hold several. RocketMQ moves its rotated
     // logs into the subdirectory `otherdays`.
-    let folder = files.first()?.1.parent();
+    let (_, newest_path, _) = files.first()?;
+    let folder = newest_path.parent();
     files.retain(|(_, path, _)| {
         path.parent() == folder || path.parent() == folder.join("otherdays")
     });
     let mut texts = Vec::new();
-    let mut left = MAX_BYTES;
+    let mut remaining_bytes = MAX_BYTES;
     for (_, path, file) in files {
-        if left == 0 {
+        if remaining_bytes == 0 {
             break;
         }
         // Skip a file that cannot be read, because the server log is optional. The store records
         // the failure.
         if let Some(file) = decompress_if_gzip(path, file, findings) {
-            texts.extend(read_text_from(&*file, tail_start(&*file, left)).ok());
-            left = left.saturating_sub(file.size());
+            texts.extend(read_text_from(&*file, tail_start(&*file, remaining_bytes)).ok());
+            remaining_bytes = remaining_bytes.saturating_sub(file.size());
         }
     }
     texts.reverse();

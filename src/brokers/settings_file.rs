@@ -39,9 +39,9 @@ pub(super) struct SettingsSearch<'s> {
     /// The folder at which the search starts.
     pub main: StorePath,
     /// All folders of the store.
-    pub own: Vec<StorePath>,
+    pub store_folders: Vec<StorePath>,
     /// The folders of the other stores in the input.
-    pub others: Vec<StorePath>,
+    pub other_folders: Vec<StorePath>,
     /// Whether the folders above the input are searched too.
     pub looks_outside: bool,
 }
@@ -66,76 +66,93 @@ impl Candidate {
             Reverse(self.agreement),
         )
     }
+
+    fn contradicts_store(&self) -> bool {
+        self.names_other_store || self.evidence.names_other_node || self.evidence.is_for_other_mode
+    }
+
+    /// Returns true if the file is beside the input, or names a similar directory or none at all.
+    fn is_plausible_in(&self, folder: &FolderAbove) -> bool {
+        let is_beside_input = folder.is_parent && !self.is_in_subfolder;
+        is_beside_input || self.agreement > 0 || self.evidence.directories.is_empty()
+    }
 }
 
 impl SettingsSearch<'_> {
     /// Returns the chosen file, and findings that name the other files that could apply.
     pub fn run(&self) -> (Option<BrokerConf>, Vec<Finding>) {
         let mut passed_over = Vec::new();
-        let mut found = self.search_input(&mut passed_over);
-        if found.is_empty() && self.looks_outside {
-            found = self.search_outside(&mut passed_over);
+        let mut candidates = self.search_input(&mut passed_over);
+        if candidates.is_empty() && self.looks_outside {
+            candidates = self.search_outside(&mut passed_over);
         }
         // A slave can fetch what it loses, so taking a master for one would be the worse mistake.
-        found.sort_by_key(|file| (file.fit(), file.evidence.is_slave));
-        let note = |id, facts| Finding::new(id, Severity::Info, None, facts);
-        let Some((best, rest)) = found.split_first() else {
-            let unused = (!passed_over.is_empty()).then(|| {
-                note(
-                    ids::CONF_UNUSED,
-                    facts! { others = join_paths(&passed_over) },
-                )
-            });
-            return (None, unused.into_iter().collect());
+        candidates.sort_by_key(|file| (file.fit(), file.evidence.is_slave));
+        let mut findings = Vec::new();
+        let Some((best, rest)) = candidates.split_first() else {
+            if !passed_over.is_empty() {
+                let facts = facts! { others = join_paths(&passed_over) };
+                findings.push(Finding::new(ids::CONF_UNUSED, Severity::Info, None, facts));
+            }
+            return (None, findings);
         };
         let rivals: Vec<_> = rest
             .iter()
             .filter(|file| file.fit() == best.fit())
             .collect();
-        let several = (!rivals.is_empty()).then(|| {
+        if !rivals.is_empty() {
             let facts = facts! { path = &best.conf.file, others = join_paths(rivals) };
-            note(ids::CONF_SEVERAL, facts)
-        });
-        (Some(best.conf.clone()), several.into_iter().collect())
+            findings.push(Finding::new(ids::CONF_SEVERAL, Severity::Info, None, facts));
+        }
+        (Some(best.conf.clone()), findings)
     }
 
-    /// Returns the files that could apply in the nearest folder of the input that has any.
+    /// Returns the files that could apply in the nearest folder of the input that has any. Files
+    /// that belong to another store are added to `passed_over`.
     fn search_input(&self, passed_over: &mut Vec<Candidate>) -> Vec<Candidate> {
         let root = &self.input.surroundings.root;
-        let on_host = |folders: &[StorePath]| -> Vec<String> {
-            folders
-                .iter()
-                .map(|folder| format!("{root}/{folder}"))
-                .collect()
-        };
-        let own = on_host(&self.own);
-        let others = on_host(&self.others);
-        let mut files = Store::new("");
-        let all = self
-            .input
-            .files()
-            .filter(|(path, _)| has_settings_extension(path.name()));
-        files.extend(all.map(|(path, file)| (path.clone(), file.clone())));
-        let above = |folder: &StorePath| (!folder.as_str().is_empty()).then(|| folder.parent());
-        let folders = std::iter::successors(Some(self.main.clone()), above);
-        for folder in folders.chain(self.own.iter().filter(|own| **own != self.main).cloned()) {
+        let host_path = |folder: &StorePath| format!("{root}/{folder}");
+        let store_paths: Vec<_> = self.store_folders.iter().map(host_path).collect();
+        let other_paths: Vec<_> = self.other_folders.iter().map(host_path).collect();
+        let settings_files = self.settings_files_in_input();
+        for folder in self.folders_to_search() {
             self.record_unopened(self.input, &folder, "");
-            // The only node in the input is meant to start with the file that was provided, and
-            // fails if the IDs differ.
             let is_foreign = |file: &Candidate| {
-                folder != self.main
-                    && (file.names_other_store
-                        || file.evidence.names_other_node && !others.is_empty())
+                // The only node in the input is meant to start with the file that was provided, and
+                // fails if the IDs differ.
+                let is_for_other_node = file.evidence.names_other_node && !other_paths.is_empty();
+                folder != self.main && (file.names_other_store || is_for_other_node)
             };
-            let candidates =
-                self.candidates(files.rooted_at(&folder), folder.as_str(), (&own, &others));
-            let (foreign, found): (Vec<_>, Vec<_>) = candidates.into_iter().partition(is_foreign);
+            let files = settings_files.rooted_at(&folder);
+            let candidates = self.candidates(files, folder.as_str(), &store_paths, &other_paths);
+            let (foreign, applicable): (Vec<_>, Vec<_>) =
+                candidates.into_iter().partition(is_foreign);
             passed_over.extend(foreign);
-            if !found.is_empty() {
-                return found;
+            if !applicable.is_empty() {
+                return applicable;
             }
         }
         Vec::new()
+    }
+
+    fn settings_files_in_input(&self) -> Store {
+        let files = self
+            .input
+            .files()
+            .filter(|(path, _)| has_settings_extension(path.name()));
+        let mut store = Store::new("");
+        store.extend(files.map(|(path, file)| (path.clone(), file.clone())));
+        store
+    }
+
+    /// Yields the main folder, the input's folders above it, and then the store's other folders.
+    fn folders_to_search(&self) -> impl Iterator<Item = StorePath> {
+        let parent = |folder: &StorePath| (!folder.as_str().is_empty()).then(|| folder.parent());
+        let secondary = self
+            .store_folders
+            .iter()
+            .filter(|folder| **folder != self.main);
+        std::iter::successors(Some(self.main.clone()), parent).chain(secondary.cloned())
     }
 
     /// Returns the files that could apply in the nearest folder above the input that has any. The
@@ -143,30 +160,21 @@ impl SettingsSearch<'_> {
     /// is this store's.
     fn search_outside(&self, passed_over: &mut Vec<Candidate>) -> Vec<Candidate> {
         let surroundings = &self.input.surroundings;
-        let on_host =
+        let host_path =
             |folder: &StorePath| format!("{}/{folder}", surroundings.root.trim_end_matches('/'));
-        let own: Vec<String> = self.own.iter().map(on_host).collect();
+        let store_paths: Vec<String> = self.store_folders.iter().map(host_path).collect();
         let depth = |path: &String| components(path).count();
-        let full_agreement = own.iter().map(depth).min().unwrap_or(usize::MAX);
+        let full_agreement = store_paths.iter().map(depth).min().unwrap_or(usize::MAX);
+        // Every folder above a shared one counts as shared too.
         let mut is_shared = false;
         for folder in &surroundings.folders {
-            let was_shared = is_shared;
+            let is_above_shared = is_shared;
             is_shared |= folder.is_shared;
-            let applies = |file: &Candidate| {
-                let is_beside = folder.is_parent && !file.is_in_subfolder;
-                let is_plausible =
-                    is_beside || file.agreement > 0 || file.evidence.directories.is_empty();
-                !(folder.is_public
-                    || file.names_other_store
-                    || file.evidence.names_other_node
-                    || file.evidence.is_for_other_mode)
-                    && (file.agreement >= full_agreement || is_plausible && !is_shared)
-            };
             let mut files = folder.entries.clone();
             files.record_failed_reads();
             let failed_reads = files.failed_reads.clone();
-            let others = neighbours(folder, &own);
-            let candidates = self.candidates(files, &folder.path, (&own, &others));
+            let other_paths = neighbours(folder, &store_paths);
+            let candidates = self.candidates(files, &folder.path, &store_paths, &other_paths);
             if !is_shared {
                 self.record_unopened(&folder.entries, &StorePath::new(""), &folder.path);
                 for (path, error) in failed_reads.by_file() {
@@ -175,11 +183,17 @@ impl SettingsSearch<'_> {
                         .record(&path_in(&folder.path, &path), error);
                 }
             }
-            let (found, unused): (Vec<_>, Vec<_>) = candidates.into_iter().partition(applies);
-            if !found.is_empty() {
-                return found;
+            let applies = |file: &Candidate| {
+                let names_this_store = file.agreement >= full_agreement;
+                let is_convincing =
+                    names_this_store || (!is_shared && file.is_plausible_in(folder));
+                is_convincing && !folder.is_public && !file.contradicts_store()
+            };
+            let (applicable, unused): (Vec<_>, Vec<_>) = candidates.into_iter().partition(applies);
+            if !applicable.is_empty() {
+                return applicable;
             }
-            if !was_shared {
+            if !is_above_shared {
                 passed_over.extend(unused);
             }
         }
@@ -206,38 +220,55 @@ impl SettingsSearch<'_> {
     }
 
     /// Returns the settings files among `files`, in the order that their broker prefers. `files`
-    /// are relative to `folder`.
+    /// are relative to `folder`. The paths are those of this store and of other stores on the host.
     fn candidates(
         &self,
         mut files: Store,
         folder: &str,
-        (own, others): (&[String], &[String]),
+        store_paths: &[String],
+        other_paths: &[String],
     ) -> Vec<Candidate> {
-        let next = || {
-            let mut brokers = self.brokers.iter();
-            let (broker, conf) =
-                brokers.find_map(|broker| Some((broker, broker.find_settings_file(&files)?)))?;
-            let settings = BrokerConf::read_properties(&**files.get(&conf.file)?)?;
-            files.remove(&conf.file);
-            let evidence = broker.compare_settings_with_store(&settings, self.input, &self.main);
-            let named = evidence.directories.iter();
-            let scores: Vec<_> = named
-                .map(|path| (agreement(path, own), agreement(path, others)))
-                .collect();
-            let ours = scores.iter().filter(|(own, other)| own >= other);
-            let agreement = ours.map(|(own, _)| *own).max().unwrap_or(0);
-            Some(Candidate {
-                agreement,
-                names_other_store: agreement == 0 && scores.iter().any(|(_, other)| *other > 0),
-                evidence,
-                is_in_subfolder: conf.file.as_str().contains('/'),
-                conf: BrokerConf {
-                    file: path_in(folder, &conf.file),
-                    ..conf
-                },
-            })
-        };
-        std::iter::from_fn(next).take(MAX_CANDIDATES).collect()
+        std::iter::from_fn(|| self.take_candidate(&mut files, folder, store_paths, other_paths))
+            .take(MAX_CANDIDATES)
+            .collect()
+    }
+
+    /// Removes the preferred settings file from `files`, and compares the directories that it names
+    /// with the paths of this store and of the other stores.
+    fn take_candidate(
+        &self,
+        files: &mut Store,
+        folder: &str,
+        store_paths: &[String],
+        other_paths: &[String],
+    ) -> Option<Candidate> {
+        let (broker, conf) = self
+            .brokers
+            .iter()
+            .find_map(|broker| Some((broker, broker.find_settings_file(files)?)))?;
+        let settings = BrokerConf::read_properties(&**files.get(&conf.file)?)?;
+        files.remove(&conf.file);
+        let evidence = broker.compare_settings_with_store(&settings, self.input, &self.main);
+        let mut best_agreement = 0;
+        let mut resembles_other_store = false;
+        for directory in &evidence.directories {
+            let with_store = agreement(directory, store_paths);
+            let with_others = agreement(directory, other_paths);
+            if with_store >= with_others {
+                best_agreement = best_agreement.max(with_store);
+            }
+            resembles_other_store |= with_others > 0;
+        }
+        Some(Candidate {
+            agreement: best_agreement,
+            names_other_store: best_agreement == 0 && resembles_other_store,
+            evidence,
+            is_in_subfolder: conf.file.as_str().contains('/'),
+            conf: BrokerConf {
+                file: path_in(folder, &conf.file),
+                ..conf
+            },
+        })
     }
 }
 

@@ -25,9 +25,11 @@ const SPARE_BYTES: u64 = 1 << 20;
 /// Each 4 KiB of a recovered segment adds 20 bytes to its two indexes.
 const LOG_BYTES_PER_INDEX_BYTE: u64 = 200;
 
+/// Returns what the files and settings show about the node's role, its absent partitions and the
+/// records that a crash may have left unflushed.
 pub(super) fn premises(
     store: &Store,
-    started: &RecoveryResult,
+    recovery: &RecoveryResult,
     options: &RecoveryOptions,
 ) -> BrokerPremises {
     let replicas = NodeReplicationState::read(store, options);
@@ -37,19 +39,24 @@ pub(super) fn premises(
     // Kafka acknowledges a record before it is flushed, and relies on replicas to survive the crash
     // of a host.
     let may_lack_records = has_crashed && !replicas.has_only_followers(store);
+    let role = replicas.premise(store);
+    let files = match replicas.count_absent_partitions(store) {
+        0 => Premise::new(PremiseState::Read, "files.complete"),
+        absent => Premise::with_facts(
+            PremiseState::Unknown,
+            "files.partitions-absent",
+            facts! { n = absent },
+        ),
+    };
+    let unflushed_after = if may_lack_records {
+        retention::newest_user_record_time(store, recovery)
+    } else {
+        None
+    };
     BrokerPremises {
-        role: replicas.premise(store),
-        files: match replicas.count_absent_partitions(store) {
-            0 => Premise::new(PremiseState::Read, "files.complete"),
-            n => Premise::with_facts(
-                PremiseState::Unknown,
-                "files.partitions-absent",
-                facts! { n = n },
-            ),
-        },
-        unflushed_after: may_lack_records
-            .then(|| retention::newest_user_record_time(store, started))
-            .flatten(),
+        role,
+        files,
+        unflushed_after,
     }
 }
 

@@ -7,7 +7,9 @@
 
 use crate::decode::num::{long_len, long_of, u64_of, usize_of};
 use crate::kafka::analysis::transactions::MissingTransactionMarker;
-use crate::kafka::format::batch::{self, HEADER, HEADER_U64, MARKER_BYTES, computed_crc};
+use crate::kafka::format::batch::{
+    self, HEADER, HEADER_U64, LOG_OVERHEAD, MARKER_BYTES, computed_crc,
+};
 use crate::kafka::format::layout;
 use crate::kafka::format::legacy::LegacyMessage;
 use crate::kafka::format::record::Record;
@@ -22,7 +24,12 @@ use std::ops::Range;
 const MAX_FILLER_BYTES: u64 = 1_000_000;
 /// The size of a message with an empty key and no value.
 pub(super) const MIN_MESSAGE_BYTES: u64 = 26;
-const CRC: usize = 17;
+/// The position of the length field in a batch.
+pub(super) const LENGTH: usize = 8;
+/// The position of the checksum in a v2 batch.
+pub(super) const CRC: usize = 17;
+/// The bit that is set in every byte of a varint but the last.
+const VARINT_CONTINUES: u8 = 0x80;
 
 /// A range of a segment in which batches are missing.
 #[derive(Clone, Debug)]
@@ -47,6 +54,88 @@ pub(super) fn fill_hole_with_filler_batches(
     let Some(file) = store.get(&hole.path) else {
         return Ok(Vec::new());
     };
+    let mut unfilled = UnfilledRange {
+        position: hole.position,
+        bytes: hole.size.unwrap_or(0),
+        next_offset: hole.offsets.start,
+    };
+    let mut edits = Vec::new();
+    let marker_bytes = place_markers(hole, markers, &mut unfilled);
+    if !marker_bytes.is_empty() {
+        edits.push(Edit::Write {
+            path: hole.path.clone(),
+            offset: hole.position,
+            bytes: HexBytes(marker_bytes),
+        });
+    }
+    let segment_base = layout::offset_from_name(hole.path.name()).unwrap_or(0);
+    let last_free_offset = hole.offsets.end.saturating_sub(1);
+    let mut window = ReadWindow::for_point_reads(&**file);
+    while unfilled.bytes > 0 {
+        let UnfilledRange {
+            position,
+            next_offset,
+            ..
+        } = unfilled;
+        let size = unfilled.next_filler_size();
+        let old_bytes = window
+            .bytes_at(position, usize_of(size))
+            .map_err(|error| error.in_file(hole.path.as_str()))?;
+        let old_bytes = old_bytes.get(..usize_of(size)).unwrap_or(old_bytes);
+        // Each filler takes one offset, and the final one takes all that remain.
+        let last_offset = if size == unfilled.bytes {
+            last_free_offset
+        } else {
+            next_offset.min(last_free_offset)
+        };
+        let fits_empty_batch = size >= HEADER_U64 && last_offset >= segment_base;
+        let new_bytes = if fits_empty_batch && !read_mode.is_legacy() {
+            empty_batch(old_bytes, next_offset.min(last_offset), last_offset)
+        } else if size >= MIN_MESSAGE_BYTES {
+            placeholder_message(old_bytes, next_offset.saturating_sub(1))
+        } else {
+            break;
+        };
+        edits.extend(Edit::write_over(
+            &hole.path, position, old_bytes, &new_bytes,
+        ));
+        unfilled.advance(size);
+    }
+    Ok(edits)
+}
+
+/// The part of a destroyed range that has not been filled yet.
+struct UnfilledRange {
+    position: u64,
+    bytes: u64,
+    next_offset: i64,
+}
+
+impl UnfilledRange {
+    /// If the range needs several batches, this leaves at least a header's worth of bytes for the
+    /// next one.
+    fn next_filler_size(&self) -> u64 {
+        if self.bytes <= MAX_FILLER_BYTES {
+            self.bytes
+        } else {
+            MAX_FILLER_BYTES.min(self.bytes.saturating_sub(HEADER_U64))
+        }
+    }
+
+    /// Moves past a filler of `size` bytes.
+    fn advance(&mut self, size: u64) {
+        self.position = self.position.saturating_add(size);
+        self.bytes = self.bytes.saturating_sub(size);
+        self.next_offset = self.next_offset.saturating_add(1);
+    }
+}
+
+/// Encodes as many of `markers` as fit at the front of `hole`, and moves `unfilled` past them.
+fn place_markers(
+    hole: &MissingBatchRange,
+    markers: &[MissingTransactionMarker],
+    unfilled: &mut UnfilledRange,
+) -> Vec<u8> {
     let max_markers = hole
         .size
         .map_or(usize::MAX, |size| usize_of(size / MARKER_BYTES));
@@ -55,71 +144,23 @@ pub(super) fn fill_hole_with_filler_batches(
         .zip(hole.offsets.clone())
         .take(max_markers)
         .collect();
-    let mut next = hole.offsets.start.saturating_add(long_len(placed.len()));
-    let mut left = hole
-        .size
-        .unwrap_or(0)
-        .saturating_sub(MARKER_BYTES.saturating_mul(u64_of(placed.len())));
-    let mut front = Vec::new();
+    let placed_bytes = MARKER_BYTES.saturating_mul(u64_of(placed.len()));
+    unfilled.bytes = unfilled.bytes.saturating_sub(placed_bytes);
+    unfilled.next_offset = unfilled.next_offset.saturating_add(long_len(placed.len()));
+    // Pad the last marker to cover the rest of the range if no filler batch can follow it, for lack
+    // of space or of a free offset.
+    let filler_can_follow = unfilled.bytes >= HEADER_U64 && unfilled.next_offset < hole.offsets.end;
+    let mut encoded = Vec::new();
     for (marker, offset) in placed {
-        // Pad the last marker to cover the rest of the range if no filler batch can follow it, for
-        // lack of space or of a free offset.
-        let is_last = offset.saturating_add(1) == next;
-        let absorbs = is_last && (left < HEADER_U64 || next >= hole.offsets.end);
-        let padding = if absorbs {
-            std::mem::take(&mut left)
-        } else {
-            0
-        };
-        front.extend(
-            encode_transaction_marker(marker, offset, MARKER_BYTES.saturating_add(padding))
-                .unwrap_or_default(),
-        );
+        let is_last = offset.saturating_add(1) == unfilled.next_offset;
+        let mut size = MARKER_BYTES;
+        if is_last && !filler_can_follow {
+            size = size.saturating_add(std::mem::take(&mut unfilled.bytes));
+        }
+        encoded.extend(encode_transaction_marker(marker, offset, size).unwrap_or_default());
     }
-    let mut at = hole.position.saturating_add(u64_of(front.len()));
-    let mut edits = Vec::new();
-    if !front.is_empty() {
-        edits.push(Edit::Write {
-            path: hole.path.clone(),
-            offset: hole.position,
-            bytes: HexBytes(front),
-        });
-    }
-    let base = layout::offset_from_name(hole.path.name()).unwrap_or(0);
-    let last_free = hole.offsets.end.saturating_sub(1);
-    let mut window = ReadWindow::for_point_reads(&**file);
-    while left > 0 {
-        // If the gap needs several batches, leave at least a header's worth of bytes for the next
-        // one.
-        let size = if left <= MAX_FILLER_BYTES {
-            left
-        } else {
-            MAX_FILLER_BYTES.min(left.saturating_sub(HEADER_U64))
-        };
-        let old_bytes = window
-            .bytes_at(at, usize_of(size))
-            .map_err(|error| error.in_file(hole.path.as_str()))?;
-        let old_bytes = old_bytes.get(..usize_of(size)).unwrap_or(old_bytes);
-        let last = if size == left {
-            last_free
-        } else {
-            next.min(last_free)
-        };
-        let new_bytes = if !read_mode.is_legacy() && size >= HEADER_U64 && last >= base {
-            empty_batch(old_bytes, next.min(last), last)
-        } else if size >= MIN_MESSAGE_BYTES {
-            placeholder_message(old_bytes, next.saturating_sub(1))
-        } else {
-            break;
-        };
-        edits.extend(Edit::write_over(&hole.path, at, old_bytes, &new_bytes));
-        (at, left, next) = (
-            at.saturating_add(size),
-            left.saturating_sub(size),
-            next.saturating_add(1),
-        );
-    }
-    Ok(edits)
+    unfilled.position = unfilled.position.saturating_add(u64_of(encoded.len()));
+    encoded
 }
 
 /// Encodes a COMMIT or ABORT marker of `size` bytes. Kafka ignores what follows the coordinator's
@@ -129,31 +170,26 @@ fn encode_transaction_marker(
     offset: i64,
     size: u64,
 ) -> Option<Vec<u8>> {
-    let head = BatchHeaderFields {
-        leader_epoch: -1,
+    let header = BatchHeaderFields {
+        leader_epoch: batch::NO_LEADER_EPOCH,
         attributes: batch::TRANSACTIONAL | batch::CONTROL,
         producer_id: marker.producer,
         producer_epoch: marker.epoch,
-        base_sequence: -1,
+        base_sequence: batch::NO_SEQUENCE,
     };
+    // The key and the value each begin with a schema version.
+    let version = 0i16.to_be_bytes();
+    let marker_type = i16::from(marker.commit).to_be_bytes();
+    let coordinator_epoch = marker.coordinator_epoch.to_be_bytes();
     encode_batch_padded_to_size(size, |padding| {
-        let key = vec![0, 0, 0, marker.commit.into()];
-        let value = [
-            [0, 0].as_slice(),
-            &marker.coordinator_epoch.to_be_bytes(),
-            &vec![0; padding],
-        ]
-        .concat();
-        encode_batch(
-            &head,
-            &[Record {
-                offset,
-                timestamp: marker.time_ms,
-                key: Some(key),
-                value: Some(value),
-                ..Record::default()
-            }],
-        )
+        let record = Record {
+            offset,
+            timestamp: marker.time_ms,
+            key: Some([version, marker_type].concat()),
+            value: Some([version.as_slice(), &coordinator_epoch, &vec![0; padding]].concat()),
+            ..Record::default()
+        };
+        encode_batch(&header, &[record])
     })
 }
 
@@ -167,33 +203,42 @@ pub(super) fn encode_batch_padded_to_size(
     encode: impl Fn(usize) -> Option<Vec<u8>>,
 ) -> Option<Vec<u8>> {
     let size = usize_of(size);
-    let missing = size.checked_sub(encode(0)?.len())?;
-    let mut bytes = (0..=missing)
+    let max_padding = size.checked_sub(encode(0)?.len())?;
+    let mut bytes = (0..=max_padding)
         .rev()
         .filter_map(encode)
         .find(|bytes| bytes.len() <= size)?;
     while bytes.len() < size {
-        let length_end = bytes
+        // The first record's length is the varint directly after the header.
+        let last_varint_byte = bytes
             .iter()
             .skip(HEADER)
-            .position(|byte| *byte < 0x80)?
+            .position(|byte| *byte < VARINT_CONTINUES)?
             .saturating_add(HEADER);
-        *bytes.get_mut(length_end)? |= 0x80;
-        bytes.insert(length_end.saturating_add(1), 0);
+        *bytes.get_mut(last_varint_byte)? |= VARINT_CONTINUES;
+        bytes.insert(last_varint_byte.saturating_add(1), 0);
     }
-    overwrite_at(
-        &mut bytes,
-        8,
-        &i32::try_from(size.saturating_sub(12)).ok()?.to_be_bytes(),
-    );
-    let crc = computed_crc(&bytes);
-    overwrite_at(&mut bytes, CRC, &crc.to_be_bytes());
+    let length = i32::try_from(size.saturating_sub(usize_of(LOG_OVERHEAD))).ok()?;
+    overwrite_at(&mut bytes, LENGTH, &length.to_be_bytes());
+    update_crc(&mut bytes);
     Some(bytes)
+}
+
+/// Recomputes the checksum of a v2 batch.
+pub(super) fn update_crc(batch: &mut [u8]) {
+    let crc = computed_crc(batch);
+    overwrite_at(batch, CRC, &crc.to_be_bytes());
+}
+
+/// Returns the length field that matches the size of `batch`.
+pub(super) fn length_field(batch: &[u8]) -> [u8; 4] {
+    let length = long_len(batch.len()).saturating_sub(long_of(LOG_OVERHEAD));
+    i32::try_from(length).unwrap_or(0).to_be_bytes()
 }
 
 /// Turns `old_bytes` into a v2 batch with no records. The bytes after the header stay, covered by
 /// the checksum but never read.
-fn empty_batch(old_bytes: &[u8], first: i64, last: i64) -> Vec<u8> {
+fn empty_batch(old_bytes: &[u8], first_offset: i64, last_offset: i64) -> Vec<u8> {
     let no_epoch = [0xff; 4];
     let magic = [2];
     let no_crc = [0; 4];
@@ -201,23 +246,21 @@ fn empty_batch(old_bytes: &[u8], first: i64, last: i64) -> Vec<u8> {
     let no_times = [0xff; 16];
     let no_producer = [0xff; 14];
     let no_records = [0; 4];
-    let delta = i32::try_from(last.saturating_sub(first)).unwrap_or(0);
-    let length = long_of(u64_of(old_bytes.len())).saturating_sub(12);
-    let mut head = Vec::with_capacity(HEADER);
-    head.extend(first.to_be_bytes());
-    head.extend(i32::try_from(length).unwrap_or(0).to_be_bytes());
-    head.extend(no_epoch);
-    head.extend(magic);
-    head.extend(no_crc);
-    head.extend(no_attributes);
-    head.extend(delta.to_be_bytes());
-    head.extend(no_times);
-    head.extend(no_producer);
-    head.extend(no_records);
+    let last_offset_delta = i32::try_from(last_offset.saturating_sub(first_offset)).unwrap_or(0);
+    let mut header = Vec::with_capacity(HEADER);
+    header.extend(first_offset.to_be_bytes());
+    header.extend(length_field(old_bytes));
+    header.extend(no_epoch);
+    header.extend(magic);
+    header.extend(no_crc);
+    header.extend(no_attributes);
+    header.extend(last_offset_delta.to_be_bytes());
+    header.extend(no_times);
+    header.extend(no_producer);
+    header.extend(no_records);
     let mut new_bytes = old_bytes.to_vec();
-    overwrite_at(&mut new_bytes, 0, &head);
-    let crc = computed_crc(&new_bytes);
-    overwrite_at(&mut new_bytes, CRC, &crc.to_be_bytes());
+    overwrite_at(&mut new_bytes, 0, &header);
+    update_crc(&mut new_bytes);
     new_bytes
 }
 
@@ -232,7 +275,7 @@ fn placeholder_message(old_bytes: &[u8], offset: i64) -> Vec<u8> {
     let int = |number: i64| i32::try_from(number).unwrap_or(0).to_be_bytes();
     let mut head = Vec::with_capacity(22);
     head.extend(offset.to_be_bytes());
-    head.extend(int(size.saturating_sub(12)));
+    head.extend(length_field(old_bytes));
     head.extend(no_crc);
     head.extend(magic);
     head.extend(no_attributes);

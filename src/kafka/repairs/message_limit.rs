@@ -5,11 +5,12 @@ use super::served_partitions;
 use crate::broker::RecoveryOptions;
 use crate::decode::num::long_of;
 use crate::kafka::analysis::losses::input_segments;
+use crate::kafka::analysis::offset_evidence::InputSegment;
 use crate::kafka::format::batch::LOG_OVERHEAD;
 use crate::kafka::format::layout;
 use crate::kafka::ids;
 use crate::kafka::options;
-use crate::kafka::release::ReleaseBehavior;
+use crate::kafka::release::{ReleaseBehavior, SegmentReadMode};
 use crate::kafka::startup::batches::BatchReader;
 use crate::recovery::edit::Edit;
 use crate::recovery::result::plan::Repair;
@@ -26,42 +27,58 @@ pub(super) fn raise_message_size_limit(
     options: &RecoveryOptions,
     policy: &ReleaseBehavior,
 ) -> Result<Option<Repair>, ReadError> {
-    let chosen = policy
-        .checks_max_message_size
-        .then(|| options::resolve_settings(options, store));
-    let Some(Ok(chosen)) = chosen else {
+    if !policy.checks_max_message_size {
+        return Ok(None);
+    }
+    let Ok(resolved) = options::resolve_settings(options, store) else {
         return Ok(None);
     };
-    let mut limits: BTreeMap<&str, u64> = BTreeMap::new();
+    let mut needed_limits: BTreeMap<&str, u64> = BTreeMap::new();
     for dir in served_partitions(store, policy) {
         let Some(name) = layout::parse_dir_name(dir.as_str(), &[]) else {
             continue;
         };
-        let config = chosen.settings.segment_config(&name.topic, policy);
+        let config = resolved.settings.segment_config(&name.topic, policy);
         let limit = config.largest_message.map_or(i64::MAX, i64::from);
-        let of_topic = options.topics.get(&name.topic).unwrap_or(&options.settings);
-        let setting = match of_topic.contains_key(TOPIC_LIMIT_KEY) {
-            true => TOPIC_LIMIT_KEY,
-            false => BROKER_LIMIT_KEY,
+        let topic_settings = options.topics.get(&name.topic).unwrap_or(&options.settings);
+        let setting = if topic_settings.contains_key(TOPIC_LIMIT_KEY) {
+            TOPIC_LIMIT_KEY
+        } else {
+            BROKER_LIMIT_KEY
         };
         for segment in input_segments(store, policy.read_mode, &dir)? {
-            let mut batches =
-                BatchReader::new(&*segment.file, &segment.path, 0, segment.file.size())
-                    .with_read_mode(policy.read_mode)
-                    .with_parallel_crc_verification(&*segment.file, 0..segment.file.size());
-            while let Ok(Some(batch)) = batches.next() {
-                let is_too_large = long_of(batch.size.saturating_sub(LOG_OVERHEAD)) > limit;
-                if is_too_large && batches.ensure_valid(&batch).is_ok() {
-                    let needed = limits.entry(setting).or_default();
-                    *needed = batch.size.max(*needed);
-                }
+            if let Some(size) = largest_message_above(limit, &segment, policy.read_mode) {
+                let needed = needed_limits.entry(setting).or_default();
+                *needed = size.max(*needed);
             }
         }
     }
-    let edits = limits.into_iter().map(|(setting, size)| Edit::Set {
-        setting: setting.to_owned(),
-        value: size.to_string(),
-    });
-    let edits: Vec<Edit> = edits.collect();
+    let edits: Vec<Edit> = needed_limits
+        .into_iter()
+        .map(|(setting, size)| Edit::Set {
+            setting: setting.to_owned(),
+            value: size.to_string(),
+        })
+        .collect();
     Ok((!edits.is_empty()).then(|| Repair::new(ids::REPAIR_MESSAGE_LIMIT_RAISED, edits)))
+}
+
+/// Returns the size of the largest valid message in `segment` that exceeds `limit`.
+fn largest_message_above(
+    limit: i64,
+    segment: &InputSegment,
+    read_mode: SegmentReadMode,
+) -> Option<u64> {
+    let file = &*segment.file;
+    let mut batches = BatchReader::new(file, &segment.path, 0, file.size())
+        .with_read_mode(read_mode)
+        .with_parallel_crc_verification(file, 0..file.size());
+    let mut largest = None;
+    while let Ok(Some(batch)) = batches.next() {
+        let is_too_large = long_of(batch.size.saturating_sub(LOG_OVERHEAD)) > limit;
+        if is_too_large && batches.ensure_valid(&batch).is_ok() {
+            largest = largest.max(Some(batch.size));
+        }
+    }
+    largest
 }

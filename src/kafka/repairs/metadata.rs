@@ -20,6 +20,7 @@ use crate::kafka::analysis::offset_evidence::{
     OffsetEvidence, intact_batch_at, scan_known_offsets,
 };
 use crate::kafka::analysis::retention::compacted_topics;
+use crate::kafka::format::batch::NO_PRODUCER_ID;
 use crate::kafka::format::checkpoint;
 use crate::kafka::format::layout::{self, DirSuffix};
 use crate::kafka::format::metadata_record::{FILLER_MARK, FILLER_TAG};
@@ -29,7 +30,7 @@ use crate::kafka::open::cluster::read_node_id;
 use crate::kafka::open::cluster_image::ClusterImage;
 use crate::kafka::open::replicas::NodeReplicationState;
 use crate::kafka::release::SegmentReadMode;
-use crate::kafka::startup::batches::{BatchReader, read_small_file};
+use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, read_small_file};
 use crate::kafka::writing::batch::{BatchHeaderFields, encode_batch};
 use crate::recovery::edit::{self, Edit, HexBytes};
 use crate::recovery::result::plan::Repair;
@@ -39,6 +40,11 @@ use std::collections::{BTreeMap, BTreeSet};
 const NO_OP_BATCH_BYTES: u64 = 72;
 /// The largest batch that KRaft accepts (`KafkaRaftClient.MAX_BATCH_SIZE_BYTES`).
 const LARGEST_BATCH: u64 = 8 << 20;
+
+/// The number of producer ids that the controller allocates at a time.
+const PRODUCER_ID_BLOCK: i64 = 1000;
+/// The resource type of a topic in a `ConfigRecord`.
+const TOPIC_RESOURCE: u8 = 2;
 
 /// Returns a repair of the metadata log, if it is damaged and the repaired log replays without
 /// errors.
@@ -56,15 +62,14 @@ pub(super) fn repair_metadata_log(
         .filter(|hole| hole.size.is_some())
         .collect();
     // No repair is needed if the only damage is a torn tail, because startup truncates that itself.
-    if holes.is_empty()
-        && edits
-            .iter()
-            .all(|edit| matches!(edit, Edit::Truncate { .. }))
-    {
+    let only_truncates = edits
+        .iter()
+        .all(|edit| matches!(edit, Edit::Truncate { .. }));
+    if holes.is_empty() && only_truncates {
         return Ok(None);
     }
     let restored = edit::apply(store, &edits)?;
-    let mut rebuilt = match ClusterImage::read_past_damage(&restored)? {
+    let mut lost_records = match ClusterImage::read_past_damage(&restored)? {
         Some(image) if replicas.is_single_node() && !holes.is_empty() => {
             rebuild_lost_records(store, read_mode, &image)?
         }
@@ -72,7 +77,7 @@ pub(super) fn repair_metadata_log(
     };
     for hole in &holes {
         let Some(bytes) =
-            encode_replacement_metadata_batches(&restored, read_mode, hole, &mut rebuilt)?
+            encode_replacement_metadata_batches(&restored, read_mode, hole, &mut lost_records)?
         else {
             return Ok(None);
         };
@@ -82,16 +87,24 @@ pub(super) fn repair_metadata_log(
             bytes: HexBytes(bytes),
         });
     }
-    let image = ClusterImage::read_past_damage(&edit::apply(store, &edits)?)?;
-    let replays = image.is_some_and(|image| {
-        image.first_hole.is_none() && !image.has_dangling_record && image.version_level.is_some()
-    });
+    // The repair is incomplete if the holes had no room for some of the rebuilt records.
+    if !replays_without_errors(&edit::apply(store, &edits)?)? || !lost_records.is_empty() {
+        return Ok(None);
+    }
     let id = if holes.is_empty() {
         ids::REPAIR_METADATA_RESTORED
     } else {
         ids::REPAIR_METADATA_FILLED
     };
-    Ok((replays && rebuilt.is_empty()).then(|| Repair::new(id, edits)))
+    Ok(Some(Repair::new(id, edits)))
+}
+
+/// Returns true if the metadata log has a version, no hole, and no record that needs a lost one.
+fn replays_without_errors(store: &Store) -> Result<bool, ReadError> {
+    let image = ClusterImage::read_past_damage(store)?;
+    Ok(image.is_some_and(|image| {
+        image.first_hole.is_none() && !image.has_dangling_record && image.version_level.is_some()
+    }))
 }
 
 /// Returns the batches that fill a destroyed range of the metadata log. They hold as many records
@@ -102,42 +115,29 @@ fn encode_replacement_metadata_batches(
     hole: &MissingBatchRange,
     rebuilt: &mut Vec<Vec<u8>>,
 ) -> Result<Option<Vec<u8>>, ReadError> {
-    let (Some(file), Some(size)) = (
-        store.get(&hole.path),
-        hole.size.filter(|size| *size <= LARGEST_BATCH),
-    ) else {
+    let Some(file) = store.get(&hole.path) else {
         return Ok(None);
     };
-    // Copy the leader epoch and the timestamp from the batch after the hole. KRaft requires only
-    // that epochs do not decrease, and does not check them against the leader.
-    let after = hole.position.saturating_add(size);
-    let mut batches = BatchReader::with_small_buffer(&**file, &hole.path, after, file.size())
+    let Some(size) = hole.size.filter(|size| *size <= LARGEST_BATCH) else {
+        return Ok(None);
+    };
+    let hole_end = hole.position.saturating_add(size);
+    let mut batches = BatchReader::with_small_buffer(&**file, &hole.path, hole_end, file.size())
         .with_read_mode(read_mode);
-    let Some(next) = intact_batch_at(&mut batches, &hole.path, after)? else {
+    let Some(next) = intact_batch_at(&mut batches, &hole.path, hole_end)? else {
         return Ok(None);
     };
-    let head = BatchHeaderFields {
-        leader_epoch: next.batch.header.leader_epoch().unwrap_or(0),
-        ..BatchHeaderFields::PLAIN
-    };
-    let timestamp = next.batch.header.base_timestamp().unwrap_or(0);
-    let record = |offset, value| Record {
-        offset,
-        timestamp,
-        value: Some(value),
-        ..Record::default()
-    };
+    let encode = |first_offset, values| encode_batch_like(&next.batch, first_offset, values);
+    let no_op = MetadataEncoder::new(NO_OP).finish();
     let count = pos_of(hole.offsets.end.saturating_sub(hole.offsets.start));
+    // A range of exactly this density held only the `NoOpRecord`s of an idle controller.
     if count.checked_mul(NO_OP_BATCH_BYTES) == Some(size) {
-        let batches = hole.offsets.clone().map(|offset| {
-            encode_batch(
-                &head,
-                &[record(offset, MetadataEncoder::new(NO_OP).finish())],
-            )
-        });
-        return Ok(batches
-            .collect::<Option<Vec<_>>>()
-            .map(|batches| batches.concat()));
+        let no_op_batches: Option<Vec<_>> = hole
+            .offsets
+            .clone()
+            .map(|offset| encode(offset, vec![no_op.clone()]))
+            .collect();
+        return Ok(no_op_batches.map(|batches| batches.concat()));
     }
     if count == 0 || count > size {
         return Ok(None);
@@ -145,29 +145,46 @@ fn encode_replacement_metadata_batches(
     let mut values: Vec<Vec<u8>> = rebuilt
         .drain(..rebuilt.len().min(usize_of(count)))
         .collect();
-    values.resize(usize_of(count), MetadataEncoder::new(NO_OP).finish());
+    values.resize(usize_of(count), no_op);
     Ok(encode_batch_padded_to_size(size, |padding| {
-        let mut values = values.clone();
-        let last = values.last_mut()?;
-        // Replace the record's last byte, a tagged field count of 0, with one tagged field that
-        // holds the padding.
-        last.pop();
-        last.extend([1, FILLER_TAG]);
-        put_unsigned_varint(last, FILLER_MARK.len().saturating_add(padding));
-        last.extend(
-            FILLER_MARK
-                .iter()
-                .copied()
-                .chain(std::iter::repeat_n(0, padding)),
-        );
-        let records: Vec<Record> = hole
-            .offsets
-            .clone()
-            .zip(values)
-            .map(|(offset, value)| record(offset, value))
-            .collect();
-        encode_batch(&head, &records)
+        let mut padded = values.clone();
+        append_padding(padded.last_mut()?, padding);
+        encode(hole.offsets.start, padded)
     }))
+}
+
+/// Encodes `values` at consecutive offsets, with the leader epoch and the timestamp of `model`.
+/// KRaft requires only that epochs do not decrease, and does not check them against the leader.
+fn encode_batch_like(
+    model: &LocatedBatchHeader,
+    first_offset: i64,
+    values: Vec<Vec<u8>>,
+) -> Option<Vec<u8>> {
+    let header = BatchHeaderFields {
+        leader_epoch: model.header.leader_epoch().unwrap_or(0),
+        ..BatchHeaderFields::PLAIN
+    };
+    let timestamp = model.header.base_timestamp().unwrap_or(0);
+    let records: Vec<Record> = (first_offset..=i64::MAX)
+        .zip(values)
+        .map(|(offset, value)| Record {
+            offset,
+            timestamp,
+            value: Some(value),
+            ..Record::default()
+        })
+        .collect();
+    encode_batch(&header, &records)
+}
+
+/// Replaces a record's last byte, a tagged field count of 0, with one tagged field that holds
+/// `padding` zeros.
+fn append_padding(record: &mut Vec<u8>, padding: usize) {
+    record.pop();
+    record.extend([1, FILLER_TAG]);
+    put_unsigned_varint(record, FILLER_MARK.len().saturating_add(padding));
+    record.extend(FILLER_MARK.iter().copied());
+    record.extend(std::iter::repeat_n(0, padding));
 }
 
 /// Rebuilds the topic, partition and producer id records that the cluster metadata `image` lacks,
@@ -180,84 +197,93 @@ fn rebuild_lost_records(
     let Some(node) = read_node_id(store).and_then(|node| i32::try_from(node).ok()) else {
         return Ok(Vec::new());
     };
-    let known = image.topic_ids();
-    let mut topics: BTreeMap<(String, [u8; 16]), BTreeMap<i32, i32>> = BTreeMap::new();
-    let mut highest_producer = -1;
-    for (path, file) in store
+    let known_ids = image.topic_ids();
+    // The leader epoch of each partition, by topic name and id.
+    let mut lost_topics: BTreeMap<(String, [u8; 16]), BTreeMap<i32, i32>> = BTreeMap::new();
+    let mut highest_producer = NO_PRODUCER_ID;
+    let metadata_files = store
         .files()
-        .filter(|(path, _)| path.name() == layout::PARTITION_METADATA)
-    {
+        .filter(|(path, _)| path.name() == layout::PARTITION_METADATA);
+    for (path, file) in metadata_files {
         let dir = path.parent();
-        let name = layout::parse_dir_name(dir.as_str(), &DirSuffix::ALL);
-        let Some(name) = name
-            .filter(|name| name.mark == DirSuffix::None && name.topic != layout::METADATA_TOPIC)
-        else {
+        let Some(name) = layout::parse_dir_name(dir.as_str(), &DirSuffix::ALL) else {
             continue;
         };
+        if name.mark != DirSuffix::None || name.topic == layout::METADATA_TOPIC {
+            continue;
+        }
         let (epoch, producer) = highest_epoch_and_producer_id(store, read_mode, &dir)?;
         highest_producer = highest_producer.max(producer);
-        let id = checkpoint::topic_id(&read_small_file(&**file)?, false)
-            .ok()
-            .filter(|id| !known.contains(id.as_str()));
-        if let Some(id) = id.and_then(|id| checkpoint::decode_uuid(&id)) {
-            topics
-                .entry((name.topic, id))
-                .or_default()
-                .insert(name.partition, epoch);
+        let accepts_later_versions = false;
+        if let Ok(id) = checkpoint::topic_id(&read_small_file(&**file)?, accepts_later_versions)
+            && !known_ids.contains(id.as_str())
+            && let Some(uuid) = checkpoint::decode_uuid(&id)
+        {
+            let epochs = lost_topics.entry((name.topic, uuid)).or_default();
+            epochs.insert(name.partition, epoch);
         }
     }
     let compacted: BTreeSet<String> = compacted_topics(store)
         .chain(layout::INTERNAL_TOPICS.map(str::to_owned))
         .collect();
     let mut records = Vec::new();
-    for ((topic, id), partitions) in topics {
-        records.push(
-            MetadataEncoder::new(TOPIC)
-                .put_string(&topic)
-                .put_bytes(&id)
-                .finish(),
-        );
+    for ((topic, id), epochs) in lost_topics {
+        records.push(topic_record(&topic, &id));
         if compacted.contains(&topic) {
-            records.push(
-                MetadataEncoder::new(CONFIG)
-                    .put_bytes(&[2])
-                    .put_string(&topic)
-                    .put_string("cleanup.policy")
-                    .put_string("compact")
-                    .finish(),
-            );
+            records.push(compaction_config_record(&topic));
         }
-        for (partition, epoch) in partitions {
-            let replicas = MetadataEncoder::new(PARTITION)
-                .put_i32(partition)
-                .put_bytes(&id)
-                .put_i32_array(&[node])
-                .put_i32_array(&[node])
-                .put_i32_array(&[])
-                .put_i32_array(&[]);
-            records.push(
-                replicas
-                    .put_i32(node)
-                    .put_i32(epoch)
-                    .put_i32(epoch)
-                    .finish(),
-            );
+        for (partition, epoch) in epochs {
+            records.push(partition_record(&id, partition, node, epoch));
         }
     }
     if highest_producer >= image.next_producer_id {
-        // Reserve the producer ids that are in use, because reusing one makes the broker drop new
-        // batches as duplicates. Ids are allocated in blocks of 1000.
-        let next = highest_producer.saturating_add(1000);
-        let epoch = image.registered.get(&node.into()).copied().unwrap_or(0);
-        records.push(
-            MetadataEncoder::new(PRODUCER_IDS)
-                .put_i32(node)
-                .put_bytes(&epoch.to_be_bytes())
-                .put_bytes(&next.to_be_bytes())
-                .finish(),
-        );
+        records.push(producer_ids_record(image, node, highest_producer));
     }
     Ok(records)
+}
+
+fn topic_record(topic: &str, id: &[u8; 16]) -> Vec<u8> {
+    MetadataEncoder::new(TOPIC)
+        .put_string(topic)
+        .put_bytes(id)
+        .finish()
+}
+
+fn compaction_config_record(topic: &str) -> Vec<u8> {
+    MetadataEncoder::new(CONFIG)
+        .put_bytes(&[TOPIC_RESOURCE])
+        .put_string(topic)
+        .put_string("cleanup.policy")
+        .put_string("compact")
+        .finish()
+}
+
+/// Encodes a partition whose leader and only replica is `node`, with no reassignment in progress.
+/// `epoch` serves as both the leader epoch and the partition epoch.
+fn partition_record(topic_id: &[u8; 16], partition: i32, node: i32, epoch: i32) -> Vec<u8> {
+    MetadataEncoder::new(PARTITION)
+        .put_i32(partition)
+        .put_bytes(topic_id)
+        .put_i32_array(&[node])
+        .put_i32_array(&[node])
+        .put_i32_array(&[])
+        .put_i32_array(&[])
+        .put_i32(node)
+        .put_i32(epoch)
+        .put_i32(epoch)
+        .finish()
+}
+
+/// Reserves the producer ids that are in use, because reusing one makes the broker drop new batches
+/// as duplicates.
+fn producer_ids_record(image: &ClusterImage, node: i32, highest_producer: i64) -> Vec<u8> {
+    let next_id = highest_producer.saturating_add(PRODUCER_ID_BLOCK);
+    let broker_epoch = image.registered.get(&node.into()).copied().unwrap_or(0);
+    MetadataEncoder::new(PRODUCER_IDS)
+        .put_i32(node)
+        .put_bytes(&broker_epoch.to_be_bytes())
+        .put_bytes(&next_id.to_be_bytes())
+        .finish()
 }
 
 /// Returns the highest leader epoch and the highest producer id of a partition.
@@ -267,8 +293,9 @@ fn highest_epoch_and_producer_id(
     dir: &StorePath,
 ) -> Result<(i32, i64), ReadError> {
     let mut epoch = 0;
-    let mut producer = -1;
+    let mut producer = NO_PRODUCER_ID;
     if let Some(file) = store.get(&dir.join(layout::LEADER_EPOCHS)) {
+        // A corrupt checkpoint is ignored, because the batches have the epochs too.
         let epochs = checkpoint::entries(&read_small_file(&**file)?, checkpoint::epoch_entry)
             .unwrap_or_default();
         epoch = epochs
@@ -283,7 +310,7 @@ fn highest_epoch_and_producer_id(
                 && batch.is_v2()
             {
                 epoch = epoch.max(batch.header.leader_epoch().unwrap_or(0));
-                producer = producer.max(batch.header.producer_id().unwrap_or(-1));
+                producer = producer.max(batch.header.producer_id().unwrap_or(NO_PRODUCER_ID));
             }
         }
     }

@@ -28,12 +28,12 @@ use super::startup::batches::read_small_file;
 use crate::broker::RecoveryOptions;
 use crate::decode::num::u64_of;
 use crate::kafka::ids;
-use crate::recovery::Outcome;
 use crate::recovery::edit::{Edit, HexBytes};
 use crate::recovery::replay::rule::StepKind;
 use crate::recovery::result::effects::ReplicationRole;
 use crate::recovery::result::losses::{Loss, LossFate};
 use crate::recovery::result::plan::Repair;
+use crate::recovery::{Location, Outcome};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -94,47 +94,66 @@ pub(super) fn repair_for_failed_startup(
     outcome: &Outcome,
     policy: &ReleaseBehavior,
 ) -> Result<Option<Repair>, ReadError> {
-    let mut steps = outcome.trace.steps.iter();
-    let refused = steps.find(|step| matches!(step.kind, StepKind::Refuse | StepKind::Hang));
-    let Some(place) = refused.and_then(|step| step.place.as_ref()) else {
+    let steps = &outcome.trace.steps;
+    let failure = steps
+        .iter()
+        .find(|step| matches!(step.kind, StepKind::Refuse | StepKind::Hang));
+    let Some(location) = failure.and_then(|step| step.place.as_ref()) else {
         return repair_for_loaded_broker(store, outcome);
     };
-    let path = place.file.clone();
+    let path = &location.file;
+    let is_in_metadata_log = path.as_str().split('/').next() == Some(layout::METADATA_DIR);
     let is_derived =
         layout::is_index_file_name(path.name()) || path.name() == layout::LEADER_EPOCHS;
-    if path.as_str().split('/').next() == Some(layout::METADATA_DIR) && !is_derived {
-        let smallest = delete_dispensable_snapshots(store, &path)?;
-        return Ok(smallest.or_else(|| delete_metadata_log_for_refetch(options)));
+    if is_in_metadata_log && !is_derived {
+        let snapshot_repair = delete_dispensable_snapshots(store, path)?;
+        return Ok(snapshot_repair.or_else(|| delete_metadata_log_for_refetch(options)));
     }
-    let is_segment =
-        layout::file_role(&path) == "segment" && layout::offset_from_name(path.name()).is_ok();
     // An index that this startup has just rebuilt cannot be the cause of the failure, so in that
     // case the segment is repaired instead.
-    let mut built = outcome
-        .trace
-        .steps
+    let was_rebuilt = steps
         .iter()
-        .filter(|step| step.kind == StepKind::Rebuild);
-    let is_built = built.any(|step| step.place.as_ref().is_some_and(|place| place.file == path));
+        .filter(|step| step.kind == StepKind::Rebuild)
+        .filter_map(|step| step.place.as_ref())
+        .any(|rebuilt| rebuilt.file == *path);
     let replicas = NodeReplicationState::read(store, options);
-    if (is_segment || is_built)
-        && replicas.partition_replication(&path.parent()) == ReplicationRole::Follower
-    {
-        return Ok(refetch::truncate_before_segment(store, &path));
+    if is_segment(path) || was_rebuilt {
+        if replicas.partition_replication(&path.parent()) == ReplicationRole::Follower {
+            return Ok(refetch::truncate_before_segment(store, path));
+        }
+        let truncates_tails = false;
+        let repaired = repair_partitions(store, policy, &replicas, &[], truncates_tails)?;
+        if repaired.repair.is_some() {
+            return Ok(repaired.repair);
+        }
     }
-    if (is_segment || is_built)
-        && let Some(remedy) = repair_partitions(store, policy, &replicas, &[], false)?.repair
-    {
-        return Ok(Some(remedy));
-    }
-    let away = |path| vec![Edit::delete(path)];
+    repair_rejected_file(store, policy, location)
+}
+
+/// Returns true for a segment's log file whose name is an offset.
+fn is_segment(path: &StorePath) -> bool {
+    layout::file_role(path) == "segment" && layout::offset_from_name(path.name()).is_ok()
+}
+
+/// Returns a repair that corrects the file or folder at which startup fails, or else deletes it.
+fn repair_rejected_file(
+    store: &Store,
+    policy: &ReleaseBehavior,
+    location: &Location,
+) -> Result<Option<Repair>, ReadError> {
+    let path = location.file.clone();
+    let delete = |path| vec![Edit::delete(path)];
     let (id, edits) = match layout::file_role(&path) {
-        _ if store.is_dir(&path) => (ids::REPAIR_FOLDER_AWAY, away(path)),
+        _ if store.is_dir(&path) => (ids::REPAIR_FOLDER_AWAY, delete(path)),
         _ if store.get(&path).is_none() => return Ok(None),
-        "segment" if is_segment => {
+        "segment" if is_segment(&path) => {
             // The batch has a valid checksum, but the broker still cannot read it.
-            let edits =
-                segments::replace_batch_with_filler(store, policy.read_mode, &path, place.offset)?;
+            let edits = segments::replace_batch_with_filler(
+                store,
+                policy.read_mode,
+                &path,
+                location.offset,
+            )?;
             if edits.is_empty() {
                 return Ok(None);
             }
@@ -154,12 +173,12 @@ pub(super) fn repair_for_failed_startup(
                 ids::REPAIR_TOPIC_ID_BACK,
                 vec![Edit::Create { path, bytes }],
             ),
-            None => (ids::REPAIR_TOPIC_ID_AWAY, away(path)),
+            None => (ids::REPAIR_TOPIC_ID_AWAY, delete(path)),
         },
         _ if path.as_str() == layout::LOG_START_OFFSETS => {
-            (ids::REPAIR_LOG_STARTS_AWAY, away(path))
+            (ids::REPAIR_LOG_STARTS_AWAY, delete(path))
         }
-        _ => (ids::REPAIR_FILE_AWAY, away(path)),
+        _ => (ids::REPAIR_FILE_AWAY, delete(path)),
     };
     Ok(Some(Repair::new(id, edits)))
 }
@@ -191,68 +210,84 @@ pub(super) fn available_repairs(
     let replicas = NodeReplicationState::read(store, options);
     let is_follower =
         |dir: &StorePath| replicas.partition_replication(dir) == ReplicationRole::Follower;
-    let mut remedies = Vec::from_iter(message_limit::raise_message_size_limit(
+    let mut repairs = Vec::new();
+    repairs.extend(message_limit::raise_message_size_limit(
         store, options, policy,
     )?);
     if !replicas.has_other_controllers {
-        remedies.extend(metadata::repair_metadata_log(
+        repairs.extend(metadata::repair_metadata_log(
             store,
             policy.read_mode,
             &replicas,
         )?);
     }
-    let of_followers = damaged
+    let follower_damage = damaged
         .iter()
         .filter(|loss| !loss.refetched && is_follower(&partition_dir_of(loss)));
-    remedies.extend(refetch::truncate_at_first_damage(store, of_followers));
-    let flag = StorePath::new(layout::CLEAN_SHUTDOWN_FILE);
-    let repaired = repair_partitions(
-        store,
-        policy,
-        &replicas,
-        damaged,
-        store.get(&flag).is_none(),
-    )?;
-    remedies.extend(repaired.repair);
-    remedies.extend(restore_topic_ids(store, policy)?);
-    let mut emptied = Vec::new();
-    for (path, at) in damage_positions(damaged)
-        .into_iter()
-        .filter(|(path, _)| !is_follower(&path.parent()))
-    {
-        emptied.extend(segments::replace_batch_if_undecodable(
-            store,
-            policy.read_mode,
-            path,
-            at,
-        )?);
+    repairs.extend(refetch::truncate_at_first_damage(store, follower_damage));
+
+    let shutdown_file = StorePath::new(layout::CLEAN_SHUTDOWN_FILE);
+    let has_crashed = store.get(&shutdown_file).is_none();
+    let partitions = repair_partitions(store, policy, &replicas, damaged, has_crashed)?;
+    repairs.extend(partitions.repair);
+    repairs.extend(restore_topic_ids(store, policy)?);
+    repairs.extend(replace_undecodable_batches(
+        store, policy, &replicas, damaged,
+    )?);
+    if let Some(edit) = drop_invalid_log_starts(store, &partitions.ends)? {
+        repairs.push(Repair::new(ids::REPAIR_LOG_START_RIGHT, vec![edit]));
     }
-    if !emptied.is_empty() {
-        remedies.push(Repair::new(ids::REPAIR_BATCH_EMPTIED, emptied));
+
+    let served: BTreeSet<StorePath> = served_partitions(store, policy).collect();
+    repairs.extend(rename_misnamed_segments(store, policy, &served)?);
+    if !has_crashed {
+        repairs.push(Repair::new(
+            ids::REPAIR_FLAG_AWAY,
+            vec![Edit::delete(shutdown_file)],
+        ));
     }
-    if let Some(edit) = drop_invalid_log_starts(store, &repaired.ends)? {
-        remedies.push(Repair::new(ids::REPAIR_LOG_START_RIGHT, vec![edit]));
+    let indexes = index_files(store).filter(|path| served.contains(&path.parent()));
+    let deletions: Vec<Edit> = indexes.cloned().map(Edit::delete).collect();
+    if !deletions.is_empty() {
+        repairs.push(Repair::new(ids::REPAIR_INDEXES_ANEW, deletions));
     }
-    let read: BTreeSet<StorePath> = served_partitions(store, policy).collect();
-    let is_read = |path: &StorePath| read.contains(&path.parent());
-    let mut renamed = Vec::new();
-    for (path, _) in store.files().filter(|(path, _)| is_read(path)) {
-        if path.name().ends_with(layout::LOG) {
-            renamed.extend(rename_to_canonical_segment_name(store, policy, path)?);
+    Ok(repairs)
+}
+
+/// Replaces the damaged batches that consumers cannot decode with fillers, except on followers.
+fn replace_undecodable_batches(
+    store: &Store,
+    policy: &ReleaseBehavior,
+    replicas: &NodeReplicationState,
+    damaged: &[Loss],
+) -> Result<Option<Repair>, ReadError> {
+    let mut edits = Vec::new();
+    for (path, position) in damage_positions(damaged) {
+        if replicas.partition_replication(&path.parent()) != ReplicationRole::Follower {
+            edits.extend(segments::replace_batch_if_undecodable(
+                store,
+                policy.read_mode,
+                path,
+                position,
+            )?);
         }
     }
-    if !renamed.is_empty() {
-        remedies.push(Repair::new(ids::REPAIR_NAME_RIGHT, renamed));
+    Ok((!edits.is_empty()).then(|| Repair::new(ids::REPAIR_BATCH_EMPTIED, edits)))
+}
+
+/// Gives the segments in the `partitions` folders the names that Kafka expects.
+fn rename_misnamed_segments(
+    store: &Store,
+    policy: &ReleaseBehavior,
+    partitions: &BTreeSet<StorePath>,
+) -> Result<Option<Repair>, ReadError> {
+    let mut edits = Vec::new();
+    for (path, _) in store.files() {
+        if partitions.contains(&path.parent()) && path.name().ends_with(layout::LOG) {
+            edits.extend(rename_to_canonical_segment_name(store, policy, path)?);
+        }
     }
-    if store.get(&flag).is_some() {
-        remedies.push(Repair::new(ids::REPAIR_FLAG_AWAY, vec![Edit::delete(flag)]));
-    }
-    let indexes = index_files(store).filter(|path| is_read(path));
-    let indexes: Vec<Edit> = indexes.cloned().map(Edit::delete).collect();
-    if !indexes.is_empty() {
-        remedies.push(Repair::new(ids::REPAIR_INDEXES_ANEW, indexes));
-    }
-    Ok(remedies)
+    Ok((!edits.is_empty()).then(|| Repair::new(ids::REPAIR_NAME_RIGHT, edits)))
 }
 
 /// Counts the locations at which a consumer cannot decode what it receives, and so is stuck until
@@ -321,52 +356,45 @@ fn repair_partitions(
     damaged: &[Loss],
     truncates_tails: bool,
 ) -> Result<PartitionRepairs, ReadError> {
-    let (mut edits, mut ends, mut has_lost) = (Vec::new(), BTreeMap::new(), false);
-    let mut restored = BTreeMap::new();
+    let mut edits = Vec::new();
+    let mut has_lost_records = false;
+    let mut ends = BTreeMap::new();
+    let mut restored_offsets = BTreeMap::new();
     let coordinator = TransactionCoordinatorLog::new(store);
     for dir in served_partitions(store, policy) {
         let replication = replicas.partition_replication(&dir);
         if replication == ReplicationRole::Follower {
             continue;
         }
-        let repaired = partition::repair_partition(
-            store,
-            policy.read_mode,
-            &dir,
-            &coordinator,
-            replication == ReplicationRole::OnlyCopy,
-        )?;
+        let is_only_copy = replication == ReplicationRole::OnlyCopy;
+        let repaired =
+            partition::repair_partition(store, policy.read_mode, &dir, &coordinator, is_only_copy)?;
         if repaired.holes.is_empty() {
             // The partition has no segment to examine.
             continue;
         }
-        let newest = repaired.holes.last().map(|hole| &hole.path);
-        let is_torn_tail = matches!(repaired.edits.as_slice(), [Edit::Truncate { path, .. }] if Some(path) == newest);
-        if !(truncates_tails && is_torn_tail) {
+        if !(truncates_tails && repaired.only_truncates_tail()) {
             edits.extend(repaired.edits);
-            has_lost |= repaired.has_lost;
+            has_lost_records |= repaired.has_lost;
         }
         let name = dir.as_str().to_owned();
-        restored.insert(name.clone(), repaired.restored);
+        restored_offsets.insert(name.clone(), repaired.restored);
         ends.insert(name, repaired.end);
     }
     let is_restored = |loss: &&Loss| {
-        let offsets = restored.get(partition_dir_of(loss).as_str());
+        let offsets = restored_offsets.get(partition_dir_of(loss).as_str());
         offsets.is_some_and(|offsets| offsets.contains(loss.slot.offset()))
     };
-    let id = if has_lost {
+    let id = if has_lost_records {
         ids::REPAIR_LOG_MENDED
     } else {
         ids::REPAIR_LOG_RESTORED
     };
-    let remedy = (!edits.is_empty()).then(|| Repair {
+    let repair = (!edits.is_empty()).then(|| Repair {
         restores: u64_of(damaged.iter().filter(is_restored).count()),
         ..Repair::new(id, edits)
     });
-    Ok(PartitionRepairs {
-        repair: remedy,
-        ends,
-    })
+    Ok(PartitionRepairs { repair, ends })
 }
 
 /// Writes `partition.metadata` where it is missing, because a KRaft broker does not serve such a
@@ -438,7 +466,7 @@ fn rename_to_canonical_segment_name(
 /// Such an offset would make the broker delete the entire log.
 fn drop_invalid_log_starts(
     store: &Store,
-    ends: &BTreeMap<String, i64>,
+    log_ends: &BTreeMap<String, i64>,
 ) -> Result<Option<Edit>, ReadError> {
     let path = StorePath::new(layout::LOG_START_OFFSETS);
     let Some(file) = store.get(&path) else {
@@ -448,12 +476,12 @@ fn drop_invalid_log_starts(
     let Ok(mut starts) = checkpoint::entries(&bytes, offset_entry) else {
         return Ok(None);
     };
-    let before = starts.len();
+    let original_count = starts.len();
     starts.retain(|(topic, partition, start)| {
-        let end = ends.get(&format!("{topic}-{partition}"));
+        let end = log_ends.get(&format!("{topic}-{partition}"));
         end.is_none_or(|end| start <= end)
     });
-    if starts.len() == before {
+    if starts.len() == original_count {
         return Ok(None);
     }
     let lines = starts

@@ -27,42 +27,43 @@ pub(super) fn repair_partition(
     let mut repaired = segments::repair_segments(store, read_mode, dir)?;
     let is_damaged =
         !repaired.edits.is_empty() || repaired.holes.iter().any(|hole| hole.size.is_some());
-    let history =
-        match layout::parse_dir_name(dir.as_str(), &[]).filter(|_| is_damaged || appends_markers) {
-            Some(name) => {
-                let restored = edit::apply(store, &repaired.edits)?;
-                let segments = input_segments(&restored, read_mode, dir)?;
-                let runs = scan_known_offsets(&segments, read_mode, &mut drop)?;
-                TransactionHistory::read(store, &name, &segments, &runs, read_mode, coordinator)?
-            }
-            None => TransactionHistory::default(),
-        };
+    let history = match layout::parse_dir_name(dir.as_str(), &[]) {
+        Some(name) if is_damaged || appends_markers => {
+            let restored = edit::apply(store, &repaired.edits)?;
+            let segments = input_segments(&restored, read_mode, dir)?;
+            let runs = scan_known_offsets(&segments, read_mode, &mut drop)?;
+            TransactionHistory::read(store, &name, &segments, &runs, read_mode, coordinator)?
+        }
+        _ => TransactionHistory::default(),
+    };
     let has_transactions = history.spans().next().is_some();
-    let mut markers = history.missing;
-    let mut changed = BTreeSet::new();
+    let mut unplaced_markers = history.missing;
+    let mut changed_segments = BTreeSet::new();
     for hole in &repaired.holes {
-        let belongs = |offset: i64| !hole.offsets.is_empty() && offset < hole.offsets.end;
-        let here: Vec<_> = markers
-            .extract_if(.., |marker| belongs(marker.offset))
+        let fits_hole = |offset: i64| !hole.offsets.is_empty() && offset < hole.offsets.end;
+        let markers: Vec<_> = unplaced_markers
+            .extract_if(.., |marker| fits_hole(marker.offset))
             .collect();
-        let edits = filler::fill_hole_with_filler_batches(store, read_mode, hole, &here)?;
+        let edits = filler::fill_hole_with_filler_batches(store, read_mode, hole, &markers)?;
         if !edits.is_empty() {
-            changed.insert(&hole.path);
+            changed_segments.insert(&hole.path);
             repaired.has_lost = true;
         }
         repaired.edits.extend(edits);
     }
     // Delete the offset index of each changed segment. The broker then recovers the segment and
     // rebuilds its transaction index.
-    for segment in changed.into_iter().filter(|_| has_transactions) {
-        let index = layout::offset_from_name(segment.name())
-            .map(|base| layout::segment_file_path(dir, base, layout::INDEX, ""));
-        repaired.edits.extend(
-            index
-                .ok()
-                .filter(|index| store.get(index).is_some())
-                .map(Edit::delete),
-        );
+    if has_transactions {
+        let indexes = changed_segments
+            .into_iter()
+            .filter_map(|segment| existing_offset_index(store, segment));
+        repaired.edits.extend(indexes.map(Edit::delete));
     }
     Ok(repaired)
+}
+
+fn existing_offset_index(store: &Store, segment: &StorePath) -> Option<StorePath> {
+    let base = layout::offset_from_name(segment.name()).ok()?;
+    let index = layout::segment_file_path(&segment.parent(), base, layout::INDEX, "");
+    store.get(&index).is_some().then_some(index)
 }

@@ -8,16 +8,18 @@
 //! | damage with intact batches after it in the same file | none here: it becomes a [`MissingBatchRange`] for the caller to fill |
 //! | damage up to the end of a file | the file is truncated there |
 
-use super::filler::{self, MIN_MESSAGE_BYTES, MissingBatchRange, overwrite_at};
+use super::filler::{
+    self, CRC, LENGTH, MIN_MESSAGE_BYTES, MissingBatchRange, length_field, overwrite_at, update_crc,
+};
 use crate::decode::crc::{CASTAGNOLI, IEEE, flipped_bit, locate_single_corrupt_byte};
-use crate::decode::num::{long_of, u64_of, usize_of};
+use crate::decode::num::{u64_of, usize_of};
 use crate::kafka::analysis::consumer::can_consume_next_batch;
 use crate::kafka::analysis::losses::input_segments;
 use crate::kafka::analysis::offset_evidence::{
     InputSegment, KnownOffsetRange, OffsetEvidence, intact_batch_at, scan_known_offsets,
 };
 use crate::kafka::analysis::offset_set::OffsetSet;
-use crate::kafka::format::batch::{HEADER, computed_crc};
+use crate::kafka::format::batch::{HEADER, LOG_OVERHEAD, computed_crc};
 use crate::kafka::format::legacy::LegacyMessage;
 use crate::kafka::release::SegmentReadMode;
 use crate::kafka::startup::BrokerException;
@@ -40,12 +42,24 @@ pub(super) struct SegmentRepairs {
     pub end: i64,
 }
 
+impl SegmentRepairs {
+    /// Returns true if the only edit truncates a torn tail of the newest segment.
+    pub fn only_truncates_tail(&self) -> bool {
+        let newest = self.holes.last().map(|hole| &hole.path);
+        matches!(self.edits.as_slice(), [Edit::Truncate { path, .. }] if Some(path) == newest)
+    }
+}
+
 /// The size of the largest batch in which a single corrupt byte is corrected from the CRC.
 /// In a larger batch, other damage is too often mistaken for a single corrupt byte.
 const MAX_BYTE_CORRECTION_SIZE: usize = 32 << 10;
-const LENGTH: usize = 8;
+/// The size of the largest batch that is restored.
+const MAX_BATCH_BYTES: u64 = 16 << 20;
+
+// The positions of fields in a batch. A checksum covers everything after itself.
+const LEGACY_CRC: usize = 12;
 const MAGIC: usize = 16;
-const CRC: usize = 17;
+const ATTRIBUTES: usize = 21;
 const LAST_OFFSET_DELTA: usize = 23;
 
 /// Returns the edits that restore a partition's correctable batches, and the destroyed ranges that
@@ -68,6 +82,8 @@ pub(super) fn repair_segments(
     unread.map_or(repaired, Err)
 }
 
+/// Repairs the bytes between the `readable` batches, which are in log order, and corrects those
+/// batches' offsets where they conflict with their neighbours.
 fn repair_between_batches(
     readable: impl Iterator<Item = ReadableBatch>,
     segments: &[InputSegment],
@@ -76,34 +92,26 @@ fn repair_between_batches(
     let mut readable = readable.peekable();
     let mut repairer =
         SegmentRepairer::new(read_mode, segments.first().map_or(0, |first| first.base));
-    for (number, segment) in segments.iter().enumerate() {
-        let later = segments.get(number.saturating_add(1));
+    for (index, segment) in segments.iter().enumerate() {
+        let next_segment_base = segments.get(index.saturating_add(1)).map(|next| next.base);
         repairer.next = repairer.next.max(segment.base);
-        let mut at = 0;
-        while let Some(found) = readable.next_if(|found| found.path == segment.path) {
-            let following = readable.peek().map(|found| found.first);
-            let following = following.or(later.map(|later| later.base));
-            if !found.fits_between_neighbours(repairer.next, following) {
+        let mut position = 0;
+        while let Some(batch) = readable.next_if(|batch| batch.path == segment.path) {
+            let next_base = readable.peek().map(|next| next.first).or(next_segment_base);
+            // A batch that does not fit is repaired as part of the range before the next one.
+            if !batch.fits_between_neighbours(repairer.next, next_base) {
                 continue;
             }
-            repairer.repair_range(segment, at..found.position, Some(found.first))?;
-            let mut last = found.last;
-            if found.has_wrong_base {
-                repairer.correct_base_offset(segment, &found)?;
-            } else if let Some(following) = following.filter(|following| *following <= last)
-                && repairer.correct_last_offset(segment, &found, following)?
-            {
-                last = following.saturating_sub(1);
-            }
-            at = found.end;
-            repairer.next = last.saturating_add(1);
+            repairer.repair_range(segment, position..batch.position, Some(batch.first))?;
+            repairer.accept_batch(segment, &batch, next_base)?;
+            position = batch.end;
         }
-        let end = repairer.repair_range(segment, at..segment.file.size(), None)?;
+        let end = repairer.repair_range(segment, position..segment.file.size(), None)?;
         repairer.holes.push(MissingBatchRange {
             path: segment.path.clone(),
             position: end,
             size: None,
-            offsets: repairer.next..later.map_or(i64::MAX, |later| later.base),
+            offsets: repairer.next..next_segment_base.unwrap_or(i64::MAX),
         });
     }
     Ok(SegmentRepairs {
@@ -171,6 +179,27 @@ impl SegmentRepairer {
         }
     }
 
+    /// Corrects the offsets of a readable batch if necessary, and expects the offset after it next.
+    /// `next_base` is the base offset of the batch or segment that follows.
+    fn accept_batch(
+        &mut self,
+        segment: &InputSegment,
+        batch: &ReadableBatch,
+        next_base: Option<i64>,
+    ) -> Result<(), ReadError> {
+        let mut last_offset = batch.last;
+        if batch.has_wrong_base {
+            self.correct_base_offset(segment, batch)?;
+        } else if let Some(next_base) = next_base
+            && next_base <= batch.last
+            && self.correct_last_offset(segment, batch, next_base)?
+        {
+            last_offset = next_base.saturating_sub(1);
+        }
+        self.next = last_offset.saturating_add(1);
+        Ok(())
+    }
+
     /// Repairs a byte range that has no intact batch with the expected offsets. `next_base` is the
     /// base offset of the next batch in the file. Returns the position up to which batches were
     /// restored.
@@ -180,27 +209,30 @@ impl SegmentRepairer {
         range: std::ops::Range<u64>,
         next_base: Option<i64>,
     ) -> Result<u64, ReadError> {
-        let mut at = range.start;
-        while at < range.end
-            && let Some(end) = self.restore_batch(segment, at..range.end, next_base)?
+        let mut position = range.start;
+        while position < range.end
+            && let Some(end) = self.restore_batch(segment, position..range.end, next_base)?
         {
-            at = end;
+            position = end;
         }
-        self.has_lost |= at < range.end && end_of_data(&*segment.file, at)? > at;
+        if position == range.end {
+            return Ok(position);
+        }
+        // Trailing zeros hold no data, so nothing is lost with them.
+        self.has_lost |= position < range.end && end_of_data(&*segment.file, position)? > position;
         match next_base {
-            _ if at == range.end => {}
             Some(next_base) => self.holes.push(MissingBatchRange {
                 path: segment.path.clone(),
-                position: at,
-                size: Some(range.end.saturating_sub(at)),
+                position,
+                size: Some(range.end.saturating_sub(position)),
                 offsets: self.next..next_base,
             }),
             None => self.edits.push(Edit::Truncate {
                 path: segment.path.clone(),
-                length: at,
+                length: position,
             }),
         }
-        Ok(at)
+        Ok(position)
     }
 
     /// Corrects minor damage in the batch at the start of a byte range. Returns the batch's end if
@@ -211,48 +243,48 @@ impl SegmentRepairer {
         range: std::ops::Range<u64>,
         next_base: Option<i64>,
     ) -> Result<Option<u64>, ReadError> {
-        const MAX_BATCH_BYTES: u64 = 16 << 20;
         let path = &segment.path;
         let in_file = |error: ReadError| error.in_file(path.as_str());
         let mut batches =
             BatchReader::with_small_buffer(&*segment.file, path, range.start, range.end)
                 .with_read_mode(self.read_mode);
         // Giving an earlier repair's filler an offset of its own would deliver it to consumers.
-        if let Some(found) = intact_batch_at(&mut batches, path, range.start)?
-            && found.batch.is_filler_before(self.next)
+        if let Some(intact) = intact_batch_at(&mut batches, path, range.start)?
+            && intact.batch.is_filler_before(self.next)
         {
-            return Ok(Some(found.batch.end()));
+            return Ok(Some(intact.batch.end()));
         }
         let mut window = ReadWindow::for_point_reads(&*segment.file);
-        let head = window.bytes_at(range.start, HEADER).map_err(in_file)?;
-        let stated = head.get(LENGTH..).and_then(<[u8]>::first_chunk::<4>);
-        let stated = stated.map_or(0, |length| u64::from(u32::from_be_bytes(*length)));
+        let header = window.bytes_at(range.start, HEADER).map_err(in_file)?;
+        let stored_length = u64::from(u32_at(header, LENGTH).unwrap_or(0));
         let available = range.end.saturating_sub(range.start);
-        for size in [stated.saturating_add(12), available] {
+        // If the length field is what is damaged, the batch may fill the entire range.
+        for size in [stored_length.saturating_add(LOG_OVERHEAD), available] {
             if !(MIN_MESSAGE_BYTES..=available.min(MAX_BATCH_BYTES)).contains(&size) {
                 continue;
             }
             let bytes = window.bytes_at(range.start, usize_of(size));
             let old_bytes = bytes.map_err(in_file)?;
             let old_bytes = old_bytes.get(..usize_of(size)).unwrap_or(old_bytes);
-            let Some((mut new_bytes, first, last)) =
-                correct_batch_by_checksum(old_bytes, path, self.read_mode)?
+            let Some(mut corrected) = correct_batch_by_checksum(old_bytes, path, self.read_mode)?
             else {
                 continue;
             };
-            let is_in_place =
-                first >= self.next && next_base.is_none_or(|next_base| last < next_base);
-            let by = if is_in_place {
-                0
-            } else {
-                self.next.wrapping_sub(first)
-            };
-            shift_base_offset(&mut new_bytes, by);
-            let last = last.wrapping_add(by);
-            self.restored.add(first.wrapping_add(by), last);
-            self.next = last.saturating_add(1);
-            self.edits
-                .extend(Edit::write_over(path, range.start, old_bytes, &new_bytes));
+            // No checksum protects the base offset, so it is replaced if it conflicts with a
+            // neighbour.
+            let fits = corrected.first >= self.next
+                && next_base.is_none_or(|next_base| corrected.last < next_base);
+            if !fits {
+                corrected.move_to(self.next);
+            }
+            self.restored.add(corrected.first, corrected.last);
+            self.next = corrected.last.saturating_add(1);
+            self.edits.extend(Edit::write_over(
+                path,
+                range.start,
+                old_bytes,
+                &corrected.bytes,
+            ));
             return Ok(Some(range.start.saturating_add(size)));
         }
         Ok(None)
@@ -283,26 +315,30 @@ impl SegmentRepairer {
     fn correct_last_offset(
         &mut self,
         segment: &InputSegment,
-        found: &ReadableBatch,
-        following: i64,
+        batch: &ReadableBatch,
+        next_base: i64,
     ) -> Result<bool, ReadError> {
         let file = &*segment.file;
         let path = &segment.path;
-        let mut batches = BatchReader::with_small_buffer(file, path, found.position, found.end)
+        let mut batches = BatchReader::with_small_buffer(file, path, batch.position, batch.end)
             .with_read_mode(self.read_mode);
-        let Some(stored) = intact_batch_at(&mut batches, path, found.position)? else {
+        let Some(stored) = intact_batch_at(&mut batches, path, batch.position)? else {
             return Ok(false);
         };
-        let last = match batches.decode_records_until_error(&stored.batch) {
-            Ok(read) if read.fault.is_none() => read.records.last().map(|record| record.offset),
+        let last_record_offset = match batches.decode_records_until_error(&stored.batch) {
+            Ok(decoded) if decoded.fault.is_none() => {
+                decoded.records.last().map(|record| record.offset)
+            }
             Err(BrokerException::Read(error)) => return Err(error),
             _ => None,
         };
-        let delta = following.saturating_sub(1).saturating_sub(found.first);
-        let (true, Ok(delta)) = (
-            stored.batch.is_v2() && last.is_some_and(|last| last < following),
-            i32::try_from(delta),
-        ) else {
+        let only_header_overlaps =
+            last_record_offset.is_some_and(|last_record_offset| last_record_offset < next_base);
+        if !stored.batch.is_v2() || !only_header_overlaps {
+            return Ok(false);
+        }
+        let Ok(delta) = i32::try_from(next_base.saturating_sub(1).saturating_sub(batch.first))
+        else {
             return Ok(false);
         };
         let old_bytes = match batches.bytes(&stored.batch) {
@@ -312,11 +348,10 @@ impl SegmentRepairer {
         };
         let mut new_bytes = old_bytes.to_vec();
         overwrite_at(&mut new_bytes, LAST_OFFSET_DELTA, &delta.to_be_bytes());
-        let crc = computed_crc(&new_bytes);
-        overwrite_at(&mut new_bytes, CRC, &crc.to_be_bytes());
+        update_crc(&mut new_bytes);
         self.edits.extend(Edit::write_over(
             path,
-            found.position,
+            batch.position,
             old_bytes,
             &new_bytes,
         ));
@@ -332,34 +367,54 @@ impl SegmentRepairer {
     }
 }
 
-/// Returns the original bytes of a batch and its first and last offset, if correcting the length,
-/// the magic or one byte makes the checksum match.
+/// The original bytes of a damaged batch, with its first and last offset.
+struct CorrectedBatch {
+    bytes: Vec<u8>,
+    first: i64,
+    last: i64,
+}
+
+impl CorrectedBatch {
+    /// Shifts the batch's offsets so that they begin at `first`.
+    fn move_to(&mut self, first: i64) {
+        let shift = first.wrapping_sub(self.first);
+        let stored = self.bytes.first_chunk::<8>().copied().unwrap_or_default();
+        let shifted = i64::from_be_bytes(stored).wrapping_add(shift);
+        overwrite_at(&mut self.bytes, 0, &shifted.to_be_bytes());
+        self.first = first;
+        self.last = self.last.wrapping_add(shift);
+    }
+}
+
+/// Returns the original batch, if correcting the length, the magic or one byte makes the checksum
+/// match.
 fn correct_batch_by_checksum(
     old_bytes: &[u8],
     path: &StorePath,
     read_mode: SegmentReadMode,
-) -> Result<Option<(Vec<u8>, i64, i64)>, ReadError> {
-    let stored = old_bytes.get(MAGIC).copied().unwrap_or(0);
-    for magic in [stored, 2, 1, 0] {
-        let mut new_bytes = old_bytes.to_vec();
-        let length = long_of(u64_of(old_bytes.len())).saturating_sub(12);
-        overwrite_at(
-            &mut new_bytes,
-            LENGTH,
-            &i32::try_from(length).unwrap_or(0).to_be_bytes(),
-        );
-        overwrite_at(&mut new_bytes, MAGIC, &[magic]);
-        if !correct_single_byte(&mut new_bytes, magic >= 2) {
+) -> Result<Option<CorrectedBatch>, ReadError> {
+    let stored_magic = old_bytes.get(MAGIC).copied().unwrap_or(0);
+    // The magic may be the damaged byte, so every format version is tried after the stored one.
+    for magic in [stored_magic, 2, 1, 0] {
+        let mut bytes = old_bytes.to_vec();
+        overwrite_at(&mut bytes, LENGTH, &length_field(old_bytes));
+        overwrite_at(&mut bytes, MAGIC, &[magic]);
+        let is_v2 = magic >= 2;
+        if !correct_single_byte(&mut bytes, is_v2) {
             continue;
         }
         // A checksum can match by chance, so the records must decode too.
-        if !is_decodable(&new_bytes, path, 0, read_mode)? {
+        if !is_decodable(&bytes, path, 0, read_mode)? {
             continue;
         }
-        let mut batches = BatchReader::new(&new_bytes, path, 0, u64_of(new_bytes.len()))
-            .with_read_mode(read_mode);
-        if let Some(found) = intact_batch_at(&mut batches, path, 0)? {
-            return Ok(Some((new_bytes, found.base, found.last)));
+        let mut batches =
+            BatchReader::new(&bytes, path, 0, u64_of(bytes.len())).with_read_mode(read_mode);
+        if let Some(intact) = intact_batch_at(&mut batches, path, 0)? {
+            return Ok(Some(CorrectedBatch {
+                bytes,
+                first: intact.base,
+                last: intact.last,
+            }));
         }
     }
     Ok(None)
@@ -367,49 +422,47 @@ fn correct_batch_by_checksum(
 
 /// Returns true if the checksum matches, after correcting a single byte in place if necessary.
 fn correct_single_byte(batch: &mut [u8], is_v2: bool) -> bool {
-    let (field, covered, polynomial) = if is_v2 {
-        (CRC, 21, CASTAGNOLI)
+    let (crc_position, covered_from) = if is_v2 {
+        (CRC, ATTRIBUTES)
     } else {
-        (12, 16, IEEE)
+        (LEGACY_CRC, MAGIC)
     };
-    let stored = batch.get(field..).and_then(<[u8]>::first_chunk::<4>);
-    let Some(stored) = stored.map(|stored| u32::from_be_bytes(*stored)) else {
+    let Some(stored) = u32_at(batch, crc_position) else {
         return false;
     };
-    let computed = if is_v2 {
-        computed_crc(batch)
+    let (computed, polynomial) = if is_v2 {
+        (computed_crc(batch), CASTAGNOLI)
     } else {
-        LegacyMessage::new(batch.get(12..).unwrap_or(&[])).computed_crc()
+        let message = LegacyMessage::new(batch.get(LEGACY_CRC..).unwrap_or(&[]));
+        (message.computed_crc(), IEEE)
     };
     let difference = stored ^ computed;
-    let changed_bytes = difference
+    // If the checksums differ in at most one byte, any damage is in the stored checksum itself.
+    let differing_bytes = difference
         .to_be_bytes()
         .iter()
         .filter(|byte| **byte != 0)
         .count();
-    if changed_bytes <= 1 {
-        overwrite_at(batch, field, &computed.to_be_bytes());
+    if differing_bytes <= 1 {
+        overwrite_at(batch, crc_position, &computed.to_be_bytes());
         return true;
     }
-    let covered = batch.get_mut(covered..).unwrap_or_default();
-    let len = covered.len();
-    let byte = || {
-        locate_single_corrupt_byte(polynomial, difference, len)
-            .filter(|_| len <= MAX_BYTE_CORRECTION_SIZE)
-    };
-    let Some((at, bit)) = flipped_bit(polynomial, difference, len).or_else(byte) else {
+    let covered = batch.get_mut(covered_from..).unwrap_or_default();
+    let mut correction = flipped_bit(polynomial, difference, covered.len());
+    if correction.is_none() && covered.len() <= MAX_BYTE_CORRECTION_SIZE {
+        correction = locate_single_corrupt_byte(polynomial, difference, covered.len());
+    }
+    let Some((index, flipped_bits)) = correction else {
         return false;
     };
-    if let Some(byte) = covered.get_mut(at) {
-        *byte ^= bit;
+    if let Some(byte) = covered.get_mut(index) {
+        *byte ^= flipped_bits;
     }
     true
 }
 
-fn shift_base_offset(batch: &mut [u8], by: i64) {
-    let stored = batch.first_chunk::<8>().copied().unwrap_or_default();
-    let offset = i64::from_be_bytes(stored).wrapping_add(by);
-    overwrite_at(batch, 0, &offset.to_be_bytes());
+fn u32_at(bytes: &[u8], position: usize) -> Option<u32> {
+    Some(u32::from_be_bytes(*bytes.get(position..)?.first_chunk()?))
 }
 
 /// Returns true if a consumer can get past the batch at position `at`.
@@ -424,35 +477,39 @@ pub(super) fn is_decodable(
     )
 }
 
-/// Counts the batches that contain one of `places` (ascending file positions) and that a consumer
+/// Counts the batches that contain one of the ascending file `positions` and that a consumer
 /// cannot get past. The batches are read again because a repair may have moved their boundaries.
 pub(super) fn count_blocking_batches_in_file(
     file: &dyn ReadAt,
     path: &StorePath,
-    places: &[u64],
+    positions: &[u64],
     read_mode: SegmentReadMode,
 ) -> Result<u64, ReadError> {
     let mut batches = BatchReader::new(file, path, 0, file.size())
         .with_read_mode(read_mode)
         .with_parallel_crc_verification(file, 0..file.size());
-    let mut places = places.iter().copied().peekable();
-    let mut stops = 0u64;
-    while let Some(place) = places.peek().copied() {
-        let at = batches.position();
-        let end = match batches.next() {
+    let mut positions = positions.iter().copied().peekable();
+    let mut blocking = 0u64;
+    while let Some(position) = positions.peek().copied() {
+        let batch_start = batches.position();
+        let batch_end = match batches.next() {
             Ok(Some(batch)) => batch.end(),
             Ok(None) => break,
             Err(BrokerException::Read(error)) => return Err(error),
             // The batch's length is invalid, so no consumer gets past this point.
-            Err(_) => return Ok(stops.saturating_add(1)),
+            Err(_) => return Ok(blocking.saturating_add(1)),
         };
-        if end > place {
-            let is_passed = is_decodable(file, path, at, read_mode)?;
-            stops = stops.saturating_add(u64::from(!is_passed));
-            while places.next_if(|place| *place < end).is_some() {}
+        if batch_end > position {
+            let is_consumable = is_decodable(file, path, batch_start, read_mode)?;
+            blocking = blocking.saturating_add(u64::from(!is_consumable));
+            // A batch counts once, however many of the positions it contains.
+            while positions
+                .next_if(|position| *position < batch_end)
+                .is_some()
+            {}
         }
     }
-    Ok(stops)
+    Ok(blocking)
 }
 
 /// Returns the base offset of a file's first batch, if that is intact.
@@ -484,14 +541,14 @@ pub(super) fn replace_batch_with_filler(
     let mut batches =
         BatchReader::with_small_buffer(&*segment.file, path, position, segment.file.size())
             .with_read_mode(read_mode);
-    let Some(found) = intact_batch_at(&mut batches, path, position)? else {
+    let Some(intact) = intact_batch_at(&mut batches, path, position)? else {
         return Ok(Vec::new());
     };
     let hole = MissingBatchRange {
         path: path.clone(),
         position,
-        size: Some(found.batch.size),
-        offsets: found.base..found.last.saturating_add(1),
+        size: Some(intact.batch.size),
+        offsets: intact.base..intact.last.saturating_add(1),
     };
     filler::fill_hole_with_filler_batches(store, read_mode, &hole, &[])
 }

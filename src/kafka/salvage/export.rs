@@ -11,7 +11,9 @@ use crate::decode::num::{long_of, pos_of, u64_of};
 use crate::kafka::analysis::consumer::LoadedBroker;
 use crate::kafka::analysis::coordinator_log::TransactionCoordinatorLog;
 use crate::kafka::analysis::losses;
-use crate::kafka::analysis::offset_evidence::{InputSegment, OffsetEvidence, scan_known_offsets};
+use crate::kafka::analysis::offset_evidence::{
+    InputSegment, KnownOffsetRange, OffsetEvidence, scan_known_offsets,
+};
 use crate::kafka::analysis::offset_set::OffsetSet;
 use crate::kafka::analysis::transactions::{TransactionHistory, TransactionOutcome};
 use crate::kafka::contents::records::batch_summary;
@@ -78,30 +80,72 @@ struct SegmentsToExport<'s> {
     is_out_of_service: bool,
 }
 
+impl<'s> SegmentsToExport<'s> {
+    /// Selects all records of segments that the broker no longer serves.
+    fn out_of_service(name: &'s PartitionDirName, segments: &'s [InputSegment]) -> Self {
+        Self {
+            name,
+            segments,
+            offsets: None,
+            start: 0,
+            committed: None,
+            is_out_of_service: true,
+        }
+    }
+
+    /// Returns true if any offset in `first..=last` is selected.
+    fn selects_any(&self, first: i64, last: i64) -> bool {
+        self.offsets.is_none_or(|offsets| {
+            offsets
+                .first_at_or_after(first)
+                .is_some_and(|next| next <= last)
+        })
+    }
+
+    fn open_segment(
+        &self,
+        path: &StorePath,
+        read_mode: SegmentReadMode,
+    ) -> Option<BatchReader<'s>> {
+        let InputSegment { path, file, .. } =
+            self.segments.iter().find(|segment| segment.path == *path)?;
+        Some(BatchReader::new(&**file, path, 0, file.size()).with_read_mode(read_mode))
+    }
+}
+
+/// An intact batch whose records are exported.
+struct BatchToExport<'b> {
+    header: &'b LocatedBatchHeader,
+    /// The offsets that the scan established for the batch.
+    range: &'b KnownOffsetRange,
+    /// The state of the batch's transaction, if that is undecided.
+    transaction: Option<&'static str>,
+}
+
 struct Exporter<'e> {
     store: &'e Store,
-    reading: SegmentReadMode,
+    read_mode: SegmentReadMode,
     coordinator: TransactionCoordinatorLog<'e>,
     filter: Option<&'e Filter>,
     recovered: RecoveredLogState,
     axis: SegmentDiagramLayout,
-    line: &'e mut dyn FnMut(&str),
+    emit_line: &'e mut dyn FnMut(&str),
     progress: &'e mut dyn FnMut(Progress),
     read: Progress,
     summary: ExportSummary,
 }
 
-/// Passes each selected intact record to `line` as one line of JSON. See
+/// Passes each selected intact record to `emit_line` as one line of JSON. See
 /// [`crate::broker::salvage::Salvager::export`].
 pub(super) fn export(
     store: &Store,
-    started: &RecoveryResult,
+    recovery: &RecoveryResult,
     options: &RecoveryOptions,
     selection: &ExportSelection,
-    line: &mut dyn FnMut(&str),
+    emit_line: &mut dyn FnMut(&str),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<ExportSummary, ReadError> {
-    let loaded = started.memory.downcast_ref::<LoadedBroker>();
+    let loaded = recovery.memory.downcast_ref::<LoadedBroker>();
     let policy = loaded.map_or_else(
         || requested_release(options).recovery_behavior(),
         |loaded| loaded.policy,
@@ -109,71 +153,56 @@ pub(super) fn export(
     let mut summary = ExportSummary::default();
     let mut lost: BTreeMap<StorePath, OffsetSet> = BTreeMap::new();
     if selection.only_lost {
-        advisor::scan_losses(
-            store,
-            started,
-            options,
-            &mut |loss| add_loss_to_export_selection(&mut lost, &mut summary, &loss),
-            progress,
-        )?;
+        let select = &mut |loss| add_loss_to_export_selection(&mut lost, &mut summary, &loss);
+        advisor::scan_losses(store, recovery, options, select, progress)?;
     }
     let committed = consumer_offsets::committed_offset_ranges(store, options, policy.coordinator)?;
-    let starts: BTreeMap<&StorePath, i64> = loaded
-        .iter()
-        .flat_map(|loaded| &loaded.partitions)
-        .map(|log| (&log.dir, log.start))
-        .collect();
+    // Lost records are exported even if startup moves the log start offset past them.
+    let log_starts = match loaded {
+        Some(loaded) if !selection.only_lost => log_start_offsets(loaded),
+        _ => BTreeMap::new(),
+    };
     let mut exporter = Exporter {
         store,
-        reading: policy.read_mode,
+        read_mode: policy.read_mode,
         coordinator: TransactionCoordinatorLog::new(store),
         filter: Some(&selection.filter).filter(|filter| **filter != Filter::default()),
-        recovered: RecoveredLogState::of(&started.outcome),
+        recovered: RecoveredLogState::of(&recovery.outcome),
         axis: SegmentDiagramLayout::new(store),
-        line,
+        emit_line,
         progress,
         read: Progress {
             bytes: 0,
-            of: started.outcome.ledger.total.bytes,
+            of: recovery.outcome.ledger.total.bytes,
         },
         summary,
     };
     for (name, dir) in user_partitions(store) {
-        let is_stray = name.mark == DirSuffix::Stray;
-        let (segments, truncated) = (
-            losses::input_segments(store, policy.read_mode, dir)?,
-            truncated_segments(store, dir)?,
-        );
-        let all = SegmentsToExport {
-            name: &name,
-            segments: &truncated,
-            offsets: None,
-            start: 0,
-            committed: None,
-            is_out_of_service: true,
-        };
-        exporter.export_segments(&all)?;
-        if is_stray {
+        let segments = losses::input_segments(store, policy.read_mode, dir)?;
+        let truncated = truncated_segments(store, dir)?;
+        exporter.export_segments(&SegmentsToExport::out_of_service(&name, &truncated))?;
+        if name.mark == DirSuffix::Stray {
+            exporter.export_segments(&SegmentsToExport::out_of_service(&name, &segments))?;
+        } else if !selection.only_lost || lost.contains_key(dir) {
             exporter.export_segments(&SegmentsToExport {
-                segments: &segments,
-                ..all
-            })?;
-        } else if lost.contains_key(dir) || !selection.only_lost {
-            exporter.export_segments(&SegmentsToExport {
+                name: &name,
                 segments: &segments,
                 offsets: lost.get(dir),
-                start: starts
-                    .get(dir)
-                    .copied()
-                    .filter(|_| !selection.only_lost)
-                    .unwrap_or(0),
+                start: log_starts.get(dir).copied().unwrap_or(0),
                 committed: committed.get(dir.as_str()).map(|offsets| *offsets.start()),
                 is_out_of_service: false,
-                ..all
             })?;
         }
     }
     Ok(exporter.summary)
+}
+
+fn log_start_offsets(loaded: &LoadedBroker) -> BTreeMap<&StorePath, i64> {
+    loaded
+        .partitions
+        .iter()
+        .map(|log| (&log.dir, log.start))
+        .collect()
 }
 
 fn add_loss_to_export_selection(
@@ -217,35 +246,29 @@ fn user_partitions(store: &Store) -> Vec<(PartitionDirName, &StorePath)> {
 }
 
 impl Exporter<'_> {
+    /// Exports the selected records of `source`, except markers and aborted records. If all offsets
+    /// are selected, it also counts the damaged ranges that it skips.
     fn export_segments(&mut self, source: &SegmentsToExport<'_>) -> Result<(), ReadError> {
-        let reading = self.reading;
-        let runs = scan_known_offsets(source.segments, reading, &mut drop)?;
+        let read_mode = self.read_mode;
+        let runs = scan_known_offsets(source.segments, read_mode, &mut drop)?;
         let history = TransactionHistory::read(
             self.store,
             source.name,
             source.segments,
             &runs,
-            self.reading,
+            read_mode,
             &self.coordinator,
         )?;
         // A damaged log can hold the same offsets twice.
         let mut exported = OffsetSet::default();
         let mut reader: Option<BatchReader<'_>> = None;
         let mut skipped = SkippedRanges::default();
-        let is_selected = |first, last| {
-            source.offsets.is_none_or(|offsets| {
-                offsets
-                    .first_at_or_after(first)
-                    .is_some_and(|next| next <= last)
-            })
-        };
-        for range in runs
+        let selected_runs = runs
             .iter()
-            .filter(|run| is_selected(run.first.first, run.last))
-            .flat_map(|run| run.ranges(source.segments, reading))
-        {
+            .filter(|run| source.selects_any(run.first.first, run.last));
+        for range in selected_runs.flat_map(|run| run.ranges(source.segments, read_mode)) {
             let range = range?;
-            let (OffsetEvidence::Batch(path, batch) | OffsetEvidence::Neighbours(path, batch)) =
+            let (OffsetEvidence::Batch(path, header) | OffsetEvidence::Neighbours(path, header)) =
                 &range.by
             else {
                 if !matches!(range.by, OffsetEvidence::Gap(None)) && range.last >= source.start {
@@ -253,56 +276,81 @@ impl Exporter<'_> {
                 }
                 continue;
             };
-            skipped.add_batch(path, batch);
-            self.read.bytes = self.read.bytes.saturating_add(batch.size).min(self.read.of);
-            (self.progress)(self.read);
-            let transaction = match history.outcome_of(batch) {
-                _ if batch.is_control() || !is_selected(range.first, range.last) => continue,
+            skipped.add_batch(path, header);
+            self.report_progress(header.size);
+            if header.is_control() || !source.selects_any(range.first, range.last) {
+                continue;
+            }
+            let transaction = match history.outcome_of(header) {
                 Some(TransactionOutcome::Aborted) => continue,
                 Some(TransactionOutcome::Open) => Some("open"),
                 Some(TransactionOutcome::Unknown) => Some("unknown"),
                 Some(TransactionOutcome::Committed) | None => None,
             };
             if reader.as_ref().is_none_or(|reader| reader.path() != path) {
-                let segment = source.segments.iter().find(|segment| segment.path == *path);
-                reader = segment.map(|InputSegment { path, file, .. }| {
-                    BatchReader::new(&**file, path, 0, file.size()).with_read_mode(self.reading)
-                });
+                reader = source.open_segment(path, read_mode);
             }
             let Some(reader) = &mut reader else { continue };
-            // Shift the record offsets if the scan corrected the batch's base offset from its
-            // neighbours. No checksum protects that field.
-            let shift = if batch.is_v2() {
-                range.first.wrapping_sub(batch.offset)
-            } else {
-                0
+            let batch = BatchToExport {
+                header,
+                range: &range,
+                transaction,
             };
-            let decoded = decode_batch_records(reader, batch)?;
-            if decoded.fault.is_some()
-                && range.last >= source.start
-                && !exported.contains(range.last)
-            {
-                let count = match batch.header.count() {
-                    Ok(count) if batch.is_v2() => pos_of(count.into()),
-                    _ => range.last.abs_diff(range.first).saturating_add(1),
-                };
-                let missing = count.saturating_sub(u64_of(decoded.records.len())).max(1);
-                self.summary.undecoded = self.summary.undecoded.saturating_add(missing);
-            }
-            for mut record in decoded.records {
-                record.offset = record.offset.wrapping_add(shift);
-                let is_wanted = record.offset >= source.start
-                    && is_selected(record.offset, record.offset)
-                    && !exported.contains(record.offset);
-                if is_wanted && self.passes_filter(source, reader, batch, &record)? {
-                    self.write_record_json(source, path, batch, &record, transaction);
-                }
-            }
+            self.export_batch(source, reader, &batch, &exported)?;
             exported.add(range.first, range.last);
         }
         if source.offsets.is_none() {
             let count = skipped.count(source.segments)?;
             self.summary.damaged_ranges = self.summary.damaged_ranges.saturating_add(count);
+        }
+        Ok(())
+    }
+
+    fn report_progress(&mut self, bytes: u64) {
+        self.read.bytes = self.read.bytes.saturating_add(bytes).min(self.read.of);
+        (self.progress)(self.read);
+    }
+
+    /// Exports the selected records of one batch that are not `exported` yet, and counts those that
+    /// cannot be decoded.
+    fn export_batch(
+        &mut self,
+        source: &SegmentsToExport<'_>,
+        reader: &mut BatchReader<'_>,
+        batch: &BatchToExport<'_>,
+        exported: &OffsetSet,
+    ) -> Result<(), ReadError> {
+        let BatchToExport {
+            header,
+            range,
+            transaction,
+        } = *batch;
+        let is_due = |offset| offset >= source.start && !exported.contains(offset);
+        let decoded = decode_batch_records(reader, header)?;
+        if decoded.fault.is_some() && is_due(range.last) {
+            let expected = match header.header.count() {
+                Ok(count) if header.is_v2() => pos_of(count.into()),
+                _ => range.last.abs_diff(range.first).saturating_add(1),
+            };
+            let missing = expected
+                .saturating_sub(u64_of(decoded.records.len()))
+                .max(1);
+            self.summary.undecoded = self.summary.undecoded.saturating_add(missing);
+        }
+        // Shift the record offsets if the scan corrected the batch's base offset from its
+        // neighbours. No checksum protects that field.
+        let shift = if header.is_v2() {
+            range.first.wrapping_sub(header.offset)
+        } else {
+            0
+        };
+        for mut record in decoded.records {
+            record.offset = record.offset.wrapping_add(shift);
+            let is_wanted =
+                is_due(record.offset) && source.selects_any(record.offset, record.offset);
+            if is_wanted && self.passes_filter(source, reader, header, &record)? {
+                self.write_record_json(source, reader.path(), header, &record, transaction);
+            }
         }
         Ok(())
     }
@@ -344,7 +392,8 @@ impl Exporter<'_> {
         Ok(filter.matches_record(&row, bytes))
     }
 
-    /// Writes one record as a line of JSON, and counts it in the summary.
+    /// Writes one record as a line of JSON, and counts it in the summary. `transaction` is the
+    /// state of its transaction, if that is undecided.
     fn write_record_json(
         &mut self,
         source: &SegmentsToExport<'_>,
@@ -353,7 +402,7 @@ impl Exporter<'_> {
         record: &Record,
         transaction: Option<&'static str>,
     ) {
-        let encode =
+        let to_base64 =
             |bytes: &Option<Vec<u8>>| bytes.as_ref().map(|bytes| BASE64_STANDARD.encode(bytes));
         let headers = record.headers.iter();
         let exported = ExportedRecord {
@@ -361,12 +410,12 @@ impl Exporter<'_> {
             partition: source.name.partition,
             offset: record.offset,
             timestamp: Some(record.timestamp).filter(|time| *time >= 0),
-            key: encode(&record.key),
-            value: encode(&record.value),
+            key: to_base64(&record.key),
+            value: to_base64(&record.value),
             headers: headers
                 .map(|(key, value)| ExportedHeader {
                     key: String::from_utf8_lossy(key),
-                    value: encode(value),
+                    value: to_base64(value),
                 })
                 .collect(),
             compression: batch_compression_codec(batch).unwrap_or(Codec::None).name(),
@@ -378,11 +427,10 @@ impl Exporter<'_> {
             self.summary.undecoded = self.summary.undecoded.saturating_add(1);
             return;
         };
-        (self.line)(&json);
+        (self.emit_line)(&json);
         self.summary.exported = self.summary.exported.saturating_add(1);
-        self.summary.undecided = self
-            .summary
-            .undecided
-            .saturating_add(transaction.is_some().into());
+        if transaction.is_some() {
+            self.summary.undecided = self.summary.undecided.saturating_add(1);
+        }
     }
 }

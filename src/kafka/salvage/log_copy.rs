@@ -27,7 +27,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 struct PartitionReplica {
     segments: Vec<InputSegment>,
-    reading: SegmentReadMode,
+    read_mode: SegmentReadMode,
     info: LogReplicationInfo,
     topic_id: Option<String>,
 }
@@ -38,50 +38,52 @@ pub(super) fn read_partition_replicas(
     store: &Store,
     options: &RecoveryOptions,
 ) -> Result<LogCopies, ReadError> {
-    let reading = requested_release(options).recovery_behavior().read_mode;
+    let read_mode = requested_release(options).recovery_behavior().read_mode;
     let image = ClusterImage::read_past_damage(store)?;
-    let (replicas, node) = (
-        NodeReplicationState::from_image(store, options, image.as_ref()),
-        read_node_id(store),
-    );
-    let assigned = image.iter().flat_map(ClusterImage::partitions);
-    let assigned = assigned
-        .filter(|(.., partition)| node.is_some_and(|node| partition.replicas.contains(&node)));
-    let present = store.dirs().filter(|dir| {
-        !dir.as_str().contains('/') && layout::parse_dir_name(dir.as_str(), &[]).is_some()
-    });
-    let dirs: BTreeSet<StorePath> = assigned
-        .map(|(topic, _, number, _)| StorePath::new(&format!("{topic}-{number}")))
-        .chain(present.cloned())
-        .collect();
-    let compacted = read_checkpoint_offsets(store, layout::CLEANER_OFFSETS)?;
-    let deleted = read_checkpoint_offsets(store, layout::LOG_START_OFFSETS)?;
+    let replicas = NodeReplicationState::from_image(store, options, image.as_ref());
+    let dirs = assigned_and_present_partitions(store, image.as_ref());
+    let cleaner_offsets = read_checkpoint_offsets(store, layout::CLEANER_OFFSETS)?;
+    let log_starts = read_checkpoint_offsets(store, layout::LOG_START_OFFSETS)?;
     let mut copies = LogCopies::new();
     for dir in dirs {
-        let segments = losses::input_segments(store, reading, &dir)?;
-        let offset =
-            |offsets: &BTreeMap<String, i64>| offsets.get(dir.as_str()).copied().unwrap_or(0);
+        let segments = losses::input_segments(store, read_mode, &dir)?;
+        let log_start = log_starts.get(dir.as_str()).copied().unwrap_or(0);
         let info = LogReplicationInfo {
             start: segments
                 .first()
-                .map_or(0, |first| first.base.max(offset(&deleted))),
-            compacted_to: offset(&compacted),
+                .map_or(0, |first| first.base.max(log_start)),
+            compacted_to: cleaner_offsets.get(dir.as_str()).copied().unwrap_or(0),
             is_elected: true,
             is_follower: replicas.partition_replication(&dir) == ReplicationRole::Follower,
             is_metadata: dir.as_str() == layout::METADATA_DIR,
             ..LogReplicationInfo::default()
         };
-        copies.insert(
-            dir.to_string(),
-            Box::new(PartitionReplica {
-                segments,
-                reading,
-                info,
-                topic_id: read_topic_id(store, &dir)?,
-            }),
-        );
+        let replica = PartitionReplica {
+            segments,
+            read_mode,
+            info,
+            topic_id: read_topic_id(store, &dir)?,
+        };
+        copies.insert(dir.to_string(), Box::new(replica));
     }
     Ok(copies)
+}
+
+/// Returns the folders of the partitions that the metadata assigns to this node or that exist.
+fn assigned_and_present_partitions(
+    store: &Store,
+    image: Option<&ClusterImage>,
+) -> BTreeSet<StorePath> {
+    let node = read_node_id(store);
+    let assigned = image
+        .into_iter()
+        .flat_map(ClusterImage::partitions)
+        .filter(|(.., partition)| node.is_some_and(|node| partition.replicas.contains(&node)))
+        .map(|(topic, _, number, _)| StorePath::new(&format!("{topic}-{number}")));
+    let present = store.dirs().filter(|dir| {
+        !dir.as_str().contains('/') && layout::parse_dir_name(dir.as_str(), &[]).is_some()
+    });
+    assigned.chain(present.cloned()).collect()
 }
 
 /// Returns the offsets in the checkpoint file `name`, by partition. A missing or corrupt file gives
@@ -119,16 +121,16 @@ impl LogCopy for PartitionReplica {
     }
 
     fn items(&self) -> Result<LogEntryIterator<'_>, ReadError> {
-        let runs = scan_known_offsets(&self.segments, self.reading, &mut drop)?.into_iter();
+        let runs = scan_known_offsets(&self.segments, self.read_mode, &mut drop)?.into_iter();
         Ok(Box::new(
-            runs.flat_map(|run| run.ranges(&self.segments, self.reading))
+            runs.flat_map(|run| run.ranges(&self.segments, self.read_mode))
                 .map(|range| range.map(to_log_item)),
         ))
     }
 
     /// Returns the edits that copy the batches missing in `gap` from the replica `source`. The
     /// indexes of each changed segment are deleted, so that startup rebuilds them, including the
-    /// transaction index.
+    /// transaction index. Returns `None` if the batches do not fit into this node's segments.
     fn fill(&self, gap: &LogGap, source: &Store) -> Result<Option<Vec<Edit>>, ReadError> {
         let Some(writes) = self.read_missing_batches(gap, source)? else {
             return Ok(None);
@@ -237,14 +239,17 @@ fn to_log_item(range: KnownOffsetRange) -> LogEntryOrDamage {
     let OffsetEvidence::Batch(path, batch) = &range.by else {
         return LogEntryOrDamage::Damage;
     };
-    let (header, end) = (&batch.header, range.last.saturating_add(1));
-    let (crc, epoch, records) = match batch.is_v2() {
-        true => (
-            header.crc(),
-            header.leader_epoch().unwrap_or(0),
-            header.count().map_or(0, i64::from),
-        ),
-        false => (header.legacy_crc(), 0, end.saturating_sub(range.first)),
+    let header = &batch.header;
+    let end = range.last.saturating_add(1);
+    let (crc, records) = if batch.is_v2() {
+        (header.crc(), header.count().map_or(0, i64::from))
+    } else {
+        (header.legacy_crc(), end.saturating_sub(range.first))
+    };
+    let epoch = if batch.is_v2() {
+        header.leader_epoch().unwrap_or(0)
+    } else {
+        0
     };
     LogEntryOrDamage::Entry(LogEntry {
         offset: range.first,
@@ -254,7 +259,8 @@ fn to_log_item(range: KnownOffsetRange) -> LogEntryOrDamage {
         } else {
             pos_of(records)
         },
-        hash: u64::from(crc.unwrap_or(0)) | batch.size.wrapping_shl(32),
+        // The hash has the size in its upper half and the checksum in its lower half.
+        hash: u64::from(crc.unwrap_or(0)) | batch.size.wrapping_shl(u32::BITS),
         // The checksum covers everything else, except the offset and the length.
         unprotected_hash: epoch.cast_unsigned().into(),
         epoch: epoch.into(),

@@ -29,24 +29,25 @@ pub(super) fn copy_layout<'s>(
     plan: &Plan,
     location: Option<&str>,
 ) -> Result<CopyLayout<'s>, ReadError> {
-    let directories = match store.directories.is_empty() {
-        true => CopyLayout::of_one_directory(store, plan).directories,
-        false => divide_steps(store, plan)?,
+    let directories = if store.directories.is_empty() {
+        CopyLayout::of_one_directory(store, plan).directories
+    } else {
+        divide_steps(store, plan)?
     };
-    let mut settings = match ConfiguredDirectories::of(options) {
+    let configured = ConfiguredDirectories::from_options(options);
+    let mut settings = match &configured {
         Some(configured) => configured.new_log_dirs(&directories, location),
         None => inferred_log_dirs(store, &directories)?,
     };
-    let metadata = directories
+    let metadata_index = directories
         .iter()
         .position(|directory| directory.is_copied && has_metadata(directory.files));
     // The setting must follow its directory even if the directory has lost its metadata log.
-    let metadata = metadata.or_else(|| {
-        let configured = ConfiguredDirectories::of(options)?;
-        let index = configured.metadata_directory(&directories, location)?;
+    let metadata_index = metadata_index.or_else(|| {
+        let index = configured?.metadata_directory(&directories, location)?;
         directories.get(index)?.is_copied.then_some(index)
     });
-    settings.extend(metadata.map(|directory| PathSetting::Value {
+    settings.extend(metadata_index.map(|directory| PathSetting::Value {
         name: METADATA_LOG_DIR.to_owned(),
         entries: vec![copy_of(directory)],
         is_inferred: false,
@@ -59,8 +60,9 @@ pub(super) fn copy_layout<'s>(
 
 /// Gives each step of a plan for a joined store to the directories whose files it changes.
 fn divide_steps<'s>(store: &'s Store, plan: &Plan) -> Result<Vec<PlannedDirectory<'s>>, ReadError> {
-    let all = store.directories.iter();
-    let mut directories: Vec<_> = all
+    let mut directories: Vec<_> = store
+        .directories
+        .iter()
         .map(|(folder, files)| PlannedDirectory {
             folder: folder.clone(),
             files,
@@ -69,37 +71,50 @@ fn divide_steps<'s>(store: &'s Store, plan: &Plan) -> Result<Vec<PlannedDirector
         })
         .collect();
     let steps: Vec<Edit> = plan.steps().cloned().collect();
-    let mut renamed: BTreeMap<StorePath, usize> = BTreeMap::new();
+    // A renamed file or folder stays in its directory, where its new name does not exist yet.
+    let mut owners_after_rename: BTreeMap<StorePath, usize> = BTreeMap::new();
     for step in &steps {
         let Some(path) = step.path() else { continue };
-        let top = top_level_name(path);
-        let is_checkpoint = CHECKPOINTS.contains(&top.as_str());
-        if is_checkpoint || top.as_str() == layout::CLEAN_SHUTDOWN_FILE {
-            let repaired = edit::apply(store, &steps)?;
-            for directory in &mut directories {
-                let step = shared_file_step(directory.files, &repaired, path)?;
-                let is_new = |step: &Edit| !directory.steps.contains(step);
-                let step = step.filter(is_new);
-                directory.steps.extend(step);
-            }
+        let top_name = top_level_name(path);
+        let is_checkpoint = CHECKPOINTS.contains(&top_name.as_str());
+        if is_checkpoint || top_name.as_str() == layout::CLEAN_SHUTDOWN_FILE {
+            add_shared_file_steps(&mut directories, &edit::apply(store, &steps)?, path)?;
             continue;
         }
-        let index = renamed.get(&top).copied();
-        let index = index.unwrap_or_else(|| owner_of(&top, &directories));
+        let owner = owners_after_rename.get(&top_name).copied();
+        let owner = owner.unwrap_or_else(|| owner_of(&top_name, &directories));
         if let Edit::Rename { to, .. } = step {
-            renamed.insert(top_level_name(to), index);
+            owners_after_rename.insert(top_level_name(to), owner);
         }
-        if let Some(directory) = directories.get_mut(index) {
+        if let Some(directory) = directories.get_mut(owner) {
             directory.steps.push(step.clone());
         }
     }
     // A plan that changes only settings still starts the broker on a copy, so that it can be
     // undone.
-    let changes_no_file = directories.iter().all(|one| one.steps.is_empty());
+    let changes_no_file = directories
+        .iter()
+        .all(|directory| directory.steps.is_empty());
     for directory in &mut directories {
         directory.is_copied = changes_no_file || !directory.steps.is_empty();
     }
     Ok(directories)
+}
+
+/// Makes each directory's own copy of the file at `path` agree with the `repaired` joined store.
+fn add_shared_file_steps(
+    directories: &mut [PlannedDirectory<'_>],
+    repaired: &Store,
+    path: &StorePath,
+) -> Result<(), ReadError> {
+    for directory in directories {
+        if let Some(step) = shared_file_step(directory.files, repaired, path)?
+            && !directory.steps.contains(&step)
+        {
+            directory.steps.push(step);
+        }
+    }
+    Ok(())
 }
 
 /// Returns the step that makes a directory's own copy of a checkpoint or of the clean shutdown file
@@ -112,27 +127,34 @@ fn shared_file_step(
     let deletion = directory.get(path).map(|_| Edit::delete(path.clone()));
     let Some(file) = repaired.get(path) else {
         // The joined store also lacks a checkpoint that has no entries.
-        let is_empty = read_offset_checkpoint(directory, path).is_some_and(|own| own.is_empty());
-        return Ok(deletion.filter(|_| !(is_empty && CHECKPOINTS.contains(&path.as_str()))));
+        let is_empty =
+            read_offset_checkpoint(directory, path).is_some_and(|entries| entries.is_empty());
+        let is_empty_checkpoint = is_empty && CHECKPOINTS.contains(&path.as_str());
+        return Ok(if is_empty_checkpoint { None } else { deletion });
     };
-    let own_entries = |store: &Store| {
+    let entries_of_directory = |store: &Store| {
         let entries = read_offset_checkpoint(store, path)?.into_iter();
-        let is_own = |(topic, number, _): &(String, i32, i64)| {
+        let is_in_directory = |(topic, number, _): &(String, i32, i64)| {
             directory.is_dir(&StorePath::new(&format!("{topic}-{number}")))
         };
-        Some(entries.filter(is_own).collect::<BTreeSet<_>>())
+        Some(entries.filter(is_in_directory).collect::<BTreeSet<_>>())
     };
-    Ok(match (own_entries(directory), own_entries(repaired)) {
-        (Some(old), Some(new)) if old == new => None,
-        (None, Some(new)) if new.is_empty() => deletion,
-        _ if deletion.is_none() && !is_data(directory) => None,
-        // An offset into the merged file means nothing in a directory's own file. Kafka ignores the
-        // lines of other directories.
-        _ => Some(Edit::Create {
-            path: path.clone(),
-            bytes: HexBytes(read_small_file(&**file)?),
-        }),
-    })
+    Ok(
+        match (
+            entries_of_directory(directory),
+            entries_of_directory(repaired),
+        ) {
+            (Some(old), Some(new)) if old == new => None,
+            (None, Some(new)) if new.is_empty() => deletion,
+            _ if deletion.is_none() && !is_data(directory) => None,
+            // An offset into the merged file means nothing in a directory's own file. Kafka ignores
+            // the lines of other directories.
+            _ => Some(Edit::Create {
+                path: path.clone(),
+                bytes: HexBytes(read_small_file(&**file)?),
+            }),
+        },
+    )
 }
 
 fn top_level_name(path: &StorePath) -> StorePath {
@@ -247,29 +269,32 @@ struct ConfiguredDirectories<'r> {
 
 impl<'r> ConfiguredDirectories<'r> {
     /// Returns `None` if the settings do not give the list, or leave it to a config provider.
-    fn of(options: &'r RecoveryOptions) -> Option<Self> {
-        let get = |key| {
+    fn from_options(options: &'r RecoveryOptions) -> Option<Self> {
+        let setting = |key| {
             let value = options.settings.get(key).or(options.host_settings.get(key));
             value.map(|value| value.trim())
         };
-        let list = get(LOG_DIRS).or_else(|| get("log.dir"))?;
+        let list = setting(LOG_DIRS).or_else(|| setting("log.dir"))?;
         let mut paths: Vec<&str> = split_list(list).filter(|path| !path.is_empty()).collect();
         let log_dir_count = paths.len();
         if paths.is_empty() || list.contains("${") {
             return None;
         }
-        let metadata = get(METADATA_LOG_DIR).map(|wanted| {
-            let is_same = |path: &&str| components(path).eq(components(wanted));
-            paths.iter().position(is_same).unwrap_or_else(|| {
-                paths.push(wanted);
-                log_dir_count
-            })
-        });
+        let metadata_path = setting(METADATA_LOG_DIR);
+        // Without that setting, the metadata log is in the first log directory.
+        let mut metadata = 0;
+        if let Some(metadata_path) = metadata_path {
+            let is_same = |path: &&str| components(path).eq(components(metadata_path));
+            metadata = paths.iter().position(is_same).unwrap_or(log_dir_count);
+            if metadata == log_dir_count {
+                paths.push(metadata_path);
+            }
+        }
         Some(Self {
             paths,
             log_dir_count,
-            metadata: metadata.unwrap_or(0),
-            has_metadata_setting: metadata.is_some(),
+            metadata,
+            has_metadata_setting: metadata_path.is_some(),
         })
     }
 
@@ -282,9 +307,11 @@ impl<'r> ConfiguredDirectories<'r> {
         location: Option<&str>,
     ) -> Vec<PathSetting> {
         let matched = self.match_directories(directories, location);
-        let all = directories.iter().enumerate();
-        let copied = all.filter_map(|(index, directory)| directory.is_copied.then_some(index));
-        let copied: Vec<usize> = copied.collect();
+        let copied: Vec<usize> = directories
+            .iter()
+            .enumerate()
+            .filter_map(|(index, directory)| directory.is_copied.then_some(index))
+            .collect();
         if !copied.iter().all(|index| matched.contains(&Some(*index))) {
             return copied.into_iter().map(replace_entry).collect();
         }
@@ -295,7 +322,10 @@ impl<'r> ConfiguredDirectories<'r> {
                 _ => PathEntry::Kept((*path).to_owned()),
             })
             .collect();
-        if entries.iter().all(|one| matches!(one, PathEntry::Kept(_))) {
+        if entries
+            .iter()
+            .all(|entry| matches!(entry, PathEntry::Kept(_)))
+        {
             return Vec::new();
         }
         vec![PathSetting::Value {
@@ -324,62 +354,115 @@ impl<'r> ConfiguredDirectories<'r> {
         directories: &[PlannedDirectory<'_>],
         location: Option<&str>,
     ) -> Vec<Option<usize>> {
-        let metadata = directories.iter().position(|one| has_metadata(one.files));
-        // The metadata log identifies its directory, unless partitions lie beside it where the
+        let mut matched = vec![None; self.paths.len()];
+        // The metadata log identifies its directory, unless it has partitions beside it where the
         // settings allow none.
-        let metadata = metadata.filter(|index| {
-            self.metadata < self.log_dir_count
-                || directories
-                    .get(*index)
-                    .is_some_and(|one| !is_data(one.files))
-        });
-        let mut matched: Vec<Option<usize>> = (0..self.paths.len())
-            .map(|entry| metadata.filter(|_| entry == self.metadata))
+        let allows_partitions = self.metadata < self.log_dir_count;
+        let with_metadata = directories
+            .iter()
+            .enumerate()
+            .find(|(_, directory)| has_metadata(directory.files));
+        if let Some((index, directory)) = with_metadata
+            && (allows_partitions || !is_data(directory.files))
+            && let Some(slot) = matched.get_mut(self.metadata)
+        {
+            *slot = Some(index);
+        }
+        while let Some(pairing) = self.next_pairing(&matched, directories, location)
+            && let Some(slot) = matched.get_mut(pairing.entry)
+        {
+            *slot = Some(pairing.directory);
+        }
+        matched
+    }
+
+    /// Returns a configured path and a given directory that are not `matched` yet and belong
+    /// together: their paths agree better with each other than with any other candidate.
+    fn next_pairing(
+        &self,
+        matched: &[Option<usize>],
+        directories: &[PlannedDirectory<'_>],
+        location: Option<&str>,
+    ) -> Option<Pairing> {
+        let unmatched: Vec<_> = directories
+            .iter()
+            .enumerate()
+            .filter(|(index, _)| !matched.contains(&Some(*index)))
             .collect();
-        let shared_length = |entry: usize, index: usize| {
-            let (Some(path), Some(directory)) = (self.paths.get(entry), directories.get(index))
-            else {
-                return 0;
-            };
-            let given = match (location, directory.folder.as_str()) {
-                (None, "") => directory.files.name().to_owned(),
-                (location, folder) => format!("{}/{folder}", location.unwrap_or_default()),
-            };
-            let pairs = components(path).rev().zip(components(&given).rev());
-            pairs.take_while(|(ours, theirs)| ours == theirs).count()
+        let are_all_data = unmatched
+            .iter()
+            .all(|(_, directory)| is_data(directory.files));
+        let are_all_copied = unmatched.iter().all(|(_, directory)| directory.is_copied);
+        // A separate `metadata.log.dir` cannot be a directory with partitions.
+        let entry_count = if are_all_data {
+            self.log_dir_count
+        } else {
+            self.paths.len()
         };
-        loop {
-            let is_open = |index: &usize| !matched.contains(&Some(*index));
-            let open: Vec<usize> = (0..directories.len()).filter(is_open).collect();
-            let given = || open.iter().filter_map(|index| directories.get(*index));
-            let are_all_data = given().all(|one| is_data(one.files));
-            let entries = matched.iter().enumerate();
-            let entries: Vec<usize> = entries
-                .filter(|(entry, directory)| {
-                    directory.is_none() && (*entry < self.log_dir_count || !are_all_data)
-                })
-                .map(|(entry, _)| entry)
-                .collect();
-            let pairs = || {
-                let of_entry = |entry| open.iter().map(move |index| (entry, *index));
-                entries.iter().copied().flat_map(of_entry)
-            };
-            let is_best = |&(entry, index): &(usize, usize)| {
-                let length = shared_length(entry, index);
-                let mut rivals = pairs().filter(|rival| (rival.0 == entry) != (rival.1 == index));
-                length > 0 && rivals.all(|rival| shared_length(rival.0, rival.1) < length)
-            };
-            // Which entry is whose does not matter if all the remaining ones are replaced.
-            let is_any_order_right = open.len() == entries.len()
-                && (open.len() == 1 || are_all_data && given().all(|one| one.is_copied));
-            let pair = pairs().find(is_best);
-            let pair = pair.or_else(|| pairs().next().filter(|_| is_any_order_right));
-            match pair.and_then(|(entry, index)| Some((matched.get_mut(entry)?, index))) {
-                Some((slot, index)) => *slot = Some(index),
-                None => return matched,
-            }
+        let free_entries: Vec<_> = self
+            .paths
+            .iter()
+            .enumerate()
+            .take(entry_count)
+            .filter(|(entry, _)| matched.get(*entry) == Some(&None))
+            .collect();
+
+        let mut pairings = Vec::new();
+        for &(entry, path) in &free_entries {
+            pairings.extend(unmatched.iter().map(|&(index, directory)| Pairing {
+                entry,
+                directory: index,
+                agreement: common_suffix_length(path, directory, location),
+            }));
+        }
+        if let Some(best) = pairings
+            .iter()
+            .find(|pairing| pairing.beats_rivals(&pairings))
+        {
+            return Some(*best);
+        }
+        // Which entry is whose does not matter if all the remaining ones are replaced.
+        let is_any_order_right = unmatched.len() == free_entries.len()
+            && (unmatched.len() == 1 || (are_all_data && are_all_copied));
+        if is_any_order_right {
+            pairings.first().copied()
+        } else {
+            None
         }
     }
+}
+
+/// A possible match of a configured path with a given directory, both by index.
+#[derive(Clone, Copy)]
+struct Pairing {
+    entry: usize,
+    directory: usize,
+    /// The number of trailing path components that the two have in common.
+    agreement: usize,
+}
+
+impl Pairing {
+    /// Returns true if the paths agree, and better than in any other pairing of either of them.
+    fn beats_rivals(&self, pairings: &[Self]) -> bool {
+        let is_rival =
+            |other: &&Self| (other.entry == self.entry) != (other.directory == self.directory);
+        let mut rivals = pairings.iter().filter(is_rival);
+        self.agreement > 0 && rivals.all(|rival| rival.agreement < self.agreement)
+    }
+}
+
+/// Counts the trailing components that a configured `path` shares with the path of `directory`.
+fn common_suffix_length(
+    path: &str,
+    directory: &PlannedDirectory<'_>,
+    location: Option<&str>,
+) -> usize {
+    let given_path = match (location, directory.folder.as_str()) {
+        (None, "") => directory.files.name().to_owned(),
+        (location, folder) => format!("{}/{folder}", location.unwrap_or_default()),
+    };
+    let pairs = components(path).rev().zip(components(&given_path).rev());
+    pairs.take_while(|(ours, theirs)| ours == theirs).count()
 }
 
 fn components(path: &str) -> impl DoubleEndedIterator<Item = &str> {

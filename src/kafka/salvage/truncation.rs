@@ -55,11 +55,21 @@ impl LeaderEpochs {
             .find(|(later, _)| epoch >= 0 && i64::from(*later) > epoch)
             .map(|(_, start)| *start)
     }
+
+    fn has_several(&self) -> bool {
+        self.0.len() > 1
+    }
 }
 
-/// Maps a truncation offset and a group to that group's highest committed offset past the
-/// truncation, and the time of that commit.
-type CommitsPastTruncation = BTreeMap<(i64, String), (i64, i64)>;
+/// Maps a truncation offset and a group to that group's highest commit past the truncation.
+type CommitsPastTruncation = BTreeMap<(i64, String), CommittedOffset>;
+
+/// A committed offset, with the time of its commit.
+#[derive(Clone, Copy, Default)]
+struct CommittedOffset {
+    offset: i64,
+    time_ms: i64,
+}
 
 /// An offset commit of one group.
 struct GroupOffsetCommit {
@@ -103,80 +113,134 @@ fn commits_past_truncations(
     epochs: &BTreeMap<&str, LeaderEpochs>,
 ) -> Result<Vec<Finding>, ReadError> {
     let recovered = RecoveredLogState::default();
-    let mut logs = SegmentLookup::new(store, &recovered, options, StoreSnapshotPoint::Before);
-    let mut dated: BTreeMap<String, Vec<(i64, i64)>> = BTreeMap::new();
-    let mut evidence: BTreeMap<String, CommitsPastTruncation> = BTreeMap::new();
-    // The offset and the time of the previous commit, by partition and group.
-    let mut previous: BTreeMap<(String, String), (i64, i64)> = BTreeMap::new();
-    for_each_offset_commit(store, options, &mut |commit| {
-        let Some(of_partition) = epochs.get(commit.partition.as_str()) else {
-            return Ok(());
-        };
+    let mut search = TruncationSearch {
+        store,
+        logs: SegmentLookup::new(store, &recovered, options, StoreSnapshotPoint::Before),
+        epoch_start_times: BTreeMap::new(),
+        previous_commits: BTreeMap::new(),
+        evidence: BTreeMap::new(),
+    };
+    for_each_offset_commit(
+        store,
+        options,
+        &mut |commit| match epochs.get(commit.partition.as_str()) {
+            Some(partition_epochs) => search.add_commit(commit, partition_epochs),
+            None => Ok(()),
+        },
+    )?;
+    Ok(search
+        .evidence
+        .into_iter()
+        .filter_map(|(partition, commits)| truncation_finding(&partition, commits))
+        .collect())
+}
+
+/// Collects evidence of truncations from offset commits, which are added in log order.
+struct TruncationSearch<'s> {
+    store: &'s Store,
+    logs: SegmentLookup<'s>,
+    /// The result of [`recent_epoch_start_times`], by partition.
+    epoch_start_times: BTreeMap<String, Vec<(i64, i64)>>,
+    /// The latest commit so far, by partition and group.
+    previous_commits: BTreeMap<(String, String), CommittedOffset>,
+    evidence: BTreeMap<String, CommitsPastTruncation>,
+}
+
+impl TruncationSearch<'_> {
+    /// Records any truncation that `commit` shows. `epochs` are those of the consumed partition.
+    fn add_commit(
+        &mut self,
+        commit: GroupOffsetCommit,
+        epochs: &LeaderEpochs,
+    ) -> Result<(), ReadError> {
         let key = (commit.partition.clone(), commit.group.clone());
         let Some(offset) = commit.offset else {
-            previous.remove(&key);
-            evidence
-                .entry(commit.partition)
-                .or_default()
-                .retain(|(_, group), _| *group != commit.group);
+            // A tombstone voids the group's earlier commits.
+            self.previous_commits.remove(&key);
+            let commits = self.evidence.entry(commit.partition).or_default();
+            commits.retain(|(_, group), _| *group != commit.group);
             return Ok(());
         };
-        let mut add = |end: i64, (offset, time): (i64, i64)| {
-            let of_group = evidence.entry(commit.partition.clone()).or_default();
-            let highest = of_group.entry((end, commit.group.clone())).or_default();
-            if offset > highest.0 {
-                *highest = (offset, time);
-            }
+        let current = CommittedOffset {
+            offset,
+            time_ms: commit.time_ms,
         };
-        let higher = previous.insert(key, (offset, commit.time_ms));
-        if of_partition.0.len() <= 1 {
-            if let Some(higher) = higher.filter(|(higher, _)| *higher > offset)
-                && let Some(end) = first_offset_rewritten_after_commit(
-                    store,
-                    &mut logs,
-                    &commit.partition,
-                    higher,
-                )?
+        let previous = self.previous_commits.insert(key, current);
+        if epochs.has_several() {
+            if let Some(end) = self.end_of_consumed_epoch(&commit, epochs)?
+                && end < offset
             {
-                add(end, higher);
+                self.add_evidence(commit, end, current);
             }
-            return Ok(());
-        }
-        let mut end = of_partition.epoch_end_offset(commit.leader_epoch);
-        if commit.leader_epoch < 0 && commit.is_from_earlier_coordinator {
-            if !dated.contains_key(&commit.partition) {
-                dated.insert(
-                    commit.partition.clone(),
-                    recent_epoch_start_times(store, &mut logs, &commit.partition, of_partition)?,
-                );
+        } else if let Some(previous) = previous
+            && previous.offset > offset
+        {
+            // With a single epoch, the only sign is a committed offset that went back.
+            let rewritten = first_offset_rewritten_after_commit(
+                self.store,
+                &mut self.logs,
+                &commit.partition,
+                previous,
+            )?;
+            if let Some(end) = rewritten {
+                self.add_evidence(commit, end, previous);
             }
-            let mut times = dated.get(&commit.partition).into_iter().flatten();
-            end = times
-                .find(|(_, time)| commit.time_ms.saturating_add(CLOCK_SKEW_MS) < *time)
-                .map(|(start, _)| *start);
-        }
-        if let Some(end) = end.filter(|end| *end < offset) {
-            add(end, (offset, commit.time_ms));
         }
         Ok(())
-    })?;
-    let finding = |(partition, commits): (String, CommitsPastTruncation)| {
-        let ((offset, group), (committed, time)) = commits
-            .into_iter()
-            .max_by_key(|((end, _), (committed, _))| (*end, *committed))?;
-        let dir = StorePath::new(&partition);
-        let facts = facts! {
-            path = &dir, offset = offset, last = committed.saturating_sub(1), records = pos_of(committed.saturating_sub(offset)),
-            group = Fact::group(group), time = time,
-        };
-        Some(Finding::new(
-            PARTITION,
-            Severity::Warning,
-            Some(Location::whole(&dir, 0)),
-            facts,
-        ))
+    }
+
+    /// Returns the end offset of the leader epoch in which the group consumed, if it has ended. If
+    /// the client sent no epoch to an earlier coordinator, the time of the commit decides.
+    fn end_of_consumed_epoch(
+        &mut self,
+        commit: &GroupOffsetCommit,
+        epochs: &LeaderEpochs,
+    ) -> Result<Option<i64>, ReadError> {
+        if commit.leader_epoch >= 0 || !commit.is_from_earlier_coordinator {
+            return Ok(epochs.epoch_end_offset(commit.leader_epoch));
+        }
+        let partition = &commit.partition;
+        if !self.epoch_start_times.contains_key(partition) {
+            let starts = recent_epoch_start_times(self.store, &mut self.logs, partition, epochs)?;
+            self.epoch_start_times.insert(partition.clone(), starts);
+        }
+        let latest_commit_time = commit.time_ms.saturating_add(CLOCK_SKEW_MS);
+        let mut starts = self.epoch_start_times.get(partition).into_iter().flatten();
+        let next_epoch = starts.find(|(_, time_ms)| latest_commit_time < *time_ms);
+        Ok(next_epoch.map(|(start_offset, _)| *start_offset))
+    }
+
+    /// Records that the group of `commit` had `committed` past a truncation at `end`.
+    fn add_evidence(&mut self, commit: GroupOffsetCommit, end: i64, committed: CommittedOffset) {
+        let commits = self.evidence.entry(commit.partition).or_default();
+        let highest = commits.entry((end, commit.group)).or_default();
+        if committed.offset > highest.offset {
+            *highest = committed;
+        }
+    }
+}
+
+/// Reports the partition's truncation at the highest offset, with the highest commit past it.
+fn truncation_finding(partition: &str, commits: CommitsPastTruncation) -> Option<Finding> {
+    let ((end, group), committed) = commits
+        .into_iter()
+        .max_by_key(|((end, _), committed)| (*end, committed.offset))?;
+    let dir = StorePath::new(partition);
+    let facts = facts! {
+        path = &dir,
+        offset = end,
+        last = committed.offset.saturating_sub(1),
+        records = pos_of(committed.offset.saturating_sub(end)),
+        group = Fact::group(group),
+        time = committed.time_ms,
     };
-    Ok(evidence.into_iter().filter_map(finding).collect())
+    let location = Location::whole(&dir, 0);
+    Some(Finding::new(
+        PARTITION,
+        Severity::Warning,
+        Some(location),
+        facts,
+    ))
 }
 
 /// Looks up the timestamps of a partition's batches by offset.
@@ -230,16 +294,17 @@ fn recent_epoch_start_times(
     Ok(times)
 }
 
-/// Returns the lowest offset below `committed` whose record is newer than the commit, which shows
+/// Returns the lowest offset below that of `commit` whose record is newer than it, which shows
 /// that the offset was reused after a truncation.
 fn first_offset_rewritten_after_commit(
     store: &Store,
     logs: &mut SegmentLookup<'_>,
     partition: &str,
-    (committed, time_ms): (i64, i64),
+    commit: CommittedOffset,
 ) -> Result<Option<i64>, ReadError> {
+    let committed = commit.offset;
     let mut batches = BatchTimestampLookup::new(store, logs, partition);
-    let is_newer = |time: i64| time > time_ms.saturating_add(CLOCK_SKEW_MS);
+    let is_newer = |time: i64| time > commit.time_ms.saturating_add(CLOCK_SKEW_MS);
     let (mut low, mut high) = (batches.bases.first().copied().unwrap_or(0), committed);
     while low < high {
         let middle = low.midpoint(high);
@@ -265,29 +330,32 @@ fn for_each_offset_commit(
         if layout::parse_dir_name(dir.as_str(), &[]).is_none_or(|name| name.topic != GROUPS_TOPIC) {
             continue;
         }
-        let coordinators = LeaderEpochs::read(store, &dir)?;
-        let (mut batches, mut search) = (segment.batches(0), segment.intact_batch_finder());
+        let coordinator_epochs = LeaderEpochs::read(store, &dir)?;
+        let mut batches = segment.batches(0);
+        let mut finder = segment.intact_batch_finder();
         loop {
-            let batch = match segment.next_item(&mut batches, &mut search)? {
-                SegmentItem::Batch(batch)
-                    if !batch.is_control()
-                        && none_if_thrown(batches.ensure_valid(&batch))?.is_some() =>
-                {
-                    batch
-                }
+            let batch = match segment.next_item(&mut batches, &mut finder)? {
+                SegmentItem::Batch(batch) => batch,
                 SegmentItem::End => break,
                 _ => continue,
             };
-            let is_earlier = batch
+            if batch.is_control() || none_if_thrown(batches.ensure_valid(&batch))?.is_none() {
+                continue;
+            }
+            let is_from_earlier_coordinator = batch
                 .header
                 .leader_epoch()
-                .is_ok_and(|epoch| coordinators.epoch_end_offset(epoch.into()).is_some());
-            for record in decode_batch_records(&mut batches, &batch)?.records {
-                let commit = record
-                    .key
-                    .as_deref()
-                    .and_then(|key| parse_commit(key, record.value.as_deref(), is_earlier));
-                commit.map(&mut *visit).transpose()?;
+                .is_ok_and(|epoch| coordinator_epochs.epoch_end_offset(epoch.into()).is_some());
+            let records = decode_batch_records(&mut batches, &batch)?.records;
+            let commits = records.iter().filter_map(|record| {
+                parse_commit(
+                    record.key.as_deref()?,
+                    record.value.as_deref(),
+                    is_from_earlier_coordinator,
+                )
+            });
+            for commit in commits {
+                visit(commit)?;
             }
         }
     }
@@ -329,28 +397,21 @@ pub(super) fn truncated_segments(
 ) -> Result<Vec<InputSegment>, ReadError> {
     let suffix = [layout::LOG, layout::DELETED].concat();
     let mut truncated = Vec::new();
-    for entry in store
-        .list(dir)
-        .unwrap_or_default()
-        .into_iter()
-        .filter(|entry| entry.name.ends_with(&suffix))
-    {
+    let entries = store.list(dir).unwrap_or_default();
+    for entry in entries.iter().filter(|entry| entry.name.ends_with(&suffix)) {
         let path = dir.join(&entry.name);
         let (Ok(base), Some(file)) = (layout::offset_from_name(&entry.name), store.get(&path))
         else {
             continue;
         };
-        let first =
-            none_if_thrown(BatchReader::with_small_buffer(&**file, &path, 0, file.size()).next())?
-                .flatten();
-        let epoch = first
+        let mut batches = BatchReader::with_small_buffer(&**file, &path, 0, file.size());
+        let first_batch = none_if_thrown(batches.next())?.flatten();
+        let epoch = first_batch
             .filter(|batch| batch.is_v2())
             .and_then(|batch| batch.header.leader_epoch().ok());
         let epochs = LeaderEpochs::read(store, dir)?;
-        if epoch
-            .and_then(|epoch| epochs.epoch_end_offset(epoch.into()))
-            .is_some_and(|end| end <= base)
-        {
+        let epoch_end = epoch.and_then(|epoch| epochs.epoch_end_offset(epoch.into()));
+        if epoch_end.is_some_and(|end| end <= base) {
             truncated.push(InputSegment {
                 base,
                 path,

@@ -1,0 +1,291 @@
+//! Derives the side effects, notes and prerequisites of a startup from its losses and from the
+//! replication role of each affected partition.
+
+use super::{
+    LOG_SHORT, LossScanResult, METADATA_TRUNCATED, PREREQUISITES,
+    advice_for_expiring_unread_records, lost_metadata_advice, partitions_with_filler, premises,
+    scan_losses,
+};
+use crate::broker::RecoveryOptions;
+use crate::broker::advisor::{SimulatedStartup, StartupImpact};
+use crate::contents::consumer_offsets::ConsumerOffsets;
+use crate::decode::num::{pos_of, u64_of};
+use crate::facts;
+use crate::kafka::analysis::consumer::{LoadedBroker, ServedPartition};
+use crate::kafka::analysis::{hanging, metadata, retention};
+use crate::kafka::{consumer_offsets, ids, repairs};
+use crate::recovery::result::advice::AdvisedAction;
+use crate::recovery::result::effects::{ReplicationRole, StartupSideEffects};
+use crate::recovery::result::losses::{Loss, LossFate};
+use crate::recovery::result::plan::{
+    MUST_LEAD, ManualPrerequisite, NEEDS_CONTROLLERS, ONLY_WITHOUT_REPLICAS,
+};
+use crate::recovery::retention::RetentionForecast;
+use crate::recovery::{Finding, Progress, Severity};
+use crate::store::{ReadError, StorePath};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Passes every lost record to `visit`, and returns the startup's other effects on applications.
+pub(super) fn assess_impact(
+    trial: &SimulatedStartup<'_>,
+    loaded: &LoadedBroker,
+    visit: &mut dyn FnMut(Loss),
+    progress: &mut dyn FnMut(Progress),
+) -> Result<StartupImpact, ReadError> {
+    let options = &RecoveryOptions {
+        at: trial.time_ms,
+        ..trial.asked.clone()
+    };
+    let mut partitions = AffectedPartitions::new(trial, loaded);
+    let visit = &mut |loss: Loss| {
+        partitions.add_loss(&loss);
+        visit(loss);
+    };
+    let scan = scan_losses(trial.examined, trial.started, options, visit, progress)?;
+    partitions.add_truncated_followers();
+
+    let mut offsets = consumer_offsets::consumer_offsets(trial.edited, trial.started, options)?;
+    // If all affected partitions are followers, this node refetches the truncated data before any
+    // group resumes. No committed offset or record is then lost, so the consumer group results are
+    // discarded.
+    if partitions.lost.is_empty() && !partitions.refetched.is_empty() {
+        offsets.groups.clear();
+        offsets.findings.clear();
+    }
+    let forecast = match options.at {
+        Some(time_ms) => {
+            retention::predict_retention_deletions(trial.edited, trial.started, time_ms)
+        }
+        None => RetentionForecast::default(),
+    };
+    let effects = partitions.side_effects(&scan, &offsets, &forecast)?;
+    let prerequisite = partitions.prerequisite(&scan, &offsets, &forecast);
+
+    let mut notes = Vec::from_iter(scan.defects.uncounted_loss_note());
+    notes.extend(scan.defects.notes);
+    notes.extend(partitions.replication_notes());
+    Ok(StartupImpact {
+        blocking: scan.blocking,
+        effects,
+        notes,
+        prerequisite,
+        retention: retention::settings_to_keep_segments(&forecast, loaded),
+        // A follower fetches lost records by itself, and the other replicas of any other partition
+        // are out of sync.
+        prefers_restore: false,
+        unlisted_damage: scan.defects.kept_by_followers,
+    })
+}
+
+/// The folders of the partitions that one startup affects, by the way in which it does.
+struct AffectedPartitions<'t> {
+    trial: &'t SimulatedStartup<'t>,
+    loaded: &'t LoadedBroker,
+    /// All served partitions, affected or not.
+    logs: BTreeMap<&'t StorePath, &'t ServedPartition>,
+    /// The partitions whose missing records this node fetches from the leader.
+    refetched: BTreeSet<StorePath>,
+    /// The partitions with missing records that this node does not fetch again.
+    lost: BTreeSet<StorePath>,
+    /// The partitions that keep damage in their files.
+    damaged: BTreeSet<StorePath>,
+    /// The partitions in which a repair writes filler batches.
+    filled: BTreeSet<StorePath>,
+}
+
+impl<'t> AffectedPartitions<'t> {
+    fn new(trial: &'t SimulatedStartup<'t>, loaded: &'t LoadedBroker) -> Self {
+        Self {
+            trial,
+            loaded,
+            logs: loaded
+                .partitions
+                .iter()
+                .map(|log| (&log.dir, log))
+                .collect(),
+            refetched: BTreeSet::new(),
+            lost: BTreeSet::new(),
+            damaged: BTreeSet::new(),
+            filled: partitions_with_filler(trial),
+        }
+    }
+
+    fn role(&self, dir: &StorePath) -> ReplicationRole {
+        self.logs
+            .get(dir)
+            .map_or(ReplicationRole::Unknown, |log| log.replication)
+    }
+
+    fn add_loss(&mut self, loss: &Loss) {
+        if let Some(location) = &loss.place
+            && matches!(loss.fate, LossFate::Damaged | LossFate::Gone)
+        {
+            self.damaged.insert(location.file.parent());
+        }
+        let dir = repairs::partition_dir_of(loss);
+        if loss.refetched {
+            self.refetched.insert(dir);
+        } else {
+            self.lost.insert(dir);
+        }
+    }
+
+    fn add_truncated_followers(&mut self) {
+        let fates = &self.trial.started.outcome.partitions;
+        for fate in fates.iter().filter(|fate| fate.cut_bytes() > 0) {
+            let dir = StorePath::new(&fate.name);
+            if self.role(&dir) == ReplicationRole::Follower {
+                self.refetched.insert(dir);
+            }
+        }
+    }
+
+    /// Returns the finding that startup truncates the metadata log.
+    fn metadata_truncation(&self) -> Option<&Finding> {
+        let findings = &self.trial.started.outcome.findings;
+        findings
+            .iter()
+            .find(|finding| finding.id == METADATA_TRUNCATED)
+    }
+
+    /// Counts the effects of the startup other than lost records.
+    fn side_effects(
+        &self,
+        scan: &LossScanResult,
+        offsets: &ConsumerOffsets,
+        forecast: &RetentionForecast,
+    ) -> Result<StartupSideEffects, ReadError> {
+        let defects = &scan.defects;
+        let findings = self.trial.started.outcome.findings.iter();
+        let hanging_transactions = findings.filter(|finding| finding.id == hanging::FINDING);
+        Ok(StartupSideEffects {
+            redelivered: offsets.delivered_twice(),
+            aborted_delivered: defects.aborted_delivered,
+            committed_hidden: defects.committed_hidden,
+            transactions_stuck: u64_of(hanging_transactions.count()),
+            transactions_changed: defects.transactions_changed,
+            deleted_by_retention: forecast.log_files_deleted(),
+            replicas_diverge: self.count_diverging(&defects.kept_by_followers),
+            metadata_lost: self.count_lost_metadata_records()?,
+            uncounted_losses: u64_of(defects.uncounted.len()),
+            ..StartupSideEffects::default()
+        })
+    }
+
+    /// Counts the metadata records that a repair replaces, or that startup truncates and no other
+    /// controller can resend.
+    fn count_lost_metadata_records(&self) -> Result<u64, ReadError> {
+        let replaced =
+            metadata::newly_replaced_records(self.trial.found, self.loaded.replaced_metadata)?;
+        if self.loaded.has_other_controllers {
+            return Ok(replaced);
+        }
+        let truncated = self
+            .metadata_truncation()
+            .and_then(|finding| finding.facts.get("offsets")?.as_number());
+        Ok(pos_of(truncated.unwrap_or(0)).saturating_add(replaced))
+    }
+
+    /// Counts the partitions whose log will differ from that of their other replicas.
+    /// `unlisted_damage` is the damage that has no row among the losses.
+    fn count_diverging(&self, unlisted_damage: &[Loss]) -> u64 {
+        use ReplicationRole::{Elected, Follower, Source, Unknown};
+        // Damaged metadata can hide a partition's replicas, but those of the other partitions still
+        // show that the topics are replicated.
+        let is_replicated = self
+            .logs
+            .values()
+            .any(|log| matches!(log.replication, Source | Follower | Elected));
+        let may_have_followers = |dir: &StorePath| match self.role(dir) {
+            Unknown => is_replicated,
+            role => matches!(role, Source | Elected),
+        };
+        // The followers of a leader that truncates do the same, but they keep their own copy of
+        // what is damaged or replaced in its log.
+        let leaders = self
+            .filled
+            .union(&self.damaged)
+            .filter(|dir| may_have_followers(dir));
+        // A follower never fetches the damaged records before its log end again.
+        let unlisted = BTreeSet::from_iter(unlisted_damage.iter().map(repairs::partition_dir_of));
+        let followers = self
+            .lost
+            .union(&unlisted)
+            .filter(|dir| self.role(dir) == Follower);
+        u64_of(leaders.chain(followers).count())
+    }
+
+    /// Returns warnings about what the plan assumes of the other nodes.
+    fn replication_notes(&self) -> Vec<Finding> {
+        let warning = |id, facts| Finding::new(id, Severity::Warning, None, facts);
+        let mut notes = Vec::new();
+        if let Some(dir) = self.refetched.first() {
+            let facts = facts! { path = dir, partitions = self.refetched.len() };
+            notes.push(warning(ids::PLAN_NEEDS_LEADER, facts));
+        }
+        if self.metadata_truncation().is_some() && self.loaded.has_other_controllers {
+            notes.push(warning(NEEDS_CONTROLLERS, facts! {}));
+        }
+        let is_source = |dir: &&StorePath| self.role(dir) == ReplicationRole::Source;
+        if let Some(dir) = self.lost.iter().find(is_source) {
+            notes.push(warning(MUST_LEAD, facts! { path = dir }));
+        }
+        // A replica that is out of sync can still have the damaged records, and would keep them
+        // where this node has a filler.
+        let lacks_replica_files = self.trial.found.replicas.is_empty();
+        if lacks_replica_files && let Some(dir) = self.lost.union(&self.filled).find(is_source) {
+            notes.push(warning(ids::PLAN_REPLICA_MAY_HELP, facts! { path = dir }));
+        }
+        let has_unknown_role = |dir: &StorePath| match self.role(dir) {
+            ReplicationRole::Elected => lacks_replica_files,
+            role => role == ReplicationRole::Unknown,
+        };
+        let is_unrepaired = self.trial.remedies.is_empty();
+        let truncates_records = self.trial.started.outcome.ledger.cut_readable.bytes > 0;
+        if self.filled.iter().any(has_unknown_role) {
+            notes.push(warning(ONLY_WITHOUT_REPLICAS, facts! {}));
+        } else if is_unrepaired && truncates_records && self.lost.iter().any(has_unknown_role) {
+            notes.push(warning(ids::PLAN_IF_FOLLOWER, facts! {}));
+        }
+        notes
+    }
+
+    /// Returns the most urgent action that the operator must take outside the repair plan.
+    fn prerequisite(
+        &self,
+        scan: &LossScanResult,
+        offsets: &ConsumerOffsets,
+        forecast: &RetentionForecast,
+    ) -> Option<ManualPrerequisite> {
+        let outcome = &self.trial.started.outcome;
+        let no_space = premises::no_space_finding(self.trial.edited, outcome);
+        let findings = outcome
+            .findings
+            .iter()
+            .chain(&no_space)
+            .chain(&forecast.findings)
+            .chain(&offsets.findings)
+            .filter(|finding| !self.is_resolved_by_replication(finding));
+        let from_findings = ManualPrerequisite::most_urgent(PREREQUISITES, findings);
+        let most_urgent = lost_metadata_advice(self.trial, self.loaded).or(from_findings);
+        let delays_startup = most_urgent
+            .as_ref()
+            .is_some_and(|prerequisite| prerequisite.action != AdvisedAction::Start);
+        if delays_startup {
+            return most_urgent;
+        }
+        advice_for_expiring_unread_records(forecast, &self.logs, &scan.committed).or(most_urgent)
+    }
+
+    /// Returns true if another node resends the data that `finding` reports as missing.
+    fn is_resolved_by_replication(&self, finding: &Finding) -> bool {
+        match finding.id.as_str() {
+            METADATA_TRUNCATED => self.loaded.has_other_controllers,
+            LOG_SHORT | ids::K_NOT_HERE => finding
+                .place
+                .as_ref()
+                .is_some_and(|location| self.role(&location.file) == ReplicationRole::Follower),
+            _ => false,
+        }
+    }
+}
