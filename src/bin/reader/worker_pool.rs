@@ -15,7 +15,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 use storescope::brokers;
 use storescope::store::stripes::{
-    RecordScanner, ScanTask, StripeResults, StripeScanState, StripeScanner, VerifiedRecordRange,
+    RecordScanner, ScanTask, StripeResults, StripeScanState, VerifiedRecordRange,
 };
 use wasm_bindgen::prelude::*;
 use web_sys::{Blob, Worker};

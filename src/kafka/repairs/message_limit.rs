@@ -11,6 +11,7 @@ use crate::kafka::format::layout;
 use crate::kafka::ids;
 use crate::kafka::options;
 use crate::kafka::release::{ReleaseBehavior, SegmentReadMode};
+use crate::kafka::startup::BrokerException;
 use crate::kafka::startup::batches::BatchReader;
 use crate::recovery::edit::Edit;
 use crate::recovery::result::plan::Repair;
@@ -47,7 +48,7 @@ pub(super) fn raise_message_size_limit(
             BROKER_LIMIT_KEY
         };
         for segment in input_segments(store, policy.read_mode, &dir)? {
-            if let Some(size) = largest_message_above(limit, &segment, policy.read_mode) {
+            if let Some(size) = largest_message_above(limit, &segment, policy.read_mode)? {
                 let needed = needed_limits.entry(setting).or_default();
                 *needed = size.max(*needed);
             }
@@ -68,17 +69,22 @@ fn largest_message_above(
     limit: i64,
     segment: &InputSegment,
     read_mode: SegmentReadMode,
-) -> Option<u64> {
+) -> Result<Option<u64>, ReadError> {
     let file = &*segment.file;
     let mut batches = BatchReader::new(file, &segment.path, 0, file.size())
         .with_read_mode(read_mode)
         .with_parallel_crc_verification(file, 0..file.size());
     let mut largest = None;
-    while let Ok(Some(batch)) = batches.next() {
+    loop {
+        let batch = match batches.next() {
+            Ok(Some(batch)) => batch,
+            Err(BrokerException::Read(error)) => return Err(error),
+            // Recovery does not get past a corrupt length, whatever the limit is.
+            Ok(None) | Err(_) => return Ok(largest),
+        };
         let is_too_large = long_of(batch.size.saturating_sub(LOG_OVERHEAD)) > limit;
         if is_too_large && batches.ensure_valid(&batch).is_ok() {
             largest = largest.max(Some(batch.size));
         }
     }
-    largest
 }

@@ -22,7 +22,7 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
         (true, false) => Some(ExportFormat::Json),
         (false, true) => Some(ExportFormat::Csv),
         (false, false) => None,
-        (true, true) => return usage_error("give either --json or --csv"),
+        (true, true) => return usage_error("give only one of --json, --csv and --excel"),
     };
     let mut output = args.result_writer(0);
     write_header(&mut output, args, outcome, format);

@@ -7,9 +7,11 @@ use crate::clock::now_ms;
 use crate::exit::{EXIT_NO_STARTUP, fail};
 use crate::input;
 use crate::progress::with_read_progress;
+use crate::terminal::queue_note;
 use std::path::Path;
 use std::process::ExitCode;
 use storescope::Analysis;
+use storescope::contents::replicas::ReplicaComparison;
 use storescope::contents::rows::Explanation;
 use storescope::recovery::Outcome;
 use storescope::recovery::Severity;
@@ -59,10 +61,12 @@ pub fn compare_nodes(args: &Args, other_path: &Path) -> ExitCode {
         Ok(comparison) => comparison,
         Err(error) => return fail(&error),
     };
-    // The saved output of `offsets --json` holds no messages, so message content is compared only
-    // if both paths are stores.
-    let stores = replicas::open_nodes(args).ok();
-    let logs = stores.and_then(|stores| replicas::compare_replica_logs(args, &stores).ok());
+    let logs = compare_messages(args).unwrap_or_else(|error| {
+        queue_note(&format!(
+            "the messages of the nodes were not compared: {error}"
+        ));
+        None
+    });
     let differing_logs = logs.as_ref().filter(|logs| logs.differs_in_content());
     let lines = if args.json {
         let mut json = serde_json::json!(comparison);
@@ -84,4 +88,17 @@ pub fn compare_nodes(args: &Args, other_path: &Path) -> ExitCode {
     };
     let nodes_differ = !comparison.is_same() || differing_logs.is_some();
     args.print_result_lines(lines, u8::from(nodes_differ))
+}
+
+/// Compares the messages of the nodes. Returns `None` unless both are stores, because saved offsets
+/// hold no messages.
+fn compare_messages(args: &Args) -> Result<Option<ReplicaComparison>, String> {
+    let nodes = replicas::open_nodes(args)?;
+    if nodes
+        .iter()
+        .any(|(_, node)| node.opened().stores.is_empty() || !node.opened().has_all_bytes())
+    {
+        return Ok(None);
+    }
+    replicas::compare_replica_logs(args, &nodes).map(Some)
 }
