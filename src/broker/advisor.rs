@@ -22,7 +22,7 @@ pub trait StartupImpactAnalyzer {
 
     /// Returns true if two startups certainly serve the same messages, so that the losses of one
     /// need not be searched again for the other.
-    fn serve_the_same(
+    fn serve_the_same_messages(
         &self,
         _one: &RecoveryResult,
         _other: &RecoveryResult,
@@ -40,7 +40,7 @@ pub trait StartupImpactAnalyzer {
     ) -> Result<StartupImpact, ReadError>;
 
     /// Returns what the broker's own files and settings show about the premises of the advice.
-    fn premises(
+    fn advice_premises(
         &self,
         _store: &Store,
         _started: &RecoveryResult,
@@ -52,7 +52,7 @@ pub trait StartupImpactAnalyzer {
     /// Makes a proposed repair smaller where it would delete something that the broker cannot
     /// rebuild. Repairs of a large log are proposed without its old files, but `store` has all of
     /// them.
-    fn narrow_repair(
+    fn keep_irreplaceable_files(
         &self,
         _store: &Store,
         _options: &RecoveryOptions,

@@ -36,7 +36,7 @@ pub trait Salvager {
     ) -> Result<Vec<Finding>, ReadError>;
 
     /// Inspects the damaged record at the start of `bytes`, which may end before the record does.
-    fn inspect_record(&self, _bytes: &[u8]) -> RecordInspection {
+    fn inspect_damaged_record(&self, _bytes: &[u8]) -> RecordInspection {
         RecordInspection::default()
     }
 

@@ -30,8 +30,12 @@ impl DirectoryIdentity {
     pub fn read(mut directory: Store, shown: &str) -> Self {
         directory.record_failed_reads();
         let mut brokers = SUPPORTED.0.iter();
-        let found = brokers
-            .find_map(|broker| Some((broker.info().name, broker.identify_directory(&directory)?)));
+        let found = brokers.find_map(|broker| {
+            Some((
+                broker.info().name,
+                broker.broker_identity_of_directory(&directory)?,
+            ))
+        });
         if let Some((path, error)) = directory.failed_reads.by_file().first() {
             return Self::unknown(format!("{shown}/{path}: {}", error.why));
         }

@@ -87,12 +87,12 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
         Ok(unaffected)
     }
 
-    fn serve_the_same(
+    fn serve_the_same_messages(
         &self,
         one: &RecoveryResult,
         other: &RecoveryResult,
     ) -> Result<bool, ReadError> {
-        served::serve_the_same(one, other)
+        served::serve_the_same_messages(one, other)
     }
 
     fn impact(
@@ -107,7 +107,7 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
         }
     }
 
-    fn premises(
+    fn advice_premises(
         &self,
         store: &Store,
         started: &RecoveryResult,

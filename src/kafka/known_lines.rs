@@ -92,7 +92,7 @@ fn logged_by(rule: &'static Rule, impact: Impact) -> KnownLine {
 
 /// Returns the lines about permissions, locks, disk space and Windows.
 fn host_lines() -> Vec<KnownLine> {
-    let windows = || KnownLine::new(ids::K_WINDOWS, Fails).text("k-windows");
+    let windows = || KnownLine::new(ids::K_WINDOWS, Fails).add_text("k-windows");
     vec![
         windows().matching(&[
             "FileSystemException: {path} && because it is being used by another process",
@@ -101,7 +101,7 @@ fn host_lines() -> Vec<KnownLine> {
             "AccessDeniedException: {path} -> && WindowsFileCopy.move(",
         ]),
         KnownLine::new(MIXED_OWNERS, Fails)
-            .text("permission")
+            .add_text("permission")
             .matching(&[
                 "Exception: {path} (Permission denied)",
                 "Exception: {path} (权限不够)",
@@ -111,13 +111,13 @@ fn host_lines() -> Vec<KnownLine> {
                 "IOException: {path} is not a readable log directory",
             ]),
         KnownLine::new(recovery::ids::STORE_READ_ONLY, Fails)
-            .text("read-only")
+            .add_text("read-only")
             .matching(&["Read-only file system"]),
         KnownLine::new(ids::K_NO_SPACE, Fails)
-            .text("disk-full")
+            .add_text("disk-full")
             .matching(&["No space left on device", "not enough space on the disk"]),
         KnownLine::new("k-lock-held", Fails)
-            .text("lock")
+            .add_text("lock")
             .matching(&["Failed to acquire lock on file .lock"])
             .needs(&[".lock"]),
     ]
@@ -127,23 +127,24 @@ fn host_lines() -> Vec<KnownLine> {
 fn setting_lines() -> Vec<KnownLine> {
     vec![
         KnownLine::new(recovery::ids::SETTING_ESCAPE, Fails)
-            .text("setting-escape")
+            .add_text("setting-escape")
+            // Backslashes in a log are read as slashes.
             .matching(&["Malformed /uxxxx encoding"])
             .needs(CONF),
         KnownLine::new(recovery::ids::SETTING_INVALID, Fails)
-            .text("setting-value")
-            .text("setting-invalid")
+            .add_text("setting-value")
+            .add_text("setting-invalid")
             .matching(&[
                 "ConfigException: Invalid value {value} for configuration {key}:",
                 "ConfigException: Invalid configuration value for {key}",
             ])
             .needs(CONF),
         KnownLine::new(ids::K_VOTERS_CHANGED, Fails)
-            .text("k-voters")
+            .add_text("k-voters")
             .matching(&["Configured voter set: * is different from"])
             .needs(&["__cluster_metadata-0", "server.properties"]),
         KnownLine::new(recovery::ids::SETTING_UNMET, Fails)
-            .text("setting-unmet")
+            .add_text("setting-unmet")
             .matching(&[
                 "Exception: && KafkaConfig.validateValues(",
                 "Exception: && KafkaConfig.<init>(",
@@ -158,7 +159,7 @@ fn setting_lines() -> Vec<KnownLine> {
 /// Returns the lines about `meta.properties` and `bootstrap.checkpoint`.
 fn identity_lines() -> Vec<KnownLine> {
     let id_mismatch = |id, patterns: &[&str]| {
-        let line = KnownLine::new(id, Fails).text(id);
+        let line = KnownLine::new(id, Fails).add_text(id);
         line.matching(patterns).needs(IDS)
     };
     vec![
@@ -184,7 +185,7 @@ fn identity_lines() -> Vec<KnownLine> {
             ],
         ),
         KnownLine::new(ids::K_IDS_MISSING, Fails)
-            .text("k-ids-missing")
+            .add_text("k-ids-missing")
             .matching(&[
                 "No `meta.properties` found in",
                 "No readable meta.properties files found",
@@ -195,22 +196,22 @@ fn identity_lines() -> Vec<KnownLine> {
             })
             .needs(IDS),
         KnownLine::new(ids::K_PARTITION_TWICE, Fails)
-            .text("k-partition-twice")
+            .add_text("k-partition-twice")
             .matching(&["Duplicate log directories for {partition} are found"]),
         KnownLine::new(ids::K_METADATA_VERSION, Fails)
-            .text("k-metadata-version")
+            .add_text("k-metadata-version")
             .matching(&["No MetadataVersion with * level {level} && FeatureLevelRecord"])
             .needs(METADATA),
         KnownLine::new(ids::K_BOOTSTRAP_NO_LEVEL, Fails)
-            .text("k-bootstrap")
+            .add_text("k-bootstrap")
             .matching(&["No FeatureLevelRecord for metadata.version was found"])
             .needs(&["bootstrap.checkpoint"]),
         KnownLine::new(ids::K_BOOTSTRAP_LEVEL, Fails)
-            .text("k-metadata-version")
+            .add_text("k-metadata-version")
             .matching(&["No MetadataVersion with * level {level} && .bootstrap.Bootstrap"])
             .needs(&["bootstrap.checkpoint"]),
         KnownLine::new(ids::K_BOOTSTRAP_DAMAGED, Fails)
-            .text("k-bootstrap")
+            .add_text("k-bootstrap")
             .matching(&[
                 "Exception && BootstrapDirectory.read",
                 "Unable to read bootstrap metadata from",
@@ -229,7 +230,7 @@ fn state_file_lines() -> Vec<KnownLine> {
         ])
         .and(file_name_part)
     };
-    let checkpoint_finding = |id| KnownLine::new(id, Fails).text("k-checkpoint");
+    let checkpoint_finding = |id| KnownLine::new(id, Fails).add_text("k-checkpoint");
     let rule = |rule| KnownLine::of_rule(rule, Fails);
     vec![
         unreadable_checkpoint(
@@ -270,7 +271,7 @@ fn state_file_lines() -> Vec<KnownLine> {
 fn batch_lines() -> Vec<KnownLine> {
     let invalid_batch = |rule: &'static Rule, reason: &str| {
         KnownLine::of_rule(rule, Harms)
-            .text("k-invalid")
+            .add_text("k-invalid")
             .matching(&templates_of_rule(&rules::CHECK_SIZE))
             .matching(&["CorruptRecordException && LogSegment.recover("])
             .and(reason)
@@ -278,7 +279,7 @@ fn batch_lines() -> Vec<KnownLine> {
     };
     let truncation = |rule: &'static Rule| {
         KnownLine::of_rule(rule, Harms)
-            .text("k-truncated")
+            .add_text("k-truncated")
             .matching(&templates_of_rule(&rules::LOG_TRUNCATED))
             .needs(CHECKPOINTS)
     };
@@ -299,7 +300,7 @@ fn batch_lines() -> Vec<KnownLine> {
             .sample("kafka-torn-tail"),
         truncation(&rules::LOG_TRUNCATED)
             .when(|line| line.previous.is_none())
-            .text("k-perhaps-torn")
+            .add_text("k-perhaps-torn")
             .sample("kafka-torn-tail"),
         truncation(&rules::LOG_TRUNCATED),
         logged_by(&rules::SEGMENT_EMPTIED, Harms).needs(CHECKPOINTS),
@@ -347,7 +348,7 @@ fn loading_lines() -> Vec<KnownLine> {
             &["Corrupt index found, index file ({path}) && during logs loading"],
         ),
         KnownLine::of_rule(&rules::INDEX_CORRUPT, Harmless)
-            .text("k-index-after-crash")
+            .add_text("k-index-after-crash")
             .matching(&["Found a corrupted index file"]),
         KnownLine::of_rule(&rules::INDEX_MISSING, Harmless)
             .simulated(&server_log::INDEX_MISSING)
@@ -359,13 +360,13 @@ fn loading_lines() -> Vec<KnownLine> {
             .matching(&["since no clean shutdown file was found"])
             .sample("12-kafka-recovery-point"),
         KnownLine::new(ids::K_STRAYS, Harms)
-            .text("k-stray")
+            .add_text("k-stray")
             .matching(&[
                 "Log for partition {partition} is marked as stray",
                 "Found stray log dir",
             ]),
         KnownLine::new(ids::K_CHECKSUM, Harms)
-            .text("k-corrupt-read")
+            .add_text("k-corrupt-read")
             .matching(&[
                 "CorruptRecordException: * in topic partition {partition}",
                 "CorruptRecordException: * in file {path}",
@@ -379,7 +380,7 @@ fn loading_lines() -> Vec<KnownLine> {
 fn symptom_lines() -> Vec<KnownLine> {
     vec![
         KnownLine::new(UNKNOWN, Symptom)
-            .text("k-offline")
+            .add_text("k-offline")
             .matching(&[
                 "Shutdown broker because",
                 "is already offline due to a previous IO exception",
@@ -387,16 +388,18 @@ fn symptom_lines() -> Vec<KnownLine> {
                 "No readable meta.properties files found",
             ]),
         KnownLine::new(OTHER, Context).matching(&["Failed atomic move of"]),
-        KnownLine::new(OTHER, Harmless).text("network").matching(&[
-            "could not be established. * may not be available",
-            "IOException: Connection to",
-            "NotControllerException",
-            "OutOfOrderSequenceException && Error processing append",
-            "channel manager timed out before sending the request",
-            "NotLeaderOrFollowerException",
-            "Exceptionally slow controller event",
-            "controller event queue overloaded",
-            "cannot become follower since the new leader",
-        ]),
+        KnownLine::new(OTHER, Harmless)
+            .add_text("network")
+            .matching(&[
+                "could not be established. * may not be available",
+                "IOException: Connection to",
+                "NotControllerException",
+                "OutOfOrderSequenceException && Error processing append",
+                "channel manager timed out before sending the request",
+                "NotLeaderOrFollowerException",
+                "Exceptionally slow controller event",
+                "controller event queue overloaded",
+                "cannot become follower since the new leader",
+            ]),
     ]
 }

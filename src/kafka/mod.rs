@@ -152,7 +152,7 @@ impl broker::StoreDetector for Kafka {
         open::server_properties::find(input)
     }
 
-    fn identify_directory(&self, directory: &Store) -> Option<DirectoryEvidence> {
+    fn broker_identity_of_directory(&self, directory: &Store) -> Option<DirectoryEvidence> {
         open::identity::of_directory(directory)
     }
 

@@ -84,7 +84,7 @@ fn path_in_store(path: &str) -> Option<&str> {
 fn host_lines() -> Vec<KnownLine> {
     vec![
         KnownLine::new(MIXED_OWNERS, Fails)
-            .text("permission")
+            .add_text("permission")
             .matching(&[
                 "Exception: {path} (Permission denied)",
                 "Exception: {path} (Access is denied)",
@@ -93,14 +93,14 @@ fn host_lines() -> Vec<KnownLine> {
                 "AccessDeniedException: {path}",
             ]),
         KnownLine::new(recovery::ids::STORE_READ_ONLY, Fails)
-            .text("read-only")
+            .add_text("read-only")
             .matching(&["Read-only file system"]),
         KnownLine::new(ids::LOCK_FOLDER, Fails)
             .existing_text("finding.lock-folder")
             .matching(&["/lock (Is a directory)"])
             .needs(&["lock"]),
         KnownLine::new("lock-held", Fails)
-            .text("lock")
+            .add_text("lock")
             .matching(&["Lock failed,*MQ already started"])
             .needs(&["lock"]),
         KnownLine::new(ids::PORT_NONE, Fails)
@@ -108,11 +108,11 @@ fn host_lines() -> Vec<KnownLine> {
             .matching(&["port out of range:{port}"])
             .needs(CONF),
         KnownLine::new(ids::PORT_TWICE, Fails)
-            .text("port-in-use")
+            .add_text("port-in-use")
             .matching(&["java.net.BindException: Address already in use"])
             .needs(CONF),
         KnownLine::new(ids::DISK_WRITE_LIMIT, Harms)
-            .text("disk-full")
+            .add_text("disk-full")
             .matching(&["so mark disk full", "No space left on device"]),
     ]
 }
@@ -121,18 +121,19 @@ fn host_lines() -> Vec<KnownLine> {
 fn setting_lines() -> Vec<KnownLine> {
     vec![
         KnownLine::new(recovery::ids::SETTING_ESCAPE, Fails)
-            .text("setting-escape")
+            .add_text("setting-escape")
+            // Backslashes in a log are read as slashes.
             .matching(&["Malformed /uxxxx encoding"])
             .needs(CONF),
         KnownLine::new(recovery::ids::SETTING_INVALID, Fails)
-            .text("setting-invalid")
+            .add_text("setting-invalid")
             .matching(&[
                 "The Name Server Address[{value}] illegal",
                 "ThreadPoolExecutor.<init> && IllegalArgumentException && BrokerController.init",
             ])
             .needs(CONF),
         KnownLine::new(recovery::ids::SETTING_UNMET, Fails)
-            .text("setting-unmet")
+            .add_text("setting-unmet")
             .matching(&[
                 "Slave's brokerId must be > 0",
                 "enableControllerMode and enableDLegerCommitLog cannot both be true",
@@ -148,17 +149,17 @@ fn setting_lines() -> Vec<KnownLine> {
             ])
             .needs(CONF),
         KnownLine::new(rules::DELAY_OFFSETS.id, Fails)
-            .text("json-and-backup")
+            .add_text("json-and-backup")
             .matching(&["load {path} Failed && /delayOffset.json"]),
         KnownLine::new(rules::CONFIG.id, Fails)
-            .text("json-and-backup")
+            .add_text("json-and-backup")
             .matching(&[
                 "load {path} Failed && /config/",
                 "ConfigManager.loadBak( && JSONException",
             ])
             .needs(&["config"]),
         KnownLine::new(ids::POSITIONS_FILE_DAMAGED, Harms)
-            .text("json")
+            .add_text("json")
             .matching(&[
                 "load {path} failed, and try to load backup file",
                 "JSONException && ConfigManager.load(",
@@ -171,14 +172,14 @@ fn setting_lines() -> Vec<KnownLine> {
 fn load_lines() -> Vec<KnownLine> {
     let wrong_length = |rule, folder| {
         KnownLine::of_rule(rule, Fails)
-            .text("file-length")
+            .add_text("file-length")
             .simulated(&lines::LENGTH_NOT_MATCHED)
             .and(folder)
             .needs(CONF)
     };
     let ignored = |rule, folder| {
         KnownLine::of_rule(rule, Harms)
-            .text("file-length")
+            .add_text("file-length")
             .matching(&["{path} {length} length not matched message store config value, ignore"])
             .and(folder)
             .needs(CONF)
@@ -191,11 +192,11 @@ fn load_lines() -> Vec<KnownLine> {
         wrong_length(&rules::DLEDGER_LENGTH, "/dledger-"),
         wrong_length(&rules::LOG_LENGTH, "/commitlog").sample("refused"),
         KnownLine::new(ids::TIMER_LOG_LENGTH, Fails)
-            .text("file-length")
+            .add_text("file-length")
             .simulated(&lines::LENGTH_NOT_MATCHED)
             .and("/timerlog/"),
         KnownLine::new(ids::TIMER_WHEEL_LENGTH, Fails)
-            .text("timer-wheel")
+            .add_text("timer-wheel")
             .matching(&["Timer wheel length:{length} != expected:{expected}"])
             .needs(&["timerwheel", "broker.conf"]),
         KnownLine::of_rule(&rules::LOG_EMPTY_LAST, Harmless).simulated(&lines::EMPTY_FILE_DELETED),
@@ -225,7 +226,7 @@ fn load_lines() -> Vec<KnownLine> {
         KnownLine::of_rule(&rules::DLEDGER_HOLE, Fails)
             .matching(&["check * file order failed before recovery"]),
         KnownLine::new(recovery::ids::LOG_HOLE, Harms)
-            .text("hole")
+            .add_text("hole")
             .simulated(&lines::HOLE)
             .and("/commitlog")
             .needs(LOG)
@@ -238,24 +239,24 @@ fn record_lines() -> Vec<KnownLine> {
     let invalid = |rule, line| {
         KnownLine::of_rule(rule, Harms)
             .simulated(line)
-            .text("scan-stops")
+            .add_text("scan-stops")
             .needs(LOG)
     };
     vec![
         KnownLine::new(rules::CHECK_MAGIC.id, Harms)
-            .text("dispatch-stuck")
+            .add_text("dispatch-stuck")
             .simulated(&lines::ILLEGAL_MAGIC)
             .and("ReputMessageService")
             .needs(LOG),
         KnownLine::new(rules::CHECK_ZEROS.id, Harmless)
-            .text("zeros")
+            .add_text("zeros")
             .simulated(&lines::ILLEGAL_MAGIC)
             .when(|line| line.number("magic") == Some(0))
             .sample("01-abort"),
         invalid(&rules::CHECK_MAGIC, &lines::ILLEGAL_MAGIC),
         invalid(&rules::CHECK_BODY_CRC, &lines::BODY_CRC).sample("flipped-byte"),
         invalid(&rules::CHECK_LENGTHS, &lines::LENGTHS)
-            .text("lengths")
+            .add_text("lengths")
             .sample("torn-tail"),
         invalid(&rules::CHECK_DUP_INFO, &lines::DUP_INFO),
         invalid(&rules::CHECK_PROPERTY_CRC, &lines::PROPERTY_CRC),
@@ -268,19 +269,19 @@ fn record_lines() -> Vec<KnownLine> {
         invalid(&rules::CHECK_UNDERFLOW, &lines::CHECK_THREW).and("BufferUnderflow"),
         invalid(&rules::CHECK_PART, &lines::CHECK_THREW).and("IndexOutOfBounds"),
         KnownLine::new(rules::SCAN_END.id, Harms)
-            .text("half-message")
+            .add_text("half-message")
             .simulated(&lines::HALF_MESSAGE)
             .needs(LOG)
             .sample("torn-tail"),
         KnownLine::new(rules::LOGIC_DIRTY.id, Harms)
-            .text("queues-ahead")
+            .add_text("queues-ahead")
             .simulated(&lines::QUEUES_AHEAD)
             .when(|line| line.number("ahead") > line.number("offset"))
             .blames(&rules::CHECK_ZEROS, "zeros-too-early")
             .needs(LOG)
             .sample("queues-ahead"),
         KnownLine::new(rules::LOGIC_DIRTY.id, Harmless)
-            .text("queues-level")
+            .add_text("queues-level")
             .simulated(&lines::QUEUES_AHEAD),
         KnownLine::of_rule(&rules::REPUT_SKIPPED_REST, Harms)
             .simulated(&lines::REPUT_SKIPPED)
@@ -300,7 +301,7 @@ fn queue_lines() -> Vec<KnownLine> {
         KnownLine::new(rules::ABORT_ABSENT.id, Context).simulated(&lines::EXITED_NORMALLY),
         KnownLine::new(rules::QUEUE_FILES.id, Context).simulated(&lines::QUEUE_LOADED),
         KnownLine::new(rules::NO_LOG.id, Harmless)
-            .text("new-store")
+            .add_text("new-store")
             .simulated(&lines::NO_LOG)
             .when(|line| {
                 let has_begun = [&rules::ABORT_ABSENT, &rules::ABORT_PRESENT]
@@ -309,7 +310,7 @@ fn queue_lines() -> Vec<KnownLine> {
                 has_begun && !line.seen.contains(rules::QUEUE_FILES.id)
             }),
         KnownLine::of_rule(&rules::NO_LOG, Harms)
-            .text("unless-new")
+            .add_text("unless-new")
             .simulated(&lines::NO_LOG),
         KnownLine::of_rule(&rules::DISPATCH_REPEATED, Harmless).simulated(&lines::REPEATED),
         KnownLine::of_rule(&rules::DISPATCH_PLACE_TAKEN, Harmless).simulated(&lines::PLACE_TAKEN),
@@ -333,7 +334,7 @@ fn queue_lines() -> Vec<KnownLine> {
 fn other_lines() -> Vec<KnownLine> {
     vec![
         KnownLine::new(UNKNOWN, Symptom)
-            .text("load-failed")
+            .add_text("load-failed")
             .simulated(&lines::LOG_FAILED)
             .simulated(&lines::QUEUE_FAILED)
             .matching(&[
@@ -341,7 +342,7 @@ fn other_lines() -> Vec<KnownLine> {
                 "NullPointerException && ScheduleMessageService.configFilePath(",
             ]),
         KnownLine::new(OTHER, Harmless)
-            .text("outside-files")
+            .add_text("outside-files")
             .simulated(&lines::OFFSET_NOT_MATCHED)
             .simulated(&lines::POSITION_INVALID),
         KnownLine::new(OTHER, Context).matching(&[
@@ -350,24 +351,26 @@ fn other_lines() -> Vec<KnownLine> {
             "Error when measuring disk space usage, file doesn't exist",
             "failed to clean unused timer metrics",
         ]),
-        KnownLine::new(OTHER, Harmless).text("network").matching(&[
-            "RemotingConnectException",
-            "RemotingTimeoutException",
-            "RemotingSendRequestException",
-            "Failed to register current broker to name server",
-            "Failed to write response",
-            "request time out, info[",
-            "Send vote request failed",
-            "[HandleDoCompare]",
-            "Error in EntryDispatcher",
-            "name=NOT_LEADER",
-            "Failed to start replicasManager",
-            "Failed to * controller metadata",
-            "Failed to try elect",
-            "updateTopicRouteInfoFromNameServer Exception",
-            "ScheduledTask refresh metadata exception",
-            "SyncTopicConfig Exception",
-            "SyncSubscriptionGroup Exception",
-        ]),
+        KnownLine::new(OTHER, Harmless)
+            .add_text("network")
+            .matching(&[
+                "RemotingConnectException",
+                "RemotingTimeoutException",
+                "RemotingSendRequestException",
+                "Failed to register current broker to name server",
+                "Failed to write response",
+                "request time out, info[",
+                "Send vote request failed",
+                "[HandleDoCompare]",
+                "Error in EntryDispatcher",
+                "name=NOT_LEADER",
+                "Failed to start replicasManager",
+                "Failed to * controller metadata",
+                "Failed to try elect",
+                "updateTopicRouteInfoFromNameServer Exception",
+                "ScheduledTask refresh metadata exception",
+                "SyncTopicConfig Exception",
+                "SyncSubscriptionGroup Exception",
+            ]),
     ]
 }

@@ -153,7 +153,7 @@ impl broker::StoreDetector for RocketMq {
         open::broker_conf::find(input)
     }
 
-    fn identify_directory(&self, directory: &Store) -> Option<DirectoryEvidence> {
+    fn broker_identity_of_directory(&self, directory: &Store) -> Option<DirectoryEvidence> {
         open::identity::of_directory(directory)
     }
 

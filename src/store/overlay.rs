@@ -236,7 +236,7 @@ impl ReadAt for OverlayFile {
         Some(Box::new(base.start_parallel_scan(task)?.filter(counts)))
     }
 
-    fn unchanged_base(&self, range: &Range<u64>) -> Option<&Rc<dyn ReadAt>> {
+    fn base_file_if_unedited(&self, range: &Range<u64>) -> Option<&Rc<dyn ReadAt>> {
         let is_unchanged = range.end <= self.base_end && !self.is_written_in(range.clone());
         self.base.as_ref().filter(|_| is_unchanged)
     }

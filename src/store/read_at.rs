@@ -56,7 +56,7 @@ pub trait ReadAt {
     }
 
     /// For an edited copy of a file, returns the file below it if no edit touches `range`.
-    fn unchanged_base(&self, _range: &Range<u64>) -> Option<&Rc<dyn ReadAt>> {
+    fn base_file_if_unedited(&self, _range: &Range<u64>) -> Option<&Rc<dyn ReadAt>> {
         None
     }
 
@@ -199,8 +199,8 @@ impl ReadAt for Rc<dyn ReadAt> {
         (**self).host_path()
     }
 
-    fn unchanged_base(&self, range: &Range<u64>) -> Option<&Rc<dyn ReadAt>> {
-        (**self).unchanged_base(range)
+    fn base_file_if_unedited(&self, range: &Range<u64>) -> Option<&Rc<dyn ReadAt>> {
+        (**self).base_file_if_unedited(range)
     }
 
     fn conserve_memory(&self) {

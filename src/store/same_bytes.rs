@@ -19,7 +19,7 @@ pub(crate) fn share_bytes(
 }
 
 fn origin_of<'f>(mut file: &'f Rc<dyn ReadAt>, range: &Range<u64>) -> &'f Rc<dyn ReadAt> {
-    while let Some(base) = file.unchanged_base(range) {
+    while let Some(base) = file.base_file_if_unedited(range) {
         file = base;
     }
     file

@@ -135,7 +135,7 @@ fn diagnose(
     };
     let file = file.as_ref();
     let bytes = read_at_most(file, start, MAX_BYTES_FOR_BIT)?;
-    let record = salvager.inspect_record(&bytes);
+    let record = salvager.inspect_damaged_record(&bytes);
     if record.kind.is_some() {
         return Ok(record.kind);
     }

@@ -66,7 +66,7 @@ fn propose_repairs(
     let mut repairs = broker.repairs_that_save_messages(examined, options, damaged)?;
     if let Some(advisor) = broker.impact_analyzer() {
         for repair in &mut repairs {
-            advisor.narrow_repair(store, options, repair)?;
+            advisor.keep_irreplaceable_files(store, options, repair)?;
         }
     }
     Ok(repairs)

@@ -276,7 +276,7 @@ impl PlanSimulator<'_> {
                 known_recovery.outcome.broker.release == recovery.outcome.broker.release;
             if (refetches_nothing || is_same_version)
                 && let Some(advisor) = self.broker.impact_analyzer()
-                && advisor.serve_the_same(known_recovery, recovery)?
+                && advisor.serve_the_same_messages(known_recovery, recovery)?
             {
                 return Ok(losses);
             }

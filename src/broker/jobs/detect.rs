@@ -82,7 +82,10 @@ pub trait StoreDetector {
 
     /// Returns what a directory shows about the broker that it belongs to, or `None` if it shows
     /// nothing. Only the directory's top two levels are listed.
-    fn identify_directory(&self, _directory: &Store) -> Option<identity::DirectoryEvidence> {
+    fn broker_identity_of_directory(
+        &self,
+        _directory: &Store,
+    ) -> Option<identity::DirectoryEvidence> {
         None
     }
 

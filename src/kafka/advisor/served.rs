@@ -11,7 +11,7 @@ use crate::store::{ReadError, StorePath};
 
 /// Returns true if both startups read their logs in the same way, and end with the same partitions,
 /// segments and offset indexes.
-pub(super) fn serve_the_same(
+pub(super) fn serve_the_same_messages(
     one: &RecoveryResult,
     other: &RecoveryResult,
 ) -> Result<bool, ReadError> {

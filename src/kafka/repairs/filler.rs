@@ -44,7 +44,9 @@ pub(super) struct MissingBatchRange {
 }
 
 /// Returns the edits that fill a destroyed range with the lost `markers` and filler batches.
-/// Markers for which the range has no free offset or no space are left out.
+/// Markers for which the range has no free offset or no space are left out, and so is a remainder
+/// that is too short for any filler. The simulated startup on the result shows what either costs.
+/// The end of a segment, which has no size, gets only markers.
 pub(super) fn fill_hole_with_filler_batches(
     store: &Store,
     read_mode: SegmentReadMode,

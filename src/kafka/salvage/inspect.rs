@@ -11,7 +11,7 @@ const COVERED_FROM: usize = 21;
 const LEGACY_COVERED_FROM: usize = 16;
 
 /// Inspects the batch at the start of `bytes`.
-pub(super) fn inspect_record(bytes: &[u8]) -> RecordInspection {
+pub(super) fn inspect_damaged_record(bytes: &[u8]) -> RecordInspection {
     let header = BatchHeader::new(bytes);
     let Ok(length @ 1..) = header.length() else {
         return RecordInspection::default();

@@ -47,8 +47,8 @@ impl Salvager for KafkaSalvager {
         truncation::earlier_truncation_findings(store, options)
     }
 
-    fn inspect_record(&self, bytes: &[u8]) -> RecordInspection {
-        inspect::inspect_record(bytes)
+    fn inspect_damaged_record(&self, bytes: &[u8]) -> RecordInspection {
+        inspect::inspect_damaged_record(bytes)
     }
 
     fn logged_truncations(&self, server_log: &str) -> Vec<Finding> {

@@ -331,6 +331,9 @@ impl TraceRecorder {
 
     /// Like [`Self::step`], but also records the broker's log lines. For a step that covers many
     /// messages, `tally` says how often each rule applied to them.
+    ///
+    /// After `STEPS_PER_RULE` steps of one rule, the log lines are dropped, and a step that changes
+    /// nothing only raises the count of the previous one.
     pub fn step_with_log(
         &mut self,
         rule: &'static Rule,

@@ -100,7 +100,7 @@ impl KnownLine {
     }
 
     /// Adds the text `explain.<key>`. It is left out for a line that lacks one of its values.
-    pub fn text(self, key: &str) -> Self {
+    pub fn add_text(self, key: &str) -> Self {
         self.existing_text(&format!("explain.{key}"))
     }
 

@@ -40,12 +40,12 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
         unaffected::unaffected_log_files(original, started)
     }
 
-    fn serve_the_same(
+    fn serve_the_same_messages(
         &self,
         one: &RecoveryResult,
         other: &RecoveryResult,
     ) -> Result<bool, ReadError> {
-        served::serve_the_same(one, other)
+        served::serve_the_same_messages(one, other)
     }
 
     fn impact(
@@ -57,7 +57,7 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
         impact::ImpactAnalysis::of_startup(startup, visit, progress)?.into_impact()
     }
 
-    fn premises(
+    fn advice_premises(
         &self,
         store: &Store,
         started: &RecoveryResult,
@@ -66,7 +66,7 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
         premises::premises(store, started, options)
     }
 
-    fn narrow_repair(
+    fn keep_irreplaceable_files(
         &self,
         store: &Store,
         options: &RecoveryOptions,

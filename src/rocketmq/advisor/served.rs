@@ -45,7 +45,7 @@ impl<'r> ServedState<'r> {
 
 /// Returns true if both startups end with the same log and queues, and their timers miss the same
 /// messages.
-pub(super) fn serve_the_same(
+pub(super) fn serve_the_same_messages(
     one: &RecoveryResult,
     other: &RecoveryResult,
 ) -> Result<bool, ReadError> {

@@ -71,7 +71,8 @@ impl StartupContext<'_> {
             .collect()
     }
 
-    /// Returns the write position of each log and queue file that the broker has loaded.
+    /// Returns the write position of each log and queue file that the broker has loaded. `dirty`
+    /// has the start and end offset of each range of data that recovery truncates from the log.
     fn write_positions(&self, dirty: &[(i64, i64)]) -> BTreeMap<FileNo, WritePosition> {
         let mut positions = BTreeMap::new();
         let mut insert = |file: &MappedFile, discards_data| {
@@ -82,25 +83,21 @@ impl StartupContext<'_> {
         }
         for queue in self.queues.iter() {
             for file in &queue.files.files {
-                insert(
-                    file,
-                    queue.cut > 0 || self.has_data_after_write_position(file),
-                );
+                let discards_data = queue.cut > 0 || self.has_data_after_write_position(file);
+                insert(file, discards_data);
             }
-            for file in queue
-                .extension
-                .iter()
-                .flat_map(|extension| &extension.files.files)
-            {
-                insert(file, self.has_data_after_write_position(file));
+            if let Some(extension) = &queue.extension {
+                for file in &extension.files.files {
+                    insert(file, self.has_data_after_write_position(file));
+                }
             }
         }
-        for file in self
-            .dledger
-            .iter()
-            .flat_map(|dledger| &dledger.index.files.files)
-        {
-            insert(file, false);
+        if let Some(dledger) = &self.dledger {
+            // DLedger's index holds no messages, so shortening it is not shown as a truncation.
+            let discards_data = false;
+            for file in &dledger.index.files.files {
+                insert(file, discards_data);
+            }
         }
         positions
     }

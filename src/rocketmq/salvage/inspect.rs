@@ -11,7 +11,7 @@ const TOP_BIT: u32 = 1 << 31;
 const AFTER_MAGIC: usize = 8;
 
 /// Inspects the record at the start of `bytes`.
-pub(super) fn inspect_record(bytes: &[u8]) -> RecordInspection {
+pub(super) fn inspect_damaged_record(bytes: &[u8]) -> RecordInspection {
     let mut cursor = Cursor::whole(bytes);
     let frame = match message::parse_size_and_magic(&mut cursor, &mut ()) {
         Ok(frame) if MessageVersion::is_message(frame.magic) => frame,

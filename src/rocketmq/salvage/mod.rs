@@ -55,8 +55,8 @@ impl Salvager for RocketMqSalvager {
         Ok(findings)
     }
 
-    fn inspect_record(&self, bytes: &[u8]) -> RecordInspection {
-        inspect::inspect_record(bytes)
+    fn inspect_damaged_record(&self, bytes: &[u8]) -> RecordInspection {
+        inspect::inspect_damaged_record(bytes)
     }
 
     fn logged_truncations(&self, server_log: &str) -> Vec<Finding> {

@@ -451,7 +451,8 @@ fn reason_chips(outcome: &Outcome, data: &VerdictData, language: Language) -> Ve
     chips
 }
 
-/// Returns the chip of a step, or `None` if its rule has no short text and it decides nothing.
+/// Returns the chip of a step. Without a short text for its rule, only a step that decides a loss
+/// gets one.
 fn step_chip(
     outcome: &Outcome,
     data: &VerdictData,
