@@ -50,7 +50,7 @@ final class History {
         }
     }
 
-    /** Deletes a topic on one node. Some versions refuse that on a slave, which keeps its queues. */
+    /** Deletes a topic on one node. A slave of some versions refuses, and keeps its queues. */
     private void deleteTopic(int node, String topic) throws Exception {
         try {
             admin.deleteTopicInBroker(Set.of(Election.address(node)), topic);
