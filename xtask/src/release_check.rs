@@ -26,6 +26,11 @@ const STORES: [(&str, &str); 5] = [
 /// The stores were written shortly before this time, so retention does not apply to them.
 const OPTIONS: [&str; 4] = ["--at", "2026-12-25T23:30Z", "--replicas", "1"];
 
+/// The members of the result of `recover` that depend on how full the disk is, and on the owners.
+const DEPENDS_ON_HOST: [&str; 3] = ["advice", "files", "findings"];
+/// The name of a store's archive in a runner's folder.
+const ARCHIVE: &str = "store.tar.zst";
+
 /// The SHA-256 of each result, by the store and the command.
 type Results = BTreeMap<String, String>;
 
@@ -88,27 +93,30 @@ fn results_of(runner: &Runner) -> Result<Results> {
     for (name, inner) in STORES {
         let (input, copy) = (runner.folder.join("input"), runner.folder.join("copy"));
         let archive = workspace::root().join(format!("tests/cases/incidents/{name}.tar.zst"));
-        let tar = ruzstd::decoding::StreamingDecoder::new(BufReader::new(File::open(archive)?))?;
+        let tar = ruzstd::decoding::StreamingDecoder::new(BufReader::new(File::open(&archive)?))?;
         tar::Archive::new(tar).unpack(&input)?;
         runner.give_access(&input)?;
         let store = format!("input/{inner}");
         let run = |call: &[&str]| runner.run(&[call, &[store.as_str()], &OPTIONS].concat());
 
-        let recovered = comparable(&run(&["recover", "--json"])?)?;
+        let recovered = comparable(&run(&["recover", "--json"])?, &DEPENDS_ON_HOST)?;
+        // An archive has neither a disk nor owners, so its entire result is compared.
+        fs::copy(&archive, runner.folder.join(ARCHIVE))?;
+        let from_archive = runner.run(&[&["recover", "--json", ARCHIVE], &OPTIONS[..]].concat())?;
+        let recovered_archive = comparable(&accept(from_archive, &[0, 1, 2])?, &[])?;
         // The status is 1 if the export has skipped damage.
         let exported = accept(run(&["export"])?, &[0, 1])?.stdout;
         if exported.is_empty() {
             return Err(format!("{name}: the export is empty").into());
         }
         // The status is 0 only if the program has verified its copy.
-        let repaired = comparable(&accept(
-            run(&["repair", "--json", "--copy", "copy"])?,
-            &[0],
-        )?)?;
+        let repaired = accept(run(&["repair", "--json", "--copy", "copy"])?, &[0])?;
+        let repaired = comparable(&repaired, &[])?;
         let mut listing = String::new();
         list_tree(&copy, "", &mut listing)?;
         for (command, bytes) in [
             ("recover", recovered),
+            ("recover-archive", recovered_archive),
             ("export", exported),
             ("repair", repaired),
             ("copy", listing.into_bytes()),
@@ -136,8 +144,8 @@ fn accept(output: Output, statuses: &[i32]) -> Result<Output> {
     Err(format!("storescope failed ({}): {errors}", output.status).into())
 }
 
-/// Returns the exit status and the JSON output, without the members that describe the host.
-fn comparable(output: &Output) -> Result<Vec<u8>> {
+/// Returns the exit status and the JSON output, without the members that are `left_out`.
+fn comparable(output: &Output, left_out: &[&str]) -> Result<Vec<u8>> {
     let mut json: Value = serde_json::from_slice(&output.stdout).map_err(|error| {
         let errors = String::from_utf8_lossy(&output.stderr);
         format!(
@@ -145,12 +153,13 @@ fn comparable(output: &Output) -> Result<Vec<u8>> {
             output.status
         )
     })?;
-    // Each runner has its own user, and Windows has no owners.
-    if let Some(Value::Array(basis)) = json.pointer_mut("/advice/basis") {
-        basis.retain(|premise| premise["subject"] != "owners");
+    if let Some(members) = json.as_object_mut() {
+        members.retain(|name, _| !left_out.contains(&name.as_str()));
     }
-    // The settings of a copy have its absolute path.
     if let Some(Value::Object(settings)) = json.get_mut("settings") {
+        // A nearly full disk adds a setting for retention.
+        settings.retain(|name, _| name != "fileReservedTime");
+        // The settings of a copy have its absolute path.
         for value in settings.values_mut() {
             if let Some(paths) = value.as_str() {
                 *value = relative_to_copy(paths).into();
