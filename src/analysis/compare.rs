@@ -66,8 +66,8 @@ impl Analysis {
         Ok(())
     }
 
-    /// Lets the plans copy damaged ranges from `replicas`. A node of another cluster or broker group
-    /// is never used.
+    /// Lets the plans copy damaged ranges from `replicas`. A node of another cluster or broker
+    /// group is never used.
     pub fn with_replicas(mut self, replicas: &[Self]) -> Self {
         if !replicas.is_empty() {
             let stores = replicas.iter().map(|replica| replica.store().clone());
@@ -111,8 +111,8 @@ impl Analysis {
         .map(Some)
     }
 
-    /// Compares the logs of the named nodes, and works out which one should lead. The text key of an
-    /// error is `nodes.<id>`.
+    /// Compares the logs of the named nodes, and works out which one should lead. The text key of
+    /// an error is `nodes.<id>`.
     pub fn compare_replicas(
         nodes: &[(String, Self)],
         progress: &mut dyn FnMut(Progress),

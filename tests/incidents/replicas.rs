@@ -141,7 +141,8 @@ fn a_replica_that_ends_inside_the_damage_gives_the_batches_that_it_has() {
         .options
         .extend(["--replicas", "1"].map(str::to_owned));
 
-    let (copy, _) = repair(&with_node(damaged, &lagging.store));
+    let damaged = with_node(damaged, &lagging.store);
+    let (copy, _) = repair(&damaged);
     let repaired = fs::read(copy.join(SEGMENT)).unwrap();
     assert!(repaired[..replica_end] == intact_bytes[..replica_end]);
     assert!(repaired[damage.end..] == intact_bytes[damage.end..]);

@@ -64,7 +64,7 @@ struct IndexFile<'s> {
 
 impl<'s> IndexFile<'s> {
     /// Reads and checks the header of an index file. Returns `None` if the file has no entries.
-    fn open(
+    fn read_header(
         path: &StorePath,
         data: &'s dyn ReadAt,
         settings: &Settings,
@@ -209,7 +209,12 @@ impl<'s> IndexChecker<'s> {
                 && java::parse_long(path.name()).is_some()
                 && let Some(data) = context.store.get(path)
             {
-                files.extend(IndexFile::open(path, &**data, &context.settings, findings)?);
+                files.extend(IndexFile::read_header(
+                    path,
+                    &**data,
+                    &context.settings,
+                    findings,
+                )?);
             }
         }
         // Only a broker that keeps an index creates its directory, and a store without `lock` may

@@ -312,7 +312,7 @@ impl Tree {
             let path = file.path.under(root);
             // Whether reflinks work depends on the file systems of both files, so it is tried for
             // each.
-            if !file.content.try_reflink(disk, &path) {
+            if !file.content.try_to_share_blocks(disk, &path) {
                 if !is_space_checked {
                     let mut budget = SpaceBudget::default();
                     budget.add(root, i128::from(total_bytes - copied_bytes))?;
@@ -337,7 +337,7 @@ impl Tree {
 
 impl Content {
     /// Tries to create `path` as a reflink of the original, and returns true if that worked.
-    fn try_reflink(&self, disk: &mut dyn Disk, path: &Path) -> bool {
+    fn try_to_share_blocks(&self, disk: &mut dyn Disk, path: &Path) -> bool {
         match self {
             Self::OnDisk(source) => disk.perform(path, Operation::CloneFrom(source)).is_ok(),
             Self::Archived(_) => false,

@@ -151,7 +151,8 @@ impl<'r> DispatchProperties<'r> {
         }
     }
 
-    /// Returns true if every release finds the same id, keys and tag; see [`Self::parse_for_release`].
+    /// Returns true if every release finds the same id, keys and tag; see
+    /// [`Self::parse_for_release`].
     pub(crate) fn has_unambiguous_keys(&self) -> bool {
         let mut values = [self.uniq_key, self.keys, self.tags].into_iter().flatten();
         values.all(|value| !value.contains(&1))
