@@ -63,7 +63,7 @@ fn render_block(report: &ReportContext<'_>, block: &Block) -> Option<String> {
         Block::List(items) => join_lines(
             items
                 .iter()
-                .map(|render_item| format!("- {}", render_sentence(render_item))),
+                .map(|item| format!("- {}", render_sentence(item))),
         ),
         Block::Table(columns, rows) => render_table(columns, rows),
         Block::Picture => {

@@ -2,10 +2,12 @@
 
 use crate::advice::{LOG, incident, json, overwrite, read, repair, steps, zero_middle_page};
 use crate::salvage::finding;
-use crate::scratch::{Scratch, json_lines};
+use crate::scratch::{Scratch, cases, json_lines};
 use serde_json::{Value, json};
 use std::fs;
+use std::io::Write;
 use std::path::Path;
+use std::process::{Command, Stdio};
 
 const SEGMENT: &str = "orders-2/00000000000000000000.log";
 
@@ -54,6 +56,24 @@ fn replicas_with_equal_end_offsets_are_told_apart_by_content() {
         comparison["advice"]
     );
     assert_eq!(nodes.run("offsets").status.code(), Some(1));
+}
+
+#[test]
+fn the_messages_of_a_node_from_a_pipe_are_compared_too() {
+    let archive = fs::read(cases().join("incidents/kafka-replica-1-later.tar.zst")).unwrap();
+    let diverged = incident("kafka-replica-3-diverged");
+    let mut program = Command::new(env!("CARGO_BIN_EXE_storescope"));
+    program
+        .args(["offsets", "--json", "-"])
+        .arg(&diverged.store);
+    let program = program.stdin(Stdio::piped()).stdout(Stdio::piped());
+    let mut child = program.spawn().unwrap();
+    child.stdin.take().unwrap().write_all(&archive).unwrap();
+    let result: Value = serde_json::from_slice(&child.wait_with_output().unwrap().stdout).unwrap();
+    assert_eq!(
+        log_named(&result["replicas"], "orders-2")["divergesAt"],
+        488
+    );
 }
 
 /// Started as it is, the damaged follower fetched the truncated records again.

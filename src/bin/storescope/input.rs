@@ -66,7 +66,11 @@ pub fn open_with_replicas(
 
 /// Opens the store at `paths`, and queues the notes about that input.
 pub fn open(paths: &[PathBuf], options: &RecoveryOptions) -> Result<Analysis, String> {
-    let files = list_files(paths)?;
+    open_listed(list_files(paths)?, options)
+}
+
+/// Like [`open`], for files that are already listed.
+pub fn open_listed(files: Store, options: &RecoveryOptions) -> Result<Analysis, String> {
     let analysis = with_read_progress(|progress| Analysis::from_files(files, options, progress))
         .map_err(|error| error.to_string())?;
     failed_reads::watch(analysis.store());

@@ -11,10 +11,12 @@ use crate::terminal::queue_note;
 use std::path::Path;
 use std::process::ExitCode;
 use storescope::Analysis;
+use storescope::contents::node_pair::NodePairComparison;
 use storescope::contents::replicas::ReplicaComparison;
 use storescope::contents::rows::Explanation;
 use storescope::recovery::Outcome;
 use storescope::recovery::Severity;
+use storescope::types::Store;
 
 use storescope::view_model::compare::nodes;
 use storescope::view_model::results::consumer_offsets;
@@ -45,23 +47,16 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
 
 /// Compares two nodes. Each path is a store, or the saved output of `offsets --json`.
 pub fn compare_nodes(args: &Args, other_path: &Path) -> ExitCode {
-    let mut options = args.options.clone();
-    options.at = options.at.or_else(now_ms);
-    let explain = |why: Explanation| nodes::explain_why_not_comparable(&why, args.language);
-    let read_offsets = |path: &Path| {
-        let files = input::list_files(&[path.to_owned()])?;
-        with_read_progress(|progress| Analysis::consumer_offsets_in(files, &options, progress))
-            .map_err(explain)
+    // A path may be a pipe, so each is read only once.
+    let nodes = match [&args.path, other_path].map(list_node) {
+        [Ok(left), Ok(right)] => [left, right],
+        [Err(error), _] | [_, Err(error)] => return fail(&error),
     };
-    let comparison = read_offsets(&args.path).and_then(|left| {
-        let right = read_offsets(other_path)?;
-        Analysis::compare_consumer_offsets(&left, &right).map_err(explain)
-    });
-    let comparison = match comparison {
+    let comparison = match compare_offsets(args, &nodes) {
         Ok(comparison) => comparison,
         Err(error) => return fail(&error),
     };
-    let logs = compare_messages(args).unwrap_or_else(|error| {
+    let logs = compare_messages(args, nodes).unwrap_or_else(|error| {
         queue_note(&format!(
             "the messages of the nodes were not compared: {error}"
         ));
@@ -90,15 +85,43 @@ pub fn compare_nodes(args: &Args, other_path: &Path) -> ExitCode {
     args.print_result_lines(lines, u8::from(nodes_differ))
 }
 
+/// The name and the files of a node.
+type ListedNode = (String, Store);
+
+fn list_node(path: &Path) -> Result<ListedNode, String> {
+    let files = input::list_files(&[path.to_owned()])?;
+    Ok((path.display().to_string(), files))
+}
+
+fn compare_offsets(
+    args: &Args,
+    [left, right]: &[ListedNode; 2],
+) -> Result<NodePairComparison, String> {
+    let mut options = args.options.clone();
+    options.at = options.at.or_else(now_ms);
+    let explain = |why: Explanation| nodes::explain_why_not_comparable(&why, args.language);
+    let read_offsets = |(_, files): &ListedNode| {
+        with_read_progress(|progress| {
+            Analysis::consumer_offsets_in(files.clone(), &options, progress)
+        })
+        .map_err(explain)
+    };
+    Analysis::compare_consumer_offsets(&read_offsets(left)?, &read_offsets(right)?).map_err(explain)
+}
+
 /// Compares the messages of the nodes. Returns `None` unless both are stores, because saved offsets
 /// hold no messages.
-fn compare_messages(args: &Args) -> Result<Option<ReplicaComparison>, String> {
-    let nodes = replicas::open_nodes(args)?;
-    if nodes
-        .iter()
-        .any(|(_, node)| node.opened().stores.is_empty() || !node.opened().has_all_bytes())
-    {
-        return Ok(None);
+fn compare_messages(
+    args: &Args,
+    listed: [ListedNode; 2],
+) -> Result<Option<ReplicaComparison>, String> {
+    let mut nodes = Vec::new();
+    for (name, files) in listed {
+        let node = input::open_listed(files, &args.options)?;
+        if node.opened().stores.is_empty() || !node.opened().has_all_bytes() {
+            return Ok(None);
+        }
+        nodes.push((name, node));
     }
     replicas::compare_replica_logs(args, &nodes).map(Some)
 }

@@ -40,7 +40,7 @@ pub fn run(args: &Args) -> ExitCode {
 
 /// Opens each path as the store of one node. If only one path is given, it is searched for the
 /// stores of several nodes.
-pub fn open_nodes(args: &Args) -> Result<Vec<(String, Analysis)>, String> {
+fn open_nodes(args: &Args) -> Result<Vec<(String, Analysis)>, String> {
     if args.open.others.is_empty() {
         return find_nodes(args);
     }
