@@ -87,6 +87,7 @@ fn fillable_gaps(
     };
     let mut has_common_entry = false;
     let mut ends_in_damage = false;
+    let mut may_have_forked = false;
     while let Some(offset) = reader.advance()? {
         let [target_cursor, source_cursor] = reader.copies.as_slice() else {
             break;
@@ -106,13 +107,21 @@ fn fillable_gaps(
             collector.add_missing_entry(missing);
         } else if let Some(entry) = target_cursor.entry_at(offset) {
             has_common_entry |= source_entry.is_some();
+            // A producer can send the same batch again to a new leader, so equal entries of
+            // different epochs are a fork too. A later entry of one epoch shows that it was damage.
+            if let Some(source_entry) = source_entry {
+                may_have_forked = source_entry.epoch != entry.epoch;
+            }
+            if may_have_forked {
+                collector.current.entries.clear();
+            }
             collector.end_gap(Some(entry));
         }
     }
     // Fill the gap at the end of the log only if it starts with damage, or if the node will not
     // fetch the missing entries by itself.
     let fetches_by_itself = info.is_follower || info.is_metadata;
-    if ends_in_damage || !fetches_by_itself {
+    if !may_have_forked && (ends_in_damage || !fetches_by_itself) {
         collector.end_gap(None);
     }
     Ok(if has_common_entry {

@@ -138,17 +138,23 @@ fn a_partition_is_repaired_byte_for_byte_from_a_replica() {
     );
 }
 
+/// Returns 0 and the ends of the first seven batches of a segment.
+fn first_batch_ends(segment: &[u8]) -> Vec<usize> {
+    let mut batch_ends = vec![0];
+    while batch_ends.len() < 8 {
+        let start = batch_ends[batch_ends.len() - 1];
+        let length = u32::from_be_bytes(segment[start + 8..start + 12].try_into().unwrap());
+        batch_ends.push(start + 12 + length as usize);
+    }
+    batch_ends
+}
+
 /// On real brokers, a filler over the entire range left the two logs different.
 #[test]
 fn a_replica_that_ends_inside_the_damage_gives_the_batches_that_it_has() {
     let lagging = incident("kafka-replica-1-intact");
     let intact_bytes = fs::read(lagging.store.join(SEGMENT)).unwrap();
-    let mut batch_ends = vec![0];
-    while batch_ends.len() < 8 {
-        let start = batch_ends[batch_ends.len() - 1];
-        let length = u32::from_be_bytes(intact_bytes[start + 8..start + 12].try_into().unwrap());
-        batch_ends.push(start + 12 + length as usize);
-    }
+    let batch_ends = first_batch_ends(&intact_bytes);
     let (damage, replica_end) = (batch_ends[2]..batch_ends[6], batch_ends[4]);
     fs::write(lagging.store.join(SEGMENT), &intact_bytes[..replica_end]).unwrap();
     let mut damaged = incident("kafka-replica-1-intact");
@@ -166,6 +172,35 @@ fn a_replica_that_ends_inside_the_damage_gives_the_batches_that_it_has() {
     let repaired = fs::read(copy.join(SEGMENT)).unwrap();
     assert!(repaired[..replica_end] == intact_bytes[..replica_end]);
     assert!(repaired[damage.end..] == intact_bytes[damage.end..]);
+}
+
+/// The real follower kept its batch of the old epoch, because the copied batches hid the fork.
+#[test]
+fn nothing_is_copied_after_a_batch_that_a_new_leader_stored_again() {
+    const LEADER_EPOCH: u64 = 12;
+    let leader = incident("kafka-replica-1-intact");
+    let intact_bytes = fs::read(leader.store.join(SEGMENT)).unwrap();
+    let batch_ends = first_batch_ends(&intact_bytes);
+    let mut stale = incident("kafka-replica-1-intact");
+    let segment = stale.store.join(SEGMENT);
+    fs::write(&segment, &intact_bytes[..batch_ends[6]]).unwrap();
+    overwrite(&segment, batch_ends[2] as u64, &[0; 61]);
+    stale.options.extend(["--replicas", "1"].map(str::to_owned));
+    let stale = with_node(stale, &leader.store);
+    let copied_offsets = || -> Vec<Value> {
+        let plan = json(&stale, "plan")["plans"][0].take();
+        let steps = plan["steps"].as_array().unwrap().iter();
+        let writes = steps.filter(|step| step["do"] == "write" && step["path"] == SEGMENT);
+        writes.map(|step| step["offset"].clone()).collect()
+    };
+    assert_eq!(copied_offsets(), [batch_ends[2], batch_ends[6]]);
+
+    overwrite(
+        &leader.store.join(SEGMENT),
+        batch_ends[5] as u64 + LEADER_EPOCH,
+        &99i32.to_be_bytes(),
+    );
+    assert_eq!(copied_offsets(), [batch_ends[2]]);
 }
 
 #[test]
