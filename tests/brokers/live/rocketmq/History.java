@@ -23,6 +23,9 @@ final class History {
     }
 
     void create() throws Exception {
+        if (Layout.NODES > 1) {
+            awaitReplication();
+        }
         if (Layout.has("idle")) {
             sendAndAwaitDelivery(Clients.IDLE_TOPIC, IDLE_MESSAGES, 200);
         }
@@ -47,6 +50,16 @@ final class History {
             sendAndAwaitDelivery("Orders", 150, 300);
             Harness.pause("repair");
             Harness.require("the restart", () -> admin.maxOffset(Clients.queue("Orders", 0)) > 0);
+        }
+    }
+
+    /** A new slave begins at its master's last file, so it must connect before the log rolls. */
+    private void awaitReplication() throws Exception {
+        sendAndAwaitDelivery("Pay", 1, 200);
+        for (int node = 0; node < Layout.NODES; node++) {
+            String address = Election.address(node);
+            Harness.require("the replication to " + address, () -> Long.parseLong(
+                admin.fetchBrokerRuntimeStats(address).getTable().get("commitLogMaxOffset")) > 0);
         }
     }
 
