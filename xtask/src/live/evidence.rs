@@ -58,7 +58,9 @@ impl Evidence {
             };
             let same = |start, end| now.get(start..end) == log.bytes.get(start..end);
             for record in &log.records {
-                let intact = same(record.bytes.start, record.bytes.end);
+                // The kill itself can tear the last record before its topic is written.
+                let has_topic = !record.queue.starts_with('-');
+                let intact = has_topic && same(record.bytes.start, record.bytes.end);
                 let traced = same(record.bytes.start, record.payload.start)
                     || broker == Broker::RocketMq && has_queue_entry(&file, record)?;
                 for offset in record.offsets.clone() {
