@@ -224,3 +224,24 @@ fn the_only_in_sync_replica_looks_for_destroyed_records_on_the_others() {
     let sentence = advice["sentence"].as_str().unwrap();
     assert!(sentence.contains("plan STORE OTHER_STORE"), "{sentence}");
 }
+
+/// Kafka 4.4.0 began a new metadata log, and renamed every partition to `-stray`.
+#[test]
+fn the_only_controller_serves_no_partition_after_it_truncates_all_its_metadata() {
+    let store = incident("kafka-killed").with("--broker kafka-4.1.1");
+    let metadata = store
+        .store
+        .join("__cluster_metadata-0/00000000000000000000.log");
+    let records = store
+        .run("export")
+        .stdout
+        .split(|byte| *byte == b'\n')
+        .count() as u64
+        - 1;
+    overwrite(&metadata, 0, &[0; 4096]);
+    let plans = json(&store, "plan")["plans"].take();
+    let as_it_is = plans.as_array().unwrap().last().unwrap();
+    assert_eq!(steps(as_it_is).count(), 0);
+    assert!(records > 0);
+    assert!(as_it_is["expect"]["userLost"].as_u64().unwrap() >= records);
+}

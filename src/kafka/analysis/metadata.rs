@@ -82,6 +82,15 @@ pub(crate) fn is_metadata_log_truncated(broker: &StartupContext<'_>) -> bool {
         })
 }
 
+/// Returns true if recovery leaves the metadata log's segment for offset 0 without any record.
+pub(crate) fn is_first_segment_empty(broker: &StartupContext<'_>) -> bool {
+    let path = layout::segment_file_path(&StorePath::new(layout::METADATA_DIR), 0, layout::LOG, "");
+    broker
+        .disk
+        .find(&path)
+        .is_some_and(|file| broker.disk.size(file) == 0)
+}
+
 /// Reports intact metadata records that are truncated and are in no snapshot. The cluster loses
 /// them unless another node has a copy.
 pub(crate) fn truncation_finding(partitions: &[PartitionFate]) -> Option<Finding> {

@@ -275,7 +275,7 @@ impl ClusterMetadata {
             && broker.policy.metadata_topic == Some(layout::METADATA_TOPIC)
             && store.is_dir(&StorePath::new(layout::METADATA_DIR));
         // An unreadable log is treated as absent.
-        let image = if has_image {
+        let mut image = if has_image {
             ClusterImage::read(&broker.disk.to_store()).ok().flatten()
         } else {
             None
@@ -290,6 +290,11 @@ impl ClusterMetadata {
         } else {
             NodeReplicationState::from_image(store, options, image.as_ref())
         };
+        // The only controller starts without any topic if it truncates its entire log.
+        let is_emptied = has_image && is_truncated && metadata::is_first_segment_empty(broker);
+        if is_emptied && !replicas.has_other_controllers {
+            image.get_or_insert_default();
+        }
         Self {
             is_simulated,
             image,
