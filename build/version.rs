@@ -21,8 +21,12 @@ pub fn build_version(root: &Path, package_version: &str) -> String {
     format!("{package_version}+{commit}")
 }
 
-/// Returns the files that change when the checkout moves to another commit.
+/// Returns the files that change when the checkout moves to another commit. There are none if the
+/// environment names the commit.
 pub fn git_files(root: &Path) -> Vec<PathBuf> {
+    if env::var_os(COMMIT_VARIABLE).is_some_and(|commit| !commit.is_empty()) {
+        return Vec::new();
+    }
     let branch = git(root, &["symbolic-ref", "--quiet", "HEAD"]);
     // A packed branch has no file of its own until the next commit, which the reflog records.
     let names = ["HEAD", "logs/HEAD"].into_iter().chain(branch.as_deref());
