@@ -41,6 +41,7 @@ use crate::lesson::{self, Lesson};
 use crate::recovery::server_log::explain::LogExplanation;
 use crate::recovery::{Fact, Finding, Progress, Severity, history, ids};
 use crate::rocketmq::RocketMq;
+use crate::sort::StableSort;
 use crate::store::cache::Cache;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 
@@ -332,7 +333,7 @@ impl<'b> BrokerList<'b> {
             .iter()
             .map(|broker| broker.server_log_file_name())
             .collect();
-        names.sort_by_key(|name| {
+        names.stable_sort_by_key(|name| {
             likeliest.is_none_or(|broker| broker.server_log_file_name() != *name)
         });
         let mut names = names.into_iter();
@@ -347,7 +348,7 @@ impl<'b> BrokerList<'b> {
                 self.is_store(input, folder) && !self.only_mirrors_a_store(input, folder)
             })
             .collect();
-        folders.sort_by_key(|folder| (folder.as_str().split('/').count(), folder.clone()));
+        folders.stable_sort_by_key(|folder| (folder.as_str().split('/').count(), folder.clone()));
         folders
     }
 

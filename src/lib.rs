@@ -42,6 +42,7 @@
 //!
 //! | module | responsibility |
 //! |---|---|
+//! | `sort` | Sorts slices with one shared copy of the algorithm. |
 //! | `decode` | Decodes bytes into named fields. |
 //! | `store` | Reads the input files from directories or archives, and keeps simulated writes in memory. |
 //! | `rocksdb` | Reads keys and values from RocksDB files. |
@@ -119,6 +120,7 @@ pub mod rocketmq;
 pub mod rocksdb;
 #[doc(hidden)]
 pub mod salvage;
+mod sort;
 #[doc(hidden)]
 pub mod store;
 pub mod types;

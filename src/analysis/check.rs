@@ -9,6 +9,7 @@ use crate::recovery::result::basis::Basis;
 use crate::recovery::result::check_report::CheckReport;
 use crate::recovery::result::plan::Plan;
 use crate::recovery::{Finding, Outcome, Progress, Severity, ids};
+use crate::sort::StableSort;
 use crate::view_model::text;
 
 impl Analysis {
@@ -47,7 +48,9 @@ impl Analysis {
                 .findings
                 .extend(consequence_of_startup(&outcome, plans));
         }
-        report.findings.sort_by_key(|finding| finding.severity);
+        report
+            .findings
+            .stable_sort_by_key(|finding| finding.severity);
         text::fill_finding_sentences(&mut report.findings);
         Ok(CheckReport {
             losses: outcome.losses,

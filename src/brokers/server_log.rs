@@ -3,6 +3,7 @@
 use crate::decode::text;
 use crate::facts;
 use crate::recovery::{Finding, Severity, ids};
+use crate::sort::StableSort;
 use crate::store::archive::{self, ArchiveFormat, Limits};
 use crate::store::{ReadAt, ReadError, Store, StorePath, read_range};
 use std::cmp::Reverse;
@@ -23,7 +24,7 @@ pub(super) fn read_server_log(
         .files()
         .filter_map(|(path, file)| Some((rotation_age(path.name(), name)?, path, file)))
         .collect();
-    files.sort_by_key(|(age, ..)| age.clone());
+    files.stable_sort_by_key(|(age, ..)| age.clone());
     // Keep only one broker's logs, because the input may hold several. RocketMQ moves its rotated
     // logs into the subdirectory `otherdays`.
     let (_, newest_path, _) = files.first()?;

@@ -7,6 +7,7 @@ use crate::broker::identity::SettingsEvidence;
 use crate::broker::{BrokerConf, BrokerModel};
 use crate::facts;
 use crate::recovery::{Fact, Finding, Severity, ids};
+use crate::sort::StableSort;
 use crate::store::surroundings::FolderAbove;
 use crate::store::{NearbyFiles, Store, StorePath};
 use std::cmp::Reverse;
@@ -87,7 +88,7 @@ impl SettingsSearch<'_> {
             candidates = self.search_outside(&mut passed_over);
         }
         // A slave can fetch what it loses, so taking a master for one would be the worse mistake.
-        candidates.sort_by_key(|file| (file.fit(), file.evidence.is_slave));
+        candidates.stable_sort_by_key(|file| (file.fit(), file.evidence.is_slave));
         let mut findings = Vec::new();
         let Some((best, rest)) = candidates.split_first() else {
             if !passed_over.is_empty() {

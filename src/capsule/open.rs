@@ -8,6 +8,7 @@ use super::{
 use crate::broker::BrokerConf;
 use crate::evidence::Evidence;
 use crate::evidence::aliases::Aliases;
+use crate::sort::StableSort;
 use crate::store::partial_file::{AvailableRange, PartialFile};
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 use std::rc::Rc;
@@ -140,7 +141,7 @@ fn store_from_included_ranges(manifest: &Manifest, bytes: &Rc<dyn ReadAt>) -> St
             });
             offset_in_bytes = offset_in_bytes.saturating_add(length);
         }
-        pieces.sort_by_key(|piece| piece.offset);
+        pieces.stable_sort_by_key(|piece| piece.offset);
         let partial_file = PartialFile {
             size: file.length,
             pieces,

@@ -4,6 +4,7 @@
 use super::{
     BYTES_FILE, EVIDENCE_FILE, MANIFEST_FILE, Manifest, ManifestFile, SCHEMA, names, stored,
 };
+use crate::sort::StableSort;
 
 use crate::evidence::Evidence;
 use crate::evidence::aliases::{AliasTable, Aliases};
@@ -219,7 +220,7 @@ fn referenced_input_locations(evidence: &Evidence) -> impl Iterator<Item = &Loca
 
 /// Sorts ranges and merges those that overlap or touch.
 fn merge_ranges(pieces: &mut Vec<Range<u64>>) {
-    pieces.sort_by_key(|piece| piece.start);
+    pieces.stable_sort_by_key(|piece| piece.start);
     let mut merged: Vec<Range<u64>> = Vec::new();
     for piece in pieces.drain(..) {
         match merged.last_mut() {

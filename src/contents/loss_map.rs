@@ -2,6 +2,7 @@
 
 use crate::decode::num::long_of;
 use crate::recovery::result::losses::{Loss, LossFate, Slot};
+use crate::sort::StableSort;
 use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
@@ -66,11 +67,11 @@ impl LossRanges {
     /// them are merged.
     pub(crate) fn ranges(&self) -> Vec<LossRange> {
         let mut ranges = self.ranges.clone();
-        ranges.sort_unstable();
+        ranges.stable_sort();
         merge_ranges(&mut ranges, 0);
         let pairs = ranges.iter().zip(ranges.iter().skip(1));
         let mut gaps: Vec<i64> = pairs.map(|(a, b)| b.from.saturating_sub(a.to)).collect();
-        gaps.sort_unstable_by_key(|gap| Reverse(*gap));
+        gaps.stable_sort_by_key(|gap| Reverse(*gap));
         if let Some(&gap) = gaps.get(KEPT_RANGES) {
             merge_ranges(&mut ranges, gap);
         }

@@ -12,6 +12,7 @@ use crate::recovery::replay::rule::{Phase, StepKind};
 use crate::recovery::replay::trace::{Mark, StoreSnapshotPoint};
 use crate::recovery::result::outcome::{Fate, FileFate, SettingSource};
 use crate::recovery::{Finding, Severity, Step};
+use crate::sort::StableSort;
 use crate::view_model::common::broker_terms::broker_specific_text_key;
 use crate::view_model::common::steps;
 use crate::view_model::compare::side_by_side;
@@ -48,7 +49,7 @@ fn finding_rows(
     mut findings: Vec<&Finding>,
     language: Language,
 ) -> impl Iterator<Item = [Sentence; 3]> {
-    findings.sort_by_key(|finding| finding.severity);
+    findings.stable_sort_by_key(|finding| finding.severity);
     findings.into_iter().map(move |finding| {
         let place = finding
             .place
@@ -247,7 +248,7 @@ fn write_changed_files(report: &ReportContext<'_>, document: &mut Document) {
         .iter()
         .filter(|file| !matches!(file.fate, Fate::Kept | Fate::Ignored))
         .collect();
-    files.sort_by_key(|file| {
+    files.stable_sort_by_key(|file| {
         let is_log = ["commitLog", "segment"].contains(&file.role.as_str());
         // `false` sorts first.
         (file.fate != Fate::Refused, !is_log, file.fate != Fate::Cut)

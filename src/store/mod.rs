@@ -31,6 +31,7 @@ pub(crate) use scratch::{ScratchFile, TEMP_FILE, TempFileFactory};
 pub use surroundings::NearbyFiles;
 pub use window::{PAGE, ReadWindow};
 
+use crate::sort::StableSort;
 use serde::{Deserialize, Serialize};
 use std::any::Any;
 use std::cmp::Ordering;
@@ -378,7 +379,7 @@ impl Store {
         let dirs = direct_children(dir, self.dirs.range(&first..))
             .map(|name| DirEntry { name, is_dir: true });
         let mut entries: Vec<DirEntry> = files.chain(dirs).collect();
-        entries.sort();
+        entries.stable_sort();
         Some(entries)
     }
 

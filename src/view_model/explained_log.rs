@@ -5,6 +5,7 @@ use crate::language::{Language, Sentence, sentence};
 use crate::recovery::result::outcome::SCHEMA;
 use crate::recovery::server_log::explain::{ExplainedLine, LogExplanation};
 use crate::recovery::{Fact, Severity};
+use crate::sort::StableSort;
 use serde_json::{Value, json};
 
 /// Says what the log shows. It never advises an action, because that depends on the store.
@@ -28,7 +29,8 @@ pub fn headline(log: &LogExplanation, language: Language) -> Sentence {
 /// Returns the events in the order in which to read them: causes, unknown errors, harmless lines.
 pub fn by_importance(log: &LogExplanation) -> Vec<&ExplainedLine> {
     let mut events = Vec::from_iter(&log.events);
-    events.sort_by_key(|event| (!event.needs_attention(), event.is_unknown(), event.severity));
+    events
+        .stable_sort_by_key(|event| (!event.needs_attention(), event.is_unknown(), event.severity));
     events
 }
 

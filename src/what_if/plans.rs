@@ -17,6 +17,7 @@ use crate::recovery::result::losses::{Loss, LossCount};
 use crate::recovery::result::plan::{ExpectedPlanResult, FROM_BACKUP, MUST_LEAD, Plan, Repair};
 use crate::recovery::{Finding, Severity, ids};
 use crate::salvage;
+use crate::sort::StableSort;
 use crate::store::find::end_of_data;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeSet;
@@ -546,7 +547,7 @@ fn edits_same_file(step: &Edit, shortcut: &Repair) -> bool {
 fn subsets(remedies: &[Repair]) -> impl Iterator<Item = Vec<&Repair>> {
     let all = 1u32.checked_shl(u32::try_from(remedies.len()).unwrap_or(31));
     let mut choices: Vec<u32> = (1..all.unwrap_or(1)).collect();
-    choices.sort_by_key(|choice| choice.count_ones());
+    choices.stable_sort_by_key(|choice| choice.count_ones());
     choices.into_iter().map(|choice| {
         let numbered = remedies.iter().enumerate();
         let taken = numbered.filter(move |(no, _)| {

@@ -2,6 +2,7 @@
 //! another plan matches or beats in every respect.
 
 use crate::recovery::result::plan::{ExpectedPlanResult, Plan};
+use crate::sort::StableSort;
 
 /// Returns the sort key of a plan: its amounts of harm, the most serious kind first. Less is better
 /// in every position.
@@ -97,7 +98,7 @@ pub(super) fn rank_plans(unrepaired: Plan, mut repairs: Vec<Plan>) -> Vec<Plan> 
     // If two plans do equal harm, prefer the one that copies data from a replica's files. The
     // repaired node then has the data even if no other node is running. After that, prefer the
     // smallest repair.
-    repairs.sort_by_key(|plan| {
+    repairs.stable_sort_by_key(|plan| {
         (
             ranking_key(plan),
             !plan.copies_from_replica(),

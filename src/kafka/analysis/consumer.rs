@@ -19,6 +19,7 @@ use crate::kafka::startup::{BrokerException, StartupContext, StartupResult};
 use crate::recovery::Progress;
 use crate::recovery::result::effects::ReplicationRole;
 use crate::recovery::versions::release::ActiveRules;
+use crate::sort::StableSort;
 use crate::store::overlay::Overlay;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 use std::collections::BTreeMap;
@@ -86,7 +87,7 @@ impl OpenTransaction {
             })
         });
         let mut open: Vec<Self> = open.collect();
-        open.sort_by_key(|open| open.first_offset);
+        open.stable_sort_by_key(|open| open.first_offset);
         open
     }
 }

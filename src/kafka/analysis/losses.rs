@@ -30,6 +30,7 @@ use crate::kafka::startup::{BrokerException, StartupContext};
 use crate::recovery::result::effects::ReplicationRole;
 use crate::recovery::result::losses::{Loss, LossEvidence, LossFate, LossKind, Slot};
 use crate::recovery::{Fact, Finding, Location, Progress, Severity};
+use crate::sort::StableSort;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
@@ -315,7 +316,7 @@ pub(crate) fn input_segments(
         segments.retain(|old| !(segment.base..=last_offset).contains(&old.base));
         segments.push(segment);
     }
-    segments.sort_by_key(|segment| segment.base);
+    segments.stable_sort_by_key(|segment| segment.base);
     Ok(segments)
 }
 

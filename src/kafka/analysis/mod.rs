@@ -65,6 +65,7 @@ use crate::recovery::result::partition::PartitionFate;
 use crate::recovery::result::preview::StartupPreview;
 use crate::recovery::versions::release::ActiveRules;
 use crate::recovery::{Fact, Finding, Location, Progress, Severity, Trace};
+use crate::sort::StableSort;
 use crate::store::find::end_of_data;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
@@ -188,7 +189,7 @@ impl LoadAnalysis {
         if has_started {
             findings.extend(serving_findings(broker, store, &memory, &partitions));
         }
-        findings.sort_by_key(|finding| finding.severity);
+        findings.stable_sort_by_key(|finding| finding.severity);
         Self {
             end,
             totals,

@@ -22,6 +22,7 @@ use crate::kafka::ids;
 use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::result::check_report::{CheckReport, CheckTotals};
 use crate::recovery::{Facts, Finding, Location, Outcome, Progress, Severity};
+use crate::sort::StableSort;
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 
@@ -47,7 +48,7 @@ pub fn audit(store: &Store, outcome: &Outcome, progress: &mut dyn FnMut(Progress
     let startup_hazards = outcome.hazards().filter(|hazard| !hazard.is_later());
     findings.extend(startup_hazards.cloned());
     findings.extend(metadata::metadata_log_integrity_finding(outcome));
-    findings.sort_by_key(|finding| finding.severity);
+    findings.stable_sort_by_key(|finding| finding.severity);
     CheckReport::new(&outcome.broker, audit.totals, findings, unread)
 }
 

@@ -30,6 +30,7 @@ use crate::recovery::Finding;
 use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::result::effects::ReplicationRole;
 use crate::recovery::result::partition::PartitionFate;
+use crate::sort::StableSort;
 use crate::store::{ReadError, Store};
 use coordinator::{CommitKey, CoordinatorState, OffsetCommit};
 use std::collections::{BTreeMap, BTreeSet};
@@ -72,7 +73,7 @@ pub fn consumer_offsets(
         .cloned()
         .collect();
     findings.extend(analysis.findings.finish());
-    findings.sort_by_key(incidents::predates_this_startup);
+    findings.stable_sort_by_key(incidents::predates_this_startup);
     Ok(ConsumerOffsets {
         topics,
         groups,
@@ -220,7 +221,7 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
             rows.extend(partition_rows);
         }
         let key = |row: &GroupProgress| (row.group.clone(), row.topic.clone(), row.queue_id);
-        rows.sort_by_cached_key(key);
+        rows.stable_sort_by_key(key);
         Ok(rows)
     }
 

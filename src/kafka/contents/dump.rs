@@ -13,6 +13,7 @@ use crate::kafka::format::compression::Codec;
 use crate::kafka::format::record::{DecodedRecords, Record};
 use crate::kafka::startup::BrokerException;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
+use crate::sort::StableSort;
 use crate::store::{ReadError, Store};
 use serde_json::{Map, Value as Json, json};
 
@@ -65,7 +66,7 @@ fn segments_sorted_by_partition<'s>(
     options: &RecoveryOptions,
 ) -> Vec<SegmentFile<'s>> {
     let mut segments = list_segment_files(store, options);
-    segments.sort_by_key(|segment| (segment.path.parent(), segment.path));
+    segments.stable_sort_by_key(|segment| (segment.path.parent(), segment.path));
     segments
 }
 

@@ -20,6 +20,7 @@ use crate::kafka::ids;
 use crate::recovery::Location;
 use crate::recovery::replay::map::LaneKind;
 use crate::recovery::replay::trace::StoreSnapshotPoint;
+use crate::sort::StableSort;
 use crate::store::{ReadError, ReadWindow, Store, StorePath};
 
 /// The column names of a partition's index table, which shows the entries of both its offset and
@@ -89,7 +90,7 @@ fn partition_index_paths(store: &Store, dir: &StorePath) -> Vec<StorePath> {
             (IndexFileKind::Aborted, _) => None,
         })
         .collect();
-    found.sort();
+    found.stable_sort();
     found.into_iter().map(|(_, path)| path).collect()
 }
 

@@ -14,6 +14,7 @@ use crate::kafka::ids;
 use crate::kafka::startup::batches::read_small_file;
 use crate::recovery::Finding;
 use crate::recovery::finding::NOT_FORMATTED;
+use crate::sort::StableSort;
 use crate::store::{Store, StorePath};
 use base64::Engine;
 use base64::alphabet::URL_SAFE;
@@ -215,7 +216,7 @@ fn find_error_in_directories(input: &Store, folders: &[&StorePath]) -> Option<Me
             has_metadata_log: has_metadata_log(input, folder),
         })
         .collect();
-    dirs.sort_by_key(|dir| !dir.has_metadata_log);
+    dirs.stable_sort_by_key(|dir| !dir.has_metadata_log);
     find_meta_properties_error(&dirs, None)
 }
 

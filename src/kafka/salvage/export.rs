@@ -29,6 +29,7 @@ use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
 use crate::kafka::{advisor, consumer_offsets, repairs};
 use crate::recovery::result::losses::Loss;
 use crate::recovery::{Location, Progress};
+use crate::sort::StableSort;
 use crate::store::{ReadError, Store, StorePath};
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
@@ -235,7 +236,7 @@ fn user_partitions(store: &Store) -> Vec<(PartitionDirName, &StorePath)> {
             || name.topic == layout::METADATA_TOPIC;
         !is_internal && matches!(name.mark, DirSuffix::None | DirSuffix::Stray)
     });
-    partitions.sort_by_key(|(name, _)| {
+    partitions.stable_sort_by_key(|(name, _)| {
         (
             name.topic.clone(),
             name.partition,

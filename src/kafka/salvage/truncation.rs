@@ -25,6 +25,7 @@ use crate::kafka::startup::batches::BatchReader;
 use crate::recovery::history::{DELETED_SEGMENTS, MAX_LISTED, PARTITION};
 use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::recovery::{Fact, Finding, Location, Severity};
+use crate::sort::StableSort;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -419,7 +420,7 @@ pub(super) fn truncated_segments(
             });
         }
     }
-    truncated.sort_by_key(|segment| segment.base);
+    truncated.stable_sort_by_key(|segment| segment.base);
     Ok(truncated)
 }
 

@@ -12,6 +12,7 @@ use crate::kafka::format::layout::{self, DirSuffix, PartitionDirName};
 use crate::kafka::release::{DeletedDirParsing, ReleaseBehavior};
 use crate::kafka::rules;
 use crate::recovery::{Fact, Location, Rule};
+use crate::sort::StableSort;
 use crate::store::StorePath;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -122,7 +123,7 @@ impl StartupContext<'_> {
                 segments.push((base_offset, self.disk.size(file)));
             }
         }
-        segments.sort_unstable();
+        segments.stable_sort();
         let first_later =
             segments.partition_point(|(base_offset, _)| *base_offset <= recovery_point);
         let unflushed = segments.iter().skip(first_later.saturating_sub(1));

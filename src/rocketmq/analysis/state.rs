@@ -18,6 +18,7 @@ use crate::rocketmq::startup::key_index::index_service::{IndexFile, slots_crc};
 use crate::rocketmq::startup::key_index::lazy_rebuild::for_each_index_entry;
 use crate::rocketmq::startup::queues::consume_queues::ConsumeQueue;
 use crate::rocketmq::startup::recover::RecoveryMode;
+use crate::sort::StableSort;
 use crate::store::{ReadError, ReadWindow, StorePath};
 use serde_json::{Map, Value, json};
 
@@ -38,7 +39,7 @@ fn sort_log_lines(lines: Vec<String>) -> Vec<String> {
         .any(|part| line.contains(part))
     };
     for block in lines.chunk_by_mut(|a, b| of_folder(a) && of_folder(b)) {
-        block.sort();
+        block.stable_sort();
     }
     renumber_new_file_placeholders(&mut lines);
     lines
@@ -375,7 +376,7 @@ impl StartupContext<'_> {
                 names.push(entry.name);
             }
         }
-        names.sort();
+        names.stable_sort();
         names
     }
 

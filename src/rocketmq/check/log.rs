@@ -26,6 +26,7 @@ use crate::rocketmq::startup::record::check_message::{
 use crate::rocketmq::startup::record::log_scanner::read_and_check_unless;
 use crate::rocketmq::startup::record::reject::RejectReason;
 use crate::rocketmq::startup::record::summary::RecordSummaries;
+use crate::sort::StableSort;
 use crate::store::find::{end_of_data_before, search};
 use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
 
@@ -166,7 +167,7 @@ fn log_files(context: &CheckContext<'_>, layout: &Layout) -> Result<Vec<LogFile>
             _ => None,
         })
         .collect();
-    files.sort_by_key(|file| file.start);
+    files.stable_sort_by_key(|file| file.start);
     let mut log_continues = false;
     for file in files.iter_mut().rev() {
         file.is_last = !log_continues;

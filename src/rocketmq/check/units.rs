@@ -22,6 +22,7 @@ use crate::rocketmq::format::queue_ext;
 use crate::rocketmq::ids;
 use crate::rocketmq::startup::queues::special_queues::RocksDbAndBatchQueues;
 use crate::rocketmq::startup::record::check_message::SCHEDULE_TOPIC;
+use crate::sort::StableSort;
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 use foldhash::fast::FixedState;
@@ -154,7 +155,7 @@ impl<'s> QueueChecker<'s> {
         }
         checker.log_start = if log_start == i64::MAX { 0 } else { log_start };
         for queue in &mut checker.queues {
-            queue.files.sort_by_key(|file| file.start);
+            queue.files.stable_sort_by_key(|file| file.start);
             queue.check_sizes_and_gaps(context, findings);
             if let Some(message_end) = queue.last_message_end(log_files_end)? {
                 checker.log_end = checker.log_end.max(message_end);

@@ -44,6 +44,7 @@ use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::recovery::{Finding, Outcome, Severity};
 use crate::rocketmq::ids;
+use crate::sort::StableSort;
 use crate::store::{ReadError, Store, StorePath};
 pub(crate) use duplicates::count_redelivered;
 pub use duplicates::delivered_twice;
@@ -113,7 +114,7 @@ pub fn analyse_offsets(
     let queues = &offsets.topics;
     controller::report_unconfirmed_messages(original, &running, queues, release, &mut collector)?;
     offsets.findings.extend(collector.finish());
-    offsets.findings.sort_by_key(finding_rank);
+    offsets.findings.stable_sort_by_key(finding_rank);
     Ok(offsets)
 }
 

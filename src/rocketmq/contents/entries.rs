@@ -21,6 +21,7 @@ use crate::rocketmq::format::message::{self, Transaction};
 use crate::rocketmq::format::{consume_queue, index_file, queue_ext};
 use crate::rocketmq::options::Settings;
 use crate::rocketmq::startup::record::check_message::SCHEDULE_TOPIC;
+use crate::sort::StableSort;
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 
@@ -78,7 +79,7 @@ pub(crate) fn queue_file_entry_ranges(
         .iter()
         .filter_map(|entry| Some((java::parse_long(&entry.name)?, dir.join(&entry.name))))
         .collect();
-    files.sort_unstable();
+    files.stable_sort();
     let mut ranges = Vec::new();
     let last_index = files.len().saturating_sub(1);
     for (index, (start_in_queue, path)) in files.into_iter().enumerate() {

@@ -20,6 +20,7 @@ use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::rocketmq::format::{consume_queue, index_file};
 use crate::rocketmq::options::Settings;
 use crate::rocketmq::release::Release;
+use crate::sort::StableSort;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 
 /// The maximum number of results of a query (`maxMsgsNumBatch`).
@@ -59,7 +60,7 @@ pub fn look_up(
         mut log,
         ..
     } = search;
-    offsets.sort_unstable();
+    offsets.stable_sort();
     for offset in offsets {
         let key_match = read_query_result(offset, query, &mut log, recovered, image)?;
         result.found.push(key_match);

@@ -14,6 +14,7 @@ use crate::rocketmq::format::consume_queue::{self, UNIT, UNIT_U64};
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::format::message::{self, FRAME_LEN, MessageVersion};
 use crate::rocketmq::ids;
+use crate::sort::StableSort;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -76,7 +77,7 @@ fn place_files(store: &mut Store, is_selected: impl Fn(&StorePath) -> bool) -> V
     }
     // If two files claim one place, the one that has the right name gets it. The other is a copy.
     // Queue files come last, because they are placed by the messages in the log.
-    files.sort_by_key(|(kind, path, _)| match kind {
+    files.stable_sort_by_key(|(kind, path, _)| match kind {
         FileKind::At(target) => (0, target.name() != path.name()),
         FileKind::Unwritten { .. } => (1, false),
         FileKind::Queue => (2, false),

@@ -5,6 +5,7 @@ use crate::recovery::result::losses::Loss;
 use crate::rocketmq::analysis::losses::records::Record;
 use crate::rocketmq::format::message::{self, Transaction, property_value};
 use crate::rocketmq::format::topics;
+use crate::sort::StableSort;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -71,7 +72,7 @@ impl<'l> LostMessagesWithoutLogOffset<'l> {
     pub fn into_ranges(self) -> Vec<(Range<i64>, &'l Loss)> {
         let queues = self.queues.into_values().flat_map(BTreeMap::into_values);
         let mut all: Vec<_> = queues.flat_map(|gaps| gaps.closed).collect();
-        all.sort_by_key(|(range, _)| range.end);
+        all.stable_sort_by_key(|(range, _)| range.end);
         all
     }
 }
@@ -116,7 +117,7 @@ impl CommittedTransactions {
     pub fn take_before(&mut self, offset: i64, limit: usize) -> Vec<i64> {
         let earlier = self.committed.iter().filter(|(_, at)| **at < offset);
         let mut earlier: Vec<(i64, i64)> = earlier.map(|(half, at)| (*at, *half)).collect();
-        earlier.sort_unstable();
+        earlier.stable_sort();
         let halves: Vec<i64> = earlier
             .into_iter()
             .rev()

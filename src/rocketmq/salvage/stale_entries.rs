@@ -15,6 +15,7 @@ use crate::rocketmq::analysis::losses::records::{self, Record};
 use crate::rocketmq::format::consume_queue::{self, UNIT_U64, Unit};
 use crate::rocketmq::format::layout::QueueKey;
 use crate::rocketmq::ids;
+use crate::sort::StableSort;
 use crate::store::{ReadError, ReadWindow, Store, StorePath};
 use std::collections::{BTreeMap, VecDeque};
 
@@ -67,7 +68,7 @@ pub(super) fn stale_entries_after_truncation(
 pub(super) fn infer_truncation(store: &Store) -> Result<Vec<Finding>, ReadError> {
     let files = queue_files(store);
     let mut suspects = find_suspect_entries(store, &files)?;
-    suspects.sort_by_key(|entry| entry.log_offset);
+    suspects.stable_sort_by_key(|entry| entry.log_offset);
     suspects.dedup_by_key(|entry| entry.log_offset);
     // Require at least two wrong entries, because a single one is more likely to be corruption than
     // a trace of a truncation.

@@ -14,6 +14,7 @@ use crate::rocketmq::format::topics;
 use crate::rocketmq::ids;
 use crate::rocketmq::release::SupportedRelease;
 use crate::rocketmq::startup::TIMER_TOPIC;
+use crate::sort::StableSort;
 use crate::store::StorePath;
 use crate::store::overlay::Overlay;
 
@@ -52,7 +53,7 @@ fn affected_messages_finding(id: &str, messages: &[AffectedMessage]) -> Option<F
         .iter()
         .filter(|message| !topics::is_internal(&message.facts.topic));
     let mut messages: Vec<&AffectedMessage> = user_messages.collect();
-    messages.sort_by_key(|message| (message.due, message.offset));
+    messages.stable_sort_by_key(|message| (message.due, message.offset));
     let first = messages.first()?;
     let last = messages.last()?;
     let key = first.facts.keys.as_ref().or(first.facts.uniq_key.as_ref());

@@ -5,6 +5,7 @@
 use crate::language::{Language, Sentence, TextStyle, sentence};
 use crate::recovery::Facts;
 use crate::recovery::result::outcome::BrokerUsed;
+use crate::sort::StableSort;
 
 /// The glossary of one broker: every spelling in lower case, longest first, with the key of the
 /// text that defines it.
@@ -33,7 +34,7 @@ impl Glossary {
                 small.map(move |one| (one, key))
             })
             .collect();
-        spellings.sort_by_key(|(spelling, _)| std::cmp::Reverse(spelling.len()));
+        spellings.stable_sort_by_key(|(spelling, _)| std::cmp::Reverse(spelling.len()));
         Self(spellings)
     }
 

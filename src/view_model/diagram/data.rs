@@ -7,6 +7,7 @@ use crate::recovery::Outcome;
 use crate::recovery::replay::lane::is_internal_topic;
 use crate::recovery::replay::map::{LaneState, StoreStateAtStep};
 use crate::recovery::result::partition::PartitionVerdict;
+use crate::sort::StableSort;
 use crate::view_model::common::scale::Scale;
 use crate::view_model::layout::timeline::TimelineLayout;
 use std::cmp::Reverse;
@@ -92,7 +93,7 @@ impl DiagramData {
                 || fate_of(member).is_some_and(|fate| fate.verdict <= PartitionVerdict::Cut)
         };
         let mut members = topics_or_partitions(outcome, layout, &losses);
-        members.sort_by_cached_key(|member| {
+        members.stable_sort_by_key(|member| {
             let changed_entries =
                 member.sum_over_queues(last, |queue| queue.cut.saturating_add(queue.rebuilt));
             let entries = member.sum_over_queues(last, |queue| queue.end.entries);
@@ -137,7 +138,7 @@ impl DiagramData {
             *lost = lost.saturating_add(row.user);
         }
         let mut topics: Vec<_> = topics.into_iter().collect();
-        topics.sort_by_key(|(topic, lost)| (is_internal_topic(topic), Reverse(*lost)));
+        topics.stable_sort_by_key(|(topic, lost)| (is_internal_topic(topic), Reverse(*lost)));
         topics
     }
 

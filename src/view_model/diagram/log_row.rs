@@ -9,6 +9,7 @@ use super::svg::{
 };
 use crate::contents::loss_map::{DiagramRowLosses, LossClass, LossRange};
 use crate::language::numbers;
+use crate::sort::StableSort;
 use crate::view_model::common::scale::Scale;
 
 /// The minimum width in pixels of a lost range, so that even a small loss is visible.
@@ -227,7 +228,7 @@ impl RowGeometry {
         label: &dyn Fn(&PaintedRange) -> String,
     ) -> Vec<Element> {
         let mut spans = spans.to_vec();
-        spans.sort_by_key(|span| match span.paint {
+        spans.stable_sort_by_key(|span| match span.paint {
             Paint::Loss(class) => Some(class),
             _ => None,
         });

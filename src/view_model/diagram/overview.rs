@@ -5,6 +5,7 @@ use super::log_row::{PaintedRange, RowGeometry, painted_log_ranges};
 use super::steps::{NAMES_WIDTH, step_diagram_scale};
 use super::svg::{VerticalExtent, group, text};
 use super::{Diagram, DiagramInput};
+use crate::sort::StableSort;
 use crate::view_model::common::broker_terms::broker_text;
 
 /// The height of the strip in pixels.
@@ -33,7 +34,7 @@ pub fn draw(input: &DiagramInput<'_>, width: f64) -> Diagram {
         is_merged
     });
     // Losses are drawn last, so that they are on top.
-    spans.sort_by_key(|span| span.paint.is_loss());
+    spans.stable_sort_by_key(|span| span.paint.is_loss());
     let label = broker_text(input.outcome, "overview.name", input.language);
     Diagram {
         width,

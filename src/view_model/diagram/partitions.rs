@@ -16,6 +16,7 @@ use crate::facts;
 use crate::language::numbers;
 use crate::recovery::result::amount::BeforeAfter;
 use crate::recovery::result::partition::{PartitionFate, PartitionVerdict};
+use crate::sort::StableSort;
 use crate::view_model::browse::partitions::deciding_step;
 use crate::view_model::common::broker_terms::broker_text;
 use crate::view_model::common::scale::Scale;
@@ -461,7 +462,7 @@ fn partition_row(
         partition.grey_out_pending(input, step, &mut spans);
     }
     // Losses are drawn last, so that they are on top.
-    spans.sort_by_key(|span| span.paint.is_loss());
+    spans.stable_sort_by_key(|span| span.paint.is_loss());
 
     let middle = track.band.y + track.band.height / 2.0;
     let axis = format!("M{:.1} {middle:.1}H{:.1}", track.left, track.right());

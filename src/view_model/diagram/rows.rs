@@ -14,6 +14,7 @@ use crate::facts;
 use crate::language::numbers;
 use crate::recovery::replay::map::StoreStateAtStep;
 use crate::recovery::replay::trace::LaneMove;
+use crate::sort::StableSort;
 use crate::view_model::common::broker_terms::broker_specific_text_key;
 use crate::view_model::layout::timeline;
 
@@ -193,7 +194,7 @@ impl<'d> DiagramRow<'d> {
             .filter_map(|member| input.data.losses.rows.get(&member.name))
             .flat_map(|losses| loss_ranges(input, losses))
             .collect();
-        ranges.sort_unstable();
+        ranges.stable_sort();
         // Ranges that would touch on the screen become one bar.
         ranges.dedup_by(|(next_class, next), (class, last)| {
             let is_touching =

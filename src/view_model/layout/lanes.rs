@@ -4,6 +4,7 @@
 use super::log_bars;
 use crate::recovery::replay::map::{LaneKind, LaneState, StoreStateAtStep};
 use crate::recovery::replay::trace::LaneMove;
+use crate::sort::StableSort;
 use crate::view_model::common::scale::Scale;
 use crate::view_model::{Bar, Tone};
 
@@ -43,7 +44,7 @@ pub fn queues_by_impact(last: &StoreStateAtStep) -> Vec<usize> {
         .enumerate()
         .filter(|(_, lane)| lane.lane.kind == LaneKind::Queue)
         .collect();
-    queues.sort_by_cached_key(|(_, lane)| {
+    queues.stable_sort_by_key(|(_, lane)| {
         let empty = lane.end.entries == 0 && lane.cut == 0;
         let rank = (empty, lane.cut == 0, lane.rebuilt == 0, lane.end.log_offset);
         (rank, name_sort_key(&lane.lane.name))
@@ -101,7 +102,7 @@ pub fn index_bars(
     let mut all: Vec<Bar> = index
         .flat_map(|lane| queue_or_index_bars(lane, end, scale, title))
         .collect();
-    all.sort_by_key(|bar| match bar.tone {
+    all.stable_sort_by_key(|bar| match bar.tone {
         Tone::Trusted => 0,
         Tone::Lost => 1,
         _ => 2,

@@ -5,6 +5,7 @@ use crate::decode::num::long_of;
 use crate::recovery::replay::map::{FileState, LaneKind, StoreStateAtStep};
 use crate::recovery::replay::scanned_ranges::ScannedRanges;
 use crate::recovery::replay::trace::Mark;
+use crate::sort::StableSort;
 use crate::view_model::common::scale::Scale;
 use crate::view_model::{Bar, Tone};
 use serde::{Deserialize, Serialize};
@@ -233,8 +234,8 @@ impl LogLayout {
             files: files.map(span).collect(),
             dropped: truncated.to_vec(),
         };
-        log.files.sort_by_key(|span| span.from);
-        log.dropped.sort_unstable();
+        log.files.stable_sort_by_key(|span| span.from);
+        log.dropped.stable_sort();
         log
     }
 

@@ -9,6 +9,7 @@ use crate::recovery::replay::lane::is_internal_topic;
 use crate::recovery::replay::rule::{Phase, StepKind};
 use crate::recovery::result::partition::{PartitionFate, PartitionVerdict};
 use crate::recovery::{Change, Fact, Outcome, Step};
+use crate::sort::StableSort;
 use crate::view_model::browse::partitions;
 use crate::view_model::common::steps::{self, StepGroup};
 
@@ -52,7 +53,7 @@ fn partition_groups(outcome: &Outcome, deciding: u32) -> Vec<StepGroup> {
             runs.push(PartitionRun { first, last, kind });
         }
     }
-    runs.sort_unstable();
+    runs.stable_sort();
     runs.dedup_by(|next, run| {
         let overlaps = next.first <= run.last;
         let continues = next.kind == run.kind && next.first == run.last.saturating_add(1);
@@ -155,7 +156,7 @@ pub fn group_sentence(outcome: &Outcome, group: &StepGroup, language: Language) 
 pub fn startup_phases(outcome: &Outcome) -> Vec<PhaseSection> {
     let fates = &outcome.partitions;
     let mut step_ranges: Vec<(u32, u32)> = fates.iter().filter_map(|fate| fate.steps).collect();
-    step_ranges.sort_unstable();
+    step_ranges.stable_sort();
     let loads_partition = |number: u32| {
         let begun = step_ranges.partition_point(|(first, _)| *first <= number);
         let latest = begun

@@ -16,6 +16,7 @@ use crate::recovery::replay::map::{FileState, LaneKind, LaneState, StoreStateAtS
 use crate::recovery::replay::trace::Mark;
 use crate::recovery::result::outcome::Fate;
 use crate::recovery::{Change, Fact, Location, Outcome};
+use crate::sort::StableSort;
 use crate::view_model::common::broker_terms::{broker_specific_text_key, broker_text};
 use crate::view_model::common::scale::{self, AxisTick, Scale};
 use crate::view_model::{Bar, Tone};
@@ -419,7 +420,7 @@ fn checkpoint_markers(
         (time > 0).then(|| marker_line(scale, offset, name, title))
     };
     let mut output: Vec<MarkerLine> = now.marks.iter().filter_map(of_mark).collect();
-    output.sort_by(|a, b| a.x.total_cmp(&b.x));
+    output.stable_sort_by(|a, b| a.x.total_cmp(&b.x));
     output
 }
 

@@ -6,6 +6,7 @@ use crate::decode::num::{long_of, u64_of};
 use crate::facts;
 use crate::language::{Language, Sentence, numbers};
 use crate::recovery::{Fact, Finding, Severity, ids};
+use crate::sort::StableSort;
 use std::collections::BTreeMap;
 
 /// Returns the consumer offsets as lines for a terminal: findings, source files, groups, and then
@@ -122,7 +123,9 @@ pub fn totals_by_group(consumer_offsets: &ConsumerOffsets) -> Vec<GroupTotals<'_
         totals.waiting = totals.waiting.saturating_add(row.diff.unwrap_or(0).max(0));
     }
     let mut groups: Vec<GroupTotals<'_>> = groups.into_values().collect();
-    groups.sort_by_key(|totals| std::cmp::Reverse((totals.never, totals.again, totals.waiting)));
+    groups.stable_sort_by_key(|totals| {
+        std::cmp::Reverse((totals.never, totals.again, totals.waiting))
+    });
     groups
 }
 

@@ -18,6 +18,7 @@ use crate::recovery::result::losses::{Loss, LossEvidence, LossFate, Slot};
 use crate::recovery::result::outcome::{EndKind, FileFate};
 use crate::recovery::result::partition::{PartitionFate, PartitionVerdict};
 use crate::recovery::{Fact, Facts, Finding, Location, Outcome, Severity, Step, ids};
+use crate::sort::StableSort;
 use crate::store::StorePath;
 use crate::view_model::browse::partitions;
 use crate::view_model::common::steps;
@@ -218,7 +219,7 @@ fn capitalized(mut sentence: Sentence) -> Sentence {
 fn explain_losses(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
     let first_losses = &context.unrepaired?.first_losses;
     let mut ranked: Vec<&Loss> = first_losses.iter().collect();
-    ranked.sort_by_key(|loss| {
+    ranked.stable_sort_by_key(|loss| {
         Reverse((
             loss.is_user_message(),
             context.losses.count_for_fate(loss.fate),

@@ -2,6 +2,7 @@
 
 use super::{SummaryContext, Warning};
 use crate::recovery::{Finding, Severity};
+use crate::sort::StableSort;
 use std::collections::BTreeSet;
 
 /// Returns the warnings without duplicates, most severe first. `explained` holds the IDs of the
@@ -38,6 +39,6 @@ pub(super) fn warnings(
         }
     }
     // The first warning of each kind comes before all repetitions.
-    ranked.sort_by_key(|(rank, _)| *rank);
+    ranked.stable_sort_by_key(|(rank, _)| *rank);
     ranked.into_iter().map(|(_, warning)| warning).collect()
 }

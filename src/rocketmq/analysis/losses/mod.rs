@@ -41,6 +41,7 @@ use crate::rocketmq::startup::metadata::config;
 use crate::rocketmq::startup::queues::special_queues::RocksDbAndBatchQueues;
 use crate::rocketmq::startup::record::dispatch_request::DispatchProperties;
 use crate::rocketmq::startup::rocksdb_store::rocksdb_queues;
+use crate::sort::StableSort;
 use crate::store::{ReadError, ReadWindow, Store, StorePath};
 use corrupt_ranges::CorruptRanges;
 use deleted_topics::DeletedTopics;
@@ -315,7 +316,7 @@ pub(crate) fn queue_files(store: &Store) -> Vec<(StorePath, QueueKey, i64)> {
         _ => None,
     });
     let mut files: Vec<_> = files.collect();
-    files.sort_by_key(|(_, _, start)| *start);
+    files.stable_sort_by_key(|(_, _, start)| *start);
     files
 }
 

@@ -10,6 +10,7 @@ use super::entry_index::QueueEntryLookup;
 use super::records::{MIN_RECORD_SIZE, Record, is_queue_id};
 use crate::rocketmq::format::layout::QueueKey;
 use crate::rocketmq::format::message;
+use crate::sort::StableSort;
 use crate::store::ReadError;
 use foldhash::fast::FixedState;
 use std::collections::HashMap;
@@ -357,7 +358,7 @@ impl<'s> RecordQueueResolver<'s> {
                 }
             }
         }
-        candidates.sort_unstable();
+        candidates.stable_sort();
         match *candidates.as_slice() {
             [(_, index)] => Some(index),
             [(fewest, index), (second_fewest, _), ..] if fewest < second_fewest => Some(index),
@@ -409,7 +410,7 @@ impl QueueBeforeAndAfterRecovery<'_> {
     /// Returns the numbers of the recovered queue entries that are not yet known to point to a
     /// valid message of the right size.
     pub fn unverified_entries(&mut self) -> Vec<Range<i64>> {
-        self.verified.sort_unstable_by_key(|run| run.start);
+        self.verified.stable_sort_by_key(|run| run.start);
         let mut others = Vec::new();
         for numbers in self.ready.ascending_entry_ranges() {
             let mut next = numbers.start;

@@ -24,6 +24,7 @@ use crate::rocketmq::startup::record::check_message::RecordCheckOptions;
 use crate::rocketmq::startup::record::summary::{
     RecordSummaries, RecordSummary, integrity_options,
 };
+use crate::sort::StableSort;
 use crate::store::{ReadError, ReadWindow, Store, StorePath};
 use std::ops::Range;
 
@@ -238,7 +239,7 @@ pub fn commit_log_files(store: &Store) -> Vec<(i64, StorePath)> {
         _ => None,
     });
     let mut files: Vec<_> = starts.collect();
-    files.sort_unstable();
+    files.stable_sort();
     files
 }
 

@@ -13,6 +13,7 @@ use crate::rocketmq::ids;
 use crate::rocketmq::startup::record::check_message::{
     BrokerCopyBufferSize, NeedMore, RecordCheckOptions, RecordCheckResult, check_message,
 };
+use crate::sort::StableSort;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store};
 use std::ops::Range;
 
@@ -55,7 +56,7 @@ impl CheckedQueue<'_> {
         queue_count: usize,
         findings: &mut FindingCollector,
     ) -> Result<(), ReadError> {
-        self.matched.sort_unstable();
+        self.matched.stable_sort();
         // Copy the file extents, because reading an entry borrows the queue mutably.
         let extents: Vec<(i64, u64)> = self
             .files

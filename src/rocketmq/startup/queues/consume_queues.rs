@@ -19,6 +19,7 @@ use crate::rocketmq::startup::common::mapped_file_queue::{MappedFile, MappedFile
 use crate::rocketmq::startup::common::observations::QueueEntryDigest;
 use crate::rocketmq::startup::common::store_log::lines;
 use crate::rocketmq::startup::{MAX_PHY_OFFSET_OF_CONSUME_QUEUE, StartupContext, StartupResult};
+use crate::sort::StableSort;
 use crate::store::overlay::{FileNo, Overlay};
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 use foldhash::fast::FixedState;
@@ -225,12 +226,12 @@ impl ConsumeQueues {
             (java::hash(&topic.name), first, &topic.queues)
         });
         let mut topics: Vec<_> = topics.collect();
-        topics.sort_unstable_by_key(|(_, first, _)| *first);
+        topics.stable_sort_by_key(|(_, first, _)| *first);
         java::hash_map_order(TOPIC_TABLE_BINS, topics, |(hash, _, _)| *hash)
             .into_iter()
             .flat_map(|(_, _, ids)| {
                 let mut ids: Vec<(i32, usize)> = ids.iter().map(|(id, no)| (*id, *no)).collect();
-                ids.sort_unstable_by_key(|(_, no)| *no);
+                ids.stable_sort_by_key(|(_, no)| *no);
                 java::hash_map_order(QUEUE_TABLE_BINS, ids, |(id, _)| *id)
             })
             .map(|(_, no)| no)

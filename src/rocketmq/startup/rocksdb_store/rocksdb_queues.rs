@@ -30,6 +30,7 @@ use crate::rocketmq::startup::key_index::lazy_rebuild::DispatchRecord;
 use crate::rocketmq::startup::{StartupContext, StartupResult};
 use crate::rocksdb::write_ahead::WalRecoveryMode;
 use crate::rocksdb::{Database, DatabaseError, OpenOptions};
+use crate::sort::StableSort;
 use crate::store::overlay::FileNo;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 use std::collections::BTreeMap;
@@ -465,7 +466,7 @@ impl StartupContext<'_> {
                 is_in_range
             },
         )?;
-        starts.sort_unstable();
+        starts.stable_sort();
         starts.dedup();
         Ok(starts)
     }
