@@ -79,8 +79,9 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
             let segments = losses::input_segments(original, loaded.policy.read_mode, &log.dir)?;
             let count = count_unaffected_segments(log, &segments, &recovered_store);
             for segment in segments.iter().take(count) {
-                let path_with =
-                    |extension| layout::segment_file_path(&log.dir, segment.base, extension, "");
+                let path_with = |extension| {
+                    layout::segment_file_path(&log.dir, segment.base, extension, layout::NO_SUFFIX)
+                };
                 unaffected.extend(layout::SEGMENT_EXTENSIONS.map(path_with));
             }
         }
@@ -178,14 +179,36 @@ pub(super) fn scan_losses(
         consumer_offsets::committed_offset_ranges(original, options, loaded.policy.coordinator)?;
     // Keep one loss per file location, because a damaged batch may claim millions of records.
     let mut damaged: Vec<Loss> = Vec::new();
-    let visit = &mut |loss: Loss| {
+    let collect_and_visit = &mut |loss: Loss| {
         let is_new_location = damaged.last().is_none_or(|last| last.place != loss.place);
         if is_new_location && loss.fate.is_loss() && !loss.readable {
             damaged.push(loss.clone());
         }
         visit(loss);
     };
-    let defects = losses::scan_losses_as_consumer(original, recovery, &committed, visit, progress)?;
+    let defects = losses::scan_losses_as_consumer(
+        original,
+        recovery,
+        &committed,
+        collect_and_visit,
+        progress,
+    )?;
+    let blocking = count_blocking_locations(recovery, loaded, damaged, &defects)?;
+    Ok(LossScanResult {
+        blocking,
+        defects,
+        committed,
+    })
+}
+
+/// Counts the locations at which a consumer gets stuck, among the `damaged` records and the
+/// destroyed bytes in `defects`.
+fn count_blocking_locations(
+    recovery: &RecoveryResult,
+    loaded: &LoadedBroker,
+    mut damaged: Vec<Loss>,
+    defects: &ConsumerVisibleProblems,
+) -> Result<u64, ReadError> {
     // Destroyed bytes of a compacted log have no row, but block a consumer like any other damage.
     damaged.extend(defects.uncounted.iter().map(placeholder_loss));
     // Keep only damage in partitions where a consumer gets stuck. Other damage, such as after the
@@ -195,19 +218,14 @@ pub(super) fn scan_losses(
             .as_ref()
             .is_some_and(|location| defects.stopping.contains(&location.file.parent()))
     });
-    let blocking = match recovery.stages.last() {
+    match recovery.stages.last() {
         Some(stage) if !damaged.is_empty() => repairs::count_consumer_blocking_batches(
             &stage.after.to_store(),
             &loaded.policy,
             &damaged,
-        )?,
-        _ => 0,
-    };
-    Ok(LossScanResult {
-        blocking,
-        defects,
-        committed,
-    })
+        ),
+        _ => Ok(0),
+    }
 }
 
 /// Returns a loss for destroyed bytes whose records are unknown. Only its location has a meaning.

@@ -10,9 +10,9 @@ use crate::recovery::server_log::catalog::Impact::{Context, Fails, Harmless, Har
 use crate::recovery::server_log::catalog::{Impact, KnownLine, LogCatalog, OTHER, UNKNOWN};
 use crate::recovery::{self, Rule};
 
-const CONF: &[&str] = &["server.properties"];
-const IDS: &[&str] = &["meta.properties", "server.properties"];
-const METADATA: &[&str] = &["__cluster_metadata-0", "meta.properties"];
+const CONFIG_FILES: &[&str] = &["server.properties"];
+const IDENTITY_FILES: &[&str] = &["meta.properties", "server.properties"];
+const METADATA_FILES: &[&str] = &["__cluster_metadata-0", "meta.properties"];
 const CHECKPOINTS: &[&str] = &[
     "recovery-point-offset-checkpoint",
     "replication-offset-checkpoint",
@@ -26,9 +26,11 @@ pub(super) fn catalog() -> LogCatalog {
         host_lines(),
         setting_lines(),
         identity_lines(),
+        bootstrap_lines(),
         state_file_lines(),
         batch_lines(),
         loading_lines(),
+        nonfatal_lines(),
         symptom_lines(),
     ];
     LogCatalog {
@@ -116,7 +118,7 @@ fn host_lines() -> Vec<KnownLine> {
         KnownLine::new(ids::K_NO_SPACE, Fails)
             .add_text("disk-full")
             .matching(&["No space left on device", "not enough space on the disk"]),
-        KnownLine::new("k-lock-held", Fails)
+        KnownLine::new(ids::K_LOCK_HELD, Fails)
             .add_text("lock")
             .matching(&["Failed to acquire lock on file .lock"])
             .needs(&[".lock"]),
@@ -130,7 +132,7 @@ fn setting_lines() -> Vec<KnownLine> {
             .add_text("setting-escape")
             // Backslashes in a log are read as slashes.
             .matching(&["Malformed /uxxxx encoding"])
-            .needs(CONF),
+            .needs(CONFIG_FILES),
         KnownLine::new(recovery::ids::SETTING_INVALID, Fails)
             .add_text("setting-value")
             .add_text("setting-invalid")
@@ -138,7 +140,7 @@ fn setting_lines() -> Vec<KnownLine> {
                 "ConfigException: Invalid value {value} for configuration {key}:",
                 "ConfigException: Invalid configuration value for {key}",
             ])
-            .needs(CONF),
+            .needs(CONFIG_FILES),
         KnownLine::new(ids::K_VOTERS_CHANGED, Fails)
             .add_text("k-voters")
             .matching(&["Configured voter set: * is different from"])
@@ -152,15 +154,15 @@ fn setting_lines() -> Vec<KnownLine> {
                 "ClassNotFoundException: kafka.security.auth",
                 "NoClassDefFoundError && AclAuthorizer",
             ])
-            .needs(CONF),
+            .needs(CONFIG_FILES),
     ]
 }
 
-/// Returns the lines about `meta.properties` and `bootstrap.checkpoint`.
+/// Returns the lines about conflicting ids in `meta.properties`, and about duplicate partitions.
 fn identity_lines() -> Vec<KnownLine> {
     let id_mismatch = |id, patterns: &[&str]| {
         let line = KnownLine::new(id, Fails).add_text(id);
-        line.matching(patterns).needs(IDS)
+        line.matching(patterns).needs(IDENTITY_FILES)
     };
     vec![
         id_mismatch(
@@ -194,14 +196,20 @@ fn identity_lines() -> Vec<KnownLine> {
             .when(|line| {
                 !line.seen.contains(MIXED_OWNERS) && !line.seen.contains(ids::K_IDS_UNREADABLE)
             })
-            .needs(IDS),
+            .needs(IDENTITY_FILES),
         KnownLine::new(ids::K_PARTITION_TWICE, Fails)
             .add_text("k-partition-twice")
             .matching(&["Duplicate log directories for {partition} are found"]),
+    ]
+}
+
+/// Returns the lines about `metadata.version` and `bootstrap.checkpoint`.
+fn bootstrap_lines() -> Vec<KnownLine> {
+    vec![
         KnownLine::new(ids::K_METADATA_VERSION, Fails)
             .add_text("k-metadata-version")
             .matching(&["No MetadataVersion with * level {level} && FeatureLevelRecord"])
-            .needs(METADATA),
+            .needs(METADATA_FILES),
         KnownLine::new(ids::K_BOOTSTRAP_NO_LEVEL, Fails)
             .add_text("k-bootstrap")
             .matching(&["No FeatureLevelRecord for metadata.version was found"])
@@ -231,7 +239,7 @@ fn state_file_lines() -> Vec<KnownLine> {
         .and(file_name_part)
     };
     let checkpoint_finding = |id| KnownLine::new(id, Fails).add_text("k-checkpoint");
-    let rule = |rule| KnownLine::of_rule(rule, Fails);
+    let fatal_rule = |rule| KnownLine::of_rule(rule, Fails);
     vec![
         unreadable_checkpoint(
             checkpoint_finding(ids::K_HIGH_WATERMARKS_CORRUPT),
@@ -241,29 +249,32 @@ fn state_file_lines() -> Vec<KnownLine> {
             checkpoint_finding(ids::K_CLEANER_OFFSETS_CORRUPT),
             "/cleaner-offset-",
         ),
-        unreadable_checkpoint(rule(&rules::EPOCHS_UNREADABLE), "/leader-epoch-"),
-        unreadable_checkpoint(rule(&rules::CHECKPOINT_UNREADABLE), "-offset-checkpoint")
-            .sample("kafka-partitions"),
+        unreadable_checkpoint(fatal_rule(&rules::EPOCHS_UNREADABLE), "/leader-epoch-"),
+        unreadable_checkpoint(
+            fatal_rule(&rules::CHECKPOINT_UNREADABLE),
+            "-offset-checkpoint",
+        )
+        .sample("kafka-partitions"),
         logged_by(&rules::CHECKPOINT_RESET, Harms).needs(CHECKPOINTS),
         logged_by(&rules::METADATA_UNREADABLE, Fails).matching(&[
             "Exception: && PartitionMetadataFile.read(",
             "Exception: && PartitionMetadataReadBuffer.read(",
         ]),
-        rule(&rules::RAFT_QUORUM_UNREADABLE)
+        fatal_rule(&rules::RAFT_QUORUM_UNREADABLE)
             .matching(&[
                 "Error while reading the Quorum status from the file",
                 "Exception && StateStore.readStateFromFile(",
             ])
-            .needs(METADATA),
-        rule(&rules::RAFT_NO_SNAPSHOT)
+            .needs(METADATA_FILES),
+        fatal_rule(&rules::RAFT_NO_SNAPSHOT)
             .matching(&["Inconsistent snapshot state: there must be a snapshot"])
-            .needs(METADATA),
-        rule(&rules::RAFT_TOPIC_ID)
+            .needs(METADATA_FILES),
+        fatal_rule(&rules::RAFT_TOPIC_ID)
             .matching(&["InconsistentTopicIdException && __cluster_metadata-0"])
-            .needs(METADATA),
-        rule(&rules::RAFT_SNAPSHOT_CORRUPT)
+            .needs(METADATA_FILES),
+        fatal_rule(&rules::RAFT_SNAPSHOT_CORRUPT)
             .matching(&["CorruptRecordException && .maybeLoadSnapshot("])
-            .needs(METADATA),
+            .needs(METADATA_FILES),
     ]
 }
 
@@ -311,8 +322,7 @@ fn batch_lines() -> Vec<KnownLine> {
     ]
 }
 
-/// Returns the lines about exceptions that end the loading of a partition, and about files that
-/// recovery replaces.
+/// Returns the lines about exceptions that end the loading of a partition.
 fn loading_lines() -> Vec<KnownLine> {
     let fatal_exception =
         |rule, patterns: &[&str]| KnownLine::of_rule(rule, Fails).matching(patterns);
@@ -347,6 +357,13 @@ fn loading_lines() -> Vec<KnownLine> {
             &rules::INDEX_REFUSED,
             &["Corrupt index found, index file ({path}) && during logs loading"],
         ),
+    ]
+}
+
+/// Returns the lines that do not stop the broker: rebuilt files, an unclean shutdown, stray
+/// partitions and corrupt batches that a fetch finds.
+fn nonfatal_lines() -> Vec<KnownLine> {
+    vec![
         KnownLine::of_rule(&rules::INDEX_CORRUPT, Harmless)
             .add_text("k-index-after-crash")
             .matching(&["Found a corrupted index file"]),

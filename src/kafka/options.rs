@@ -54,6 +54,18 @@ pub(crate) struct Retention {
     pub is_bytes_overridden: bool,
 }
 
+impl Retention {
+    /// Returns the retention time, or `None` if it is unlimited.
+    pub fn max_age_ms(self) -> Option<i64> {
+        (self.ms >= 0).then_some(self.ms)
+    }
+
+    /// Returns the size limit of a log, or `None` if it is unlimited.
+    pub fn max_bytes(self) -> Option<i64> {
+        (self.bytes >= 0).then_some(self.bytes)
+    }
+}
+
 /// Internal topics that retention does not delete from, whatever the broker's default
 /// `cleanup.policy` is.
 const COMPACTED_INTERNAL_TOPICS: [&str; 4] = [
@@ -97,6 +109,8 @@ const EXPIRATION_SETTINGS: [&str; 2] = [
     "transactional.id.expiration.ms",
     "producer.id.expiration.ms",
 ];
+const BYTE: i64 = 1;
+const MILLISECOND: i64 = 1;
 const MINUTE: i64 = 60_000;
 const HOUR: i64 = 60 * MINUTE;
 
@@ -127,7 +141,8 @@ impl TopicSettings {
     /// storescope does not use the setting.
     fn apply_setting(&mut self, key: &str, value: &str) -> Result<bool, BadSetting> {
         let size = || parse_size(key, value);
-        let limit = |unit| parse_limit(key, value, unit);
+        let limit_in = |unit| parse_limit(key, value, unit);
+        // A topic-level name overrides `server.properties`.
         self.retention.is_ms_overridden |= key == "retention.ms";
         self.retention.is_bytes_overridden |= key == "retention.bytes";
         match key {
@@ -142,10 +157,10 @@ impl TopicSettings {
             }
             // Settings arrive sorted by name, so the finest unit is applied last and wins, as it
             // does in the broker.
-            "log.retention.hours" => self.retention.ms = limit(HOUR)?,
-            "log.retention.minutes" => self.retention.ms = limit(MINUTE)?,
-            "retention.ms" | "log.retention.ms" => self.retention.ms = limit(1)?,
-            "retention.bytes" | "log.retention.bytes" => self.retention.bytes = limit(1)?,
+            "log.retention.hours" => self.retention.ms = limit_in(HOUR)?,
+            "log.retention.minutes" => self.retention.ms = limit_in(MINUTE)?,
+            "retention.ms" | "log.retention.ms" => self.retention.ms = limit_in(MILLISECOND)?,
+            "retention.bytes" | "log.retention.bytes" => self.retention.bytes = limit_in(BYTE)?,
             "cleanup.policy" | "log.cleanup.policy" => {
                 self.retention.deletes = value.split(',').any(|policy| policy.trim() == "delete");
             }
@@ -303,15 +318,13 @@ pub(super) fn resolve_settings(
     store: &Store,
 ) -> Result<ResolvedSettings, BadSetting> {
     let mut settings = Settings::KAFKA_DEFAULTS;
-    let mut assumed = BTreeMap::from(
-        [
-            SEGMENT_INDEX_BYTES,
-            INDEX_INTERVAL_BYTES,
-            MAX_MESSAGE_BYTES,
-            PREALLOCATE,
-        ]
-        .map(|key| (key.to_owned(), SettingSource::Default)),
-    );
+    // This holds the source of each reported setting that the user has not set.
+    let mut assumed: BTreeMap<String, SettingSource> = settings
+        .default
+        .reported_values()
+        .into_keys()
+        .map(|key| (key, SettingSource::Default))
+        .collect();
     if let Some(size) = preallocated_index_size(store) {
         settings.default.segment_index_bytes = size;
         assumed.insert(SEGMENT_INDEX_BYTES.to_owned(), SettingSource::Files);
@@ -321,7 +334,8 @@ pub(super) fn resolve_settings(
         if is_skipped_config_line(key, value, options) {
             continue;
         }
-        if settings.apply_broker_setting(key, value)? {
+        let is_used = settings.apply_broker_setting(key, value)?;
+        if is_used {
             assumed.remove(topic_level_name(key));
         } else {
             ignored.insert(key.clone());

@@ -305,7 +305,8 @@ pub(crate) struct ReleaseBehavior {
     /// The release, which selects the wording of `server.log`. Recovery decisions use the other
     /// fields.
     pub release: SupportedRelease,
-    pub old: Option<LegacyReleaseBehavior>,
+    /// The behaviour of a release before 0.11, or `None` for a later one.
+    pub legacy: Option<LegacyReleaseBehavior>,
     pub read_mode: SegmentReadMode,
     pub entries: OffsetIndexMode,
     pub producer_quirks: ProducerQuirks,
@@ -413,7 +414,12 @@ impl ReleaseBehavior {
 
     /// Returns true if segments have a time index, as they do from 0.10.1.
     pub fn has_time_index(&self) -> bool {
-        self.old.is_none_or(|old| old.has_time_index)
+        self.legacy.is_none_or(|legacy| legacy.has_time_index)
+    }
+
+    /// Returns true if a segment's indexes are mapped as soon as it is opened, as up to 2.2.
+    pub fn maps_indexes_on_open(&self) -> bool {
+        self.legacy.is_some() || self.indexes.are_checked()
     }
 }
 
@@ -586,7 +592,7 @@ impl SupportedRelease {
 /// another one.
 const KAFKA_2_8: ReleaseBehavior = ReleaseBehavior {
     release: SupportedRelease::R2_8_2,
-    old: None,
+    legacy: None,
     read_mode: SegmentReadMode::BatchesWithLenientZstd,
     entries: OffsetIndexMode::LastFromEnd,
     producer_quirks: ProducerQuirks {
@@ -864,7 +870,7 @@ const LEGACY_0_10: LegacyReleaseBehavior = LegacyReleaseBehavior {
 };
 
 const KAFKA_0_10: ReleaseBehavior = ReleaseBehavior {
-    old: Some(LEGACY_0_10),
+    legacy: Some(LEGACY_0_10),
     read_mode: SegmentReadMode::Messages,
     entries: OffsetIndexMode::First,
     tolerates_invalid_utf8: true,
@@ -877,7 +883,7 @@ const KAFKA_0_10: ReleaseBehavior = ReleaseBehavior {
 };
 
 const KAFKA_0_10_2_1: ReleaseBehavior = ReleaseBehavior {
-    old: Some(LegacyReleaseBehavior {
+    legacy: Some(LegacyReleaseBehavior {
         deleted: DeletedDirParsing::ToFirstDot,
         ..LEGACY_0_10
     }),
@@ -892,7 +898,7 @@ const LEGACY_0_10_1: LegacyReleaseBehavior = LegacyReleaseBehavior {
 };
 
 const KAFKA_0_10_1: ReleaseBehavior = ReleaseBehavior {
-    old: Some(LEGACY_0_10_1),
+    legacy: Some(LEGACY_0_10_1),
     read_mode: SegmentReadMode::MessagesUntilShortLength,
     ..KAFKA_0_10
 };
@@ -905,28 +911,28 @@ const LEGACY_0_10_0: LegacyReleaseBehavior = LegacyReleaseBehavior {
 };
 
 const KAFKA_0_10_0: ReleaseBehavior = ReleaseBehavior {
-    old: Some(LEGACY_0_10_0),
+    legacy: Some(LEGACY_0_10_0),
     read_mode: SegmentReadMode::MessagesOfOneMagic,
     coordinator: GroupCoordinatorBehavior::OffsetsAndGroups,
     ..KAFKA_0_10_1
 };
 
 const KAFKA_0_10_0_0: ReleaseBehavior = ReleaseBehavior {
-    old: Some(LEGACY_0_10_0),
+    legacy: Some(LEGACY_0_10_0),
     read_mode: SegmentReadMode::MessagesWithLazyV0,
     coordinator: GroupCoordinatorBehavior::OffsetsAndGroups,
     ..KAFKA_0_10_1
 };
 
 const KAFKA_0_9: ReleaseBehavior = ReleaseBehavior {
-    old: Some(LEGACY_0_10_0),
+    legacy: Some(LEGACY_0_10_0),
     read_mode: SegmentReadMode::LazyV0Messages,
     coordinator: GroupCoordinatorBehavior::OffsetsAndGroups,
     ..KAFKA_0_10_1
 };
 
 const KAFKA_0_8: ReleaseBehavior = ReleaseBehavior {
-    old: Some(LegacyReleaseBehavior {
+    legacy: Some(LegacyReleaseBehavior {
         rebuilds_missing_index: true,
         replaces_swapped: false,
         checks_indexes_first: false,

@@ -32,30 +32,22 @@ pub(super) fn assess_impact(
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<StartupImpact, ReadError> {
+    let recovery = trial.started;
     let options = &RecoveryOptions {
         at: trial.time_ms,
         ..trial.asked.clone()
     };
     let mut partitions = AffectedPartitions::new(trial, loaded);
-    let visit = &mut |loss: Loss| {
+    let track_and_visit = &mut |loss: Loss| {
         partitions.add_loss(&loss);
         visit(loss);
     };
-    let scan = scan_losses(trial.examined, trial.started, options, visit, progress)?;
+    let scan = scan_losses(trial.examined, recovery, options, track_and_visit, progress)?;
     partitions.add_truncated_followers();
 
-    let mut offsets = consumer_offsets::consumer_offsets(trial.edited, trial.started, options)?;
-    // If all affected partitions are followers, this node refetches the truncated data before any
-    // group resumes. No committed offset or record is then lost, so the consumer group results are
-    // discarded.
-    if partitions.lost.is_empty() && !partitions.refetched.is_empty() {
-        offsets.groups.clear();
-        offsets.findings.clear();
-    }
-    let forecast = match options.at {
-        Some(time_ms) => {
-            retention::predict_retention_deletions(trial.edited, trial.started, time_ms)
-        }
+    let offsets = partitions.offsets_after_refetch(options)?;
+    let forecast = match trial.time_ms {
+        Some(time_ms) => retention::predict_retention_deletions(trial.edited, recovery, time_ms),
         None => RetentionForecast::default(),
     };
     let effects = partitions.side_effects(&scan, &offsets, &forecast)?;
@@ -138,6 +130,21 @@ impl<'t> AffectedPartitions<'t> {
                 self.refetched.insert(dir);
             }
         }
+    }
+
+    /// Returns the effects on consumer groups. There are none if all affected partitions are
+    /// followers, because this node refetches the truncated data before any group resumes.
+    fn offsets_after_refetch(
+        &self,
+        options: &RecoveryOptions,
+    ) -> Result<ConsumerOffsets, ReadError> {
+        let mut offsets =
+            consumer_offsets::consumer_offsets(self.trial.edited, self.trial.started, options)?;
+        if self.lost.is_empty() && !self.refetched.is_empty() {
+            offsets.groups.clear();
+            offsets.findings.clear();
+        }
+        Ok(offsets)
     }
 
     /// Returns the finding that startup truncates the metadata log.
@@ -236,18 +243,24 @@ impl<'t> AffectedPartitions<'t> {
         if lacks_replica_files && let Some(dir) = self.lost.union(&self.filled).find(is_source) {
             notes.push(warning(ids::PLAN_REPLICA_MAY_HELP, facts! { path = dir }));
         }
+        notes.extend(self.unknown_role_note_id().map(|id| warning(id, facts! {})));
+        notes
+    }
+
+    /// Returns the id of the warning that the plan depends on a replication role that is unknown.
+    fn unknown_role_note_id(&self) -> Option<&'static str> {
+        let lacks_replica_files = self.trial.found.replicas.is_empty();
         let has_unknown_role = |dir: &StorePath| match self.role(dir) {
             ReplicationRole::Elected => lacks_replica_files,
             role => role == ReplicationRole::Unknown,
         };
+        if self.filled.iter().any(has_unknown_role) {
+            return Some(ONLY_WITHOUT_REPLICAS);
+        }
         let is_unrepaired = self.trial.remedies.is_empty();
         let truncates_records = self.trial.started.outcome.ledger.cut_readable.bytes > 0;
-        if self.filled.iter().any(has_unknown_role) {
-            notes.push(warning(ONLY_WITHOUT_REPLICAS, facts! {}));
-        } else if is_unrepaired && truncates_records && self.lost.iter().any(has_unknown_role) {
-            notes.push(warning(ids::PLAN_IF_FOLLOWER, facts! {}));
-        }
-        notes
+        (is_unrepaired && truncates_records && self.lost.iter().any(has_unknown_role))
+            .then_some(ids::PLAN_IF_FOLLOWER)
     }
 
     /// Returns the most urgent action that the operator must take outside the repair plan.
@@ -274,6 +287,7 @@ impl<'t> AffectedPartitions<'t> {
         if delays_startup {
             return most_urgent;
         }
+        // Retention must be changed before startup, so that advice outranks any advice to start.
         advice_for_expiring_unread_records(forecast, &self.logs, &scan.committed).or(most_urgent)
     }
 

@@ -12,28 +12,29 @@ use crate::store::{ReadError, StorePath};
 /// Returns true if both startups read their logs in the same way, and end with the same partitions,
 /// segments and offset indexes.
 pub(super) fn serve_the_same_messages(
-    one: &RecoveryResult,
-    other: &RecoveryResult,
+    left: &RecoveryResult,
+    right: &RecoveryResult,
 ) -> Result<bool, ReadError> {
-    let (Some((broker, disk)), Some((other_broker, other_disk))) = (served(one), served(other))
-    else {
+    let Some((left_broker, left_disk)) = ready_state(left) else {
         return Ok(false);
     };
-    let partitions = &broker.partitions;
-    let other_partitions = &other_broker.partitions;
-    let is_alike = read_logs_alike(broker, other_broker)
-        && partitions.len() == other_partitions.len()
+    let Some((right_broker, right_disk)) = ready_state(right) else {
+        return Ok(false);
+    };
+    let partitions = &left_broker.partitions;
+    let have_same_partitions = partitions.len() == right_broker.partitions.len()
         && partitions
             .iter()
-            .zip(other_partitions)
+            .zip(&right_broker.partitions)
             .all(have_same_extent);
-    if !is_alike {
+    if !have_same_partitions || !read_logs_alike(left_broker, right_broker) {
         return Ok(false);
     }
     for segment in partitions.iter().flat_map(|log| log.segments.values()) {
         for path in [&segment.path(), &segment.offset_index.path] {
-            let is_same = is_same_file(disk, other_disk, path);
-            if !is_same.map_err(|error| error.in_file(path.as_str()))? {
+            let is_same = is_same_file(left_disk, right_disk, path)
+                .map_err(|error| error.in_file(path.as_str()))?;
+            if !is_same {
                 return Ok(false);
             }
         }
@@ -42,7 +43,7 @@ pub(super) fn serve_the_same_messages(
 }
 
 /// Returns the state and the files of a broker that becomes ready.
-fn served(recovery: &RecoveryResult) -> Option<(&LoadedBroker, &Overlay)> {
+fn ready_state(recovery: &RecoveryResult) -> Option<(&LoadedBroker, &Overlay)> {
     let broker = recovery.memory.downcast_ref::<LoadedBroker>()?;
     let stage = recovery.stages.first()?;
     recovery
@@ -54,9 +55,9 @@ fn served(recovery: &RecoveryResult) -> Option<(&LoadedBroker, &Overlay)> {
 
 /// Returns true if two versions find and decode batches and committed offsets in the same way, even
 /// in damaged files.
-fn read_logs_alike(one: &LoadedBroker, other: &LoadedBroker) -> bool {
+fn read_logs_alike(left: &LoadedBroker, right: &LoadedBroker) -> bool {
     let read_path = |policy: &ReleaseBehavior| {
-        let checks_size_first = policy.old.map(|old| old.checks_size_first);
+        let checks_size_first = policy.legacy.map(|legacy| legacy.checks_size_first);
         (
             policy.read_mode,
             policy.searches_by_base,
@@ -64,27 +65,27 @@ fn read_logs_alike(one: &LoadedBroker, other: &LoadedBroker) -> bool {
             checks_size_first,
         )
     };
-    let has_groups = one
+    let has_groups = left
         .partitions
         .iter()
         .any(|log| log.name.topic == layout::GROUPS_TOPIC);
-    read_path(&one.policy) == read_path(&other.policy)
-        && (!has_groups || one.policy.coordinator == other.policy.coordinator)
+    read_path(&left.policy) == read_path(&right.policy)
+        && (!has_groups || left.policy.coordinator == right.policy.coordinator)
 }
 
-fn have_same_extent((one, other): (&ServedPartition, &ServedPartition)) -> bool {
+fn have_same_extent((left, right): (&ServedPartition, &ServedPartition)) -> bool {
     let extent = |log: &ServedPartition| (log.start, log.end, log.is_stray, log.replication);
     let sizes = |log: &ServedPartition| -> Vec<_> {
         let size = |segment: &LogSegment| (segment.base_offset, segment.size);
         log.segments.values().map(|segment| size(segment)).collect()
     };
-    one.dir == other.dir && extent(one) == extent(other) && sizes(one) == sizes(other)
+    left.dir == right.dir && extent(left) == extent(right) && sizes(left) == sizes(right)
 }
 
-fn is_same_file(one: &Overlay, other: &Overlay, path: &StorePath) -> Result<bool, ReadError> {
-    let files = [one, other].map(|disk| Some(disk.shared(disk.find(path)?)));
+fn is_same_file(left: &Overlay, right: &Overlay, path: &StorePath) -> Result<bool, ReadError> {
+    let files = [left, right].map(|disk| Some(disk.shared(disk.find(path)?)));
     match files {
-        [Some(one), Some(other)] => have_same_prefix(&one, &other, one.size().max(other.size())),
-        [one, other] => Ok(one.is_none() && other.is_none()),
+        [Some(left), Some(right)] => have_same_prefix(&left, &right, left.size().max(right.size())),
+        [left, right] => Ok(left.is_none() && right.is_none()),
     }
 }

@@ -15,7 +15,7 @@ use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, exception_
 use crate::kafka::startup::load_log::PartitionLog;
 use crate::kafka::startup::parallel_crc::{BatchScanner, VerifiedBatches, is_compressed};
 use crate::kafka::startup::segment::Segments;
-use crate::kafka::startup::{BrokerException, StartupContext, StartupResult};
+use crate::kafka::startup::{BrokerException, StartupContext, StartupResult, none_if_thrown};
 use crate::recovery::Progress;
 use crate::recovery::result::effects::ReplicationRole;
 use crate::recovery::versions::release::ActiveRules;
@@ -191,7 +191,7 @@ struct SimulatedConsumer {
     /// The last corrupt batch. Remembering it avoids decoding it again for each of its offsets.
     last_corrupt: Option<CorruptBatch>,
     /// The verified batches of the current segment. They are reused from one fetch to the next.
-    ahead: Option<(StorePath, Option<VerifiedBatches>)>,
+    verified: Option<(StorePath, Option<VerifiedBatches>)>,
     /// True once the consumer has met a compressed batch. From then on, the scan decompresses for
     /// it.
     needs_decompression: bool,
@@ -239,6 +239,7 @@ pub(crate) fn consume_partition(
             empty_fetches = 0;
             continue;
         }
+        // The consumer is stuck, so it skips the blocked offsets as an operator would.
         let last_blocked = consumer.last_blocked_offset(broker, log)?;
         consumer.delivered.stops.add(fetch_offset, last_blocked);
         visited.add(fetch_offset, last_blocked);
@@ -296,11 +297,7 @@ fn with_batch_at_offset<T>(
         let batch = batches.next()?;
         batch.map(|batch| read(&mut batches, &batch)).transpose()
     };
-    match read_first_batch() {
-        Ok(value) => Ok(value),
-        Err(BrokerException::Read(error)) => Err(error),
-        Err(_) => Ok(None),
-    }
+    Ok(none_if_thrown(read_first_batch())?.flatten())
 }
 
 /// Returns the maximum timestamp of the batch at `offset`, if it has one.
@@ -383,7 +380,7 @@ impl SimulatedConsumer {
             position,
             delivered: DeliveredOffsets::default(),
             last_corrupt: None,
-            ahead: None,
+            verified: None,
             needs_decompression: false,
         }
     }
@@ -435,11 +432,11 @@ impl SimulatedConsumer {
         };
         let mut batches = fetched.batches(&broker.policy);
         let may_verify_ahead = max_bytes == MAX_FETCH_BYTES && !batches.is_legacy();
-        batches.ahead = self.take_verified_batches(&fetched, may_verify_ahead);
+        batches.verified = self.take_verified_batches(&fetched, may_verify_ahead);
         let start = batches.position();
         let result = self.consume_batches(&mut batches);
         // The next fetch reuses the verified batches even if this one has failed.
-        self.ahead = Some((fetched.path.clone(), batches.ahead.take()));
+        self.verified = Some((fetched.path.clone(), batches.verified.take()));
         let last_batch = result?;
         broker.report_bytes_read(batches.position().saturating_sub(start));
         if let Some(last_batch) = last_batch {
@@ -456,12 +453,13 @@ impl SimulatedConsumer {
         may_verify_ahead: bool,
     ) -> Option<VerifiedBatches> {
         let decompresses = self.needs_decompression;
-        let has_same_mode = |ahead: &VerifiedBatches| ahead.scanner.decompresses == decompresses;
-        match self.ahead.take() {
-            Some((path, ahead))
-                if path == fetched.path && ahead.as_ref().is_none_or(has_same_mode) =>
+        let has_same_mode =
+            |verified: &VerifiedBatches| verified.scanner.decompresses == decompresses;
+        match self.verified.take() {
+            Some((path, verified))
+                if path == fetched.path && verified.as_ref().is_none_or(has_same_mode) =>
             {
-                ahead
+                verified
             }
             _ if may_verify_ahead => {
                 let rest = fetched.start..fetched.file.size();
@@ -484,6 +482,8 @@ impl SimulatedConsumer {
         Ok(last_batch)
     }
 
+    /// Consumes a batch, but fails without decoding it if it has already blocked the consumer at
+    /// this or a lower offset.
     fn consume_unless_known_corrupt(
         &mut self,
         batches: &mut BatchReader<'_>,
@@ -522,13 +522,7 @@ impl SimulatedConsumer {
             return Err(ConsumerError::Stuck);
         }
         if !batch.is_v2() {
-            for (offset, crc_valid) in batches.messages(batch)? {
-                if !crc_valid && offset >= self.position {
-                    return Err(ConsumerError::Stuck);
-                }
-                self.consume_record(offset);
-            }
-            return Ok(());
+            return self.consume_legacy_messages(batches, batch);
         }
         if batches.is_known_to_have_every_offset(batch) {
             return self.consume_without_decoding(batches.path(), batch);
@@ -551,6 +545,22 @@ impl SimulatedConsumer {
             Some(_) => Err(ConsumerError::Stuck),
             None => Ok(()),
         }
+    }
+
+    /// Consumes a v0 or v1 message, or the messages in a wrapper. An invalid message blocks only a
+    /// consumer that is not yet past it.
+    fn consume_legacy_messages(
+        &mut self,
+        batches: &mut BatchReader<'_>,
+        batch: &LocatedBatchHeader,
+    ) -> Result<(), ConsumerError> {
+        for (offset, is_valid) in batches.messages(batch)? {
+            if !is_valid && offset >= self.position {
+                return Err(ConsumerError::Stuck);
+            }
+            self.consume_record(offset);
+        }
+        Ok(())
     }
 
     /// Consumes a verified batch that has a record at each of its offsets.

@@ -41,13 +41,16 @@ pub(crate) fn half_written_file_findings(
             collector.add(ids::K_HALF_WRITTEN, Severity::Warning, location, facts);
         }
     }
-    if has_half_written_file {
-        for group in deletable_files(store, log_starts) {
-            let location = Location::whole(&group.path, group.largest);
-            let facts = facts! { path = Fact::path(group.pattern), files = group.files, bytes = group.bytes };
-            collector.add(ids::K_MAY_GO, Severity::Info, location, facts);
-        }
+    if !has_half_written_file {
+        return Vec::new();
     }
+    for group in deletable_files(store, log_starts) {
+        let location = Location::whole(&group.path, group.largest_size);
+        let pattern = Fact::path(group.pattern);
+        let facts = facts! { path = pattern, files = group.files, bytes = group.bytes };
+        collector.add(ids::K_MAY_GO, Severity::Info, location, facts);
+    }
+    // The collector builds the findings, so the hazard can be set only afterwards.
     let mut findings = collector.finish();
     for finding in &mut findings {
         if finding.id == ids::K_HALF_WRITTEN {
@@ -71,7 +74,7 @@ struct DeletableFileGroup {
     pattern: String,
     /// The largest file of the group.
     path: StorePath,
-    largest: u64,
+    largest_size: u64,
     files: u64,
     bytes: u64,
 }
@@ -85,22 +88,22 @@ fn deletable_files(
     let expired = segments_before_log_start(store, log_starts);
     let mut groups: BTreeMap<String, DeletableFileGroup> = BTreeMap::new();
     for (path, file) in store.files() {
-        let Some((pattern, path)) = deletion_target(path, &expired) else {
+        let Some((pattern, reported_path)) = deletion_target(path, &expired) else {
             continue;
         };
         let group = groups
             .entry(pattern.clone())
             .or_insert_with(|| DeletableFileGroup {
                 pattern,
-                path: path.clone(),
-                largest: 0,
+                path: reported_path.clone(),
+                largest_size: 0,
                 files: 0,
                 bytes: 0,
             });
         let size = file.size();
-        if size > group.largest {
-            group.path = path;
-            group.largest = size;
+        if size > group.largest_size {
+            group.path = reported_path;
+            group.largest_size = size;
         }
         group.files = group.files.saturating_add(1);
         group.bytes = group.bytes.saturating_add(size);

@@ -21,8 +21,8 @@ pub(crate) struct RecoveryByteTotals {
     pub ledger: Ledger,
     /// The byte ranges that hold truncated data, as positions in the concatenation of all segment
     /// files.
-    pub dirty: Vec<(i64, i64)>,
-    pub of_folder: BTreeMap<StorePath, PartitionByteTotals>,
+    pub truncated_ranges: Vec<(i64, i64)>,
+    pub by_partition: BTreeMap<StorePath, PartitionByteTotals>,
 }
 
 /// Byte totals by recovery result for one partition folder.
@@ -30,7 +30,7 @@ pub(crate) struct RecoveryByteTotals {
 pub(crate) struct PartitionByteTotals {
     pub total: u64,
     /// The size of the segments that recovery validates.
-    pub walked: u64,
+    pub validated: u64,
     /// The bytes and messages that recovery validates and keeps.
     pub kept: Amount,
     pub unread: u64,
@@ -50,23 +50,30 @@ pub(crate) fn compute_recovery_byte_totals(
     let logs = broker.loaded_logs();
     let mut totals = RecoveryByteTotals::default();
     for (path, file) in broker.store.files() {
-        let Some(segment_start) = broker.map.segment_start_position(path) else {
+        let Some(segment_start) = broker.diagram.segment_start_position(path) else {
             continue;
         };
         let dir = path.parent();
         let log = logs.get(&dir).copied();
         let partition = totals
-            .of_folder
+            .by_partition
             .entry(dir)
             .or_insert(PartitionByteTotals::NONE);
-        if let Some(truncated) = partition.add_segment(broker, path, &**file, log, has_started)? {
+        partition.total = partition.total.saturating_add(file.size());
+        partition.segments = partition.segments.saturating_add(1);
+        // After a failed startup, the segments of a partition that is not loaded count as unread.
+        if !has_started && log.is_none() {
+            partition.unread = partition.unread.saturating_add(file.size());
+            continue;
+        }
+        if let Some(truncated) = partition.classify_segment(broker, path, &**file, log)? {
             let start = segment_start.saturating_add(long_of(truncated.start));
             let end = segment_start.saturating_add(long_of(truncated.end));
-            totals.dirty.push((start, end));
+            totals.truncated_ranges.push((start, end));
         }
     }
     let mut directory = PartitionByteTotals::NONE;
-    for partition in totals.of_folder.values() {
+    for partition in totals.by_partition.values() {
         directory.merge(partition);
     }
     totals.ledger = directory.to_ledger();
@@ -97,7 +104,7 @@ fn bytes_with_unknown_message_count(bytes: u64) -> Amount {
 impl PartitionByteTotals {
     const NONE: Self = Self {
         total: 0,
-        walked: 0,
+        validated: 0,
         kept: Amount::NONE,
         unread: 0,
         readable: Amount::NONE,
@@ -107,23 +114,16 @@ impl PartitionByteTotals {
         segments: 0,
     };
 
-    /// Adds a segment file to the totals, and returns the range of its data that is truncated, if
-    /// any.
-    fn add_segment(
+    /// Adds the bytes of a segment file to the kept, unread and truncated totals. Returns the range
+    /// of its data that is truncated, if any. `log` is the segment's partition, if it is loaded.
+    fn classify_segment(
         &mut self,
         broker: &StartupContext<'_>,
         path: &StorePath,
         file: &dyn ReadAt,
         log: Option<&PartitionLog>,
-        has_started: bool,
     ) -> Result<Option<Range<u64>>, ReadError> {
         let size = file.size();
-        self.total = self.total.saturating_add(size);
-        self.segments = self.segments.saturating_add(1);
-        if !has_started && log.is_none() {
-            self.unread = self.unread.saturating_add(size);
-            return Ok(None);
-        }
         let segment = log.and_then(|log| loaded_segment(log, path));
         let kept_bytes = match segment {
             Some(segment) => segment.size.min(size),
@@ -142,7 +142,7 @@ impl PartitionByteTotals {
                 bytes: kept_bytes,
                 messages,
             };
-            self.walked = self.walked.saturating_add(size);
+            self.validated = self.validated.saturating_add(size);
             self.kept = add_amounts(self.kept, kept);
         } else {
             self.unread = self.unread.saturating_add(kept_bytes);
@@ -236,34 +236,31 @@ impl PartitionByteTotals {
         let size = file.size();
         // Treat fewer than 12 trailing zeros (a batch's prefix) as data, not padding, because a
         // record without headers ends in a zero byte.
-        let end = match end_of_data(file, from)? {
-            end if size.saturating_sub(end) < LOG_OVERHEAD => size,
-            end => end,
-        };
-        self.unwritten = self.unwritten.saturating_add(num::distance(end, size));
+        let zeros_start = end_of_data(file, from)?;
+        let has_padding = size.saturating_sub(zeros_start) >= LOG_OVERHEAD;
+        let data_end = if has_padding { zeros_start } else { size };
+        self.unwritten = self.unwritten.saturating_add(num::distance(data_end, size));
+
         let mut position = from;
-        let mut finder = IntactBatchFinder::new(file, path).with_workers(from..end);
-        while position < end {
-            match finder.intact_batch_at(position)? {
-                Some(batch) => {
-                    let readable_bytes = batch.size.min(num::distance(position, end));
-                    let records = record_count(&batch).unwrap_or(1);
-                    self.readable =
-                        add_amounts(self.readable, Amount::new(readable_bytes, records));
-                    let last_offset = batch.last_offset(path).ok();
-                    let next_offset = last_offset.map(|last_offset| last_offset.saturating_add(1));
-                    self.readable_end = self.readable_end.max(next_offset);
-                    position = batch.end();
-                }
-                None => {
-                    let next = finder.next_candidate(position.saturating_add(1), end)?;
-                    self.unreadable = self
-                        .unreadable
-                        .saturating_add(num::distance(position, next));
-                    position = next;
-                }
+        let mut finder = IntactBatchFinder::new(file, path).with_workers(from..data_end);
+        while position < data_end {
+            let Some(batch) = finder.intact_batch_at(position)? else {
+                let next = finder.next_candidate(position.saturating_add(1), data_end)?;
+                self.unreadable = self
+                    .unreadable
+                    .saturating_add(num::distance(position, next));
+                position = next;
+                continue;
+            };
+            let readable_bytes = batch.size.min(num::distance(position, data_end));
+            // A compressed legacy message states no count, so it counts as one record.
+            let records = record_count(&batch).unwrap_or(1);
+            self.readable = add_amounts(self.readable, Amount::new(readable_bytes, records));
+            if let Ok(last_offset) = batch.last_offset(path) {
+                self.readable_end = self.readable_end.max(Some(last_offset.saturating_add(1)));
             }
+            position = batch.end();
         }
-        Ok(end)
+        Ok(data_end)
     }
 }

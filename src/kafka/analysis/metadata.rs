@@ -167,10 +167,11 @@ pub(crate) fn torn_snapshot_finding(
     let Some(location) = image.torn_snapshot.clone() else {
         return Ok(None);
     };
-    let is_controller =
+    // Without `process.roles`, the node is assumed to be a controller.
+    let may_be_controller =
         !preflight::runs_kraft(options) || preflight::has_role(options, "controller");
     let lacks_version = image.snapshot_lacks_version && release.is_since("4.0");
-    let node_exits = is_controller && (image.has_dangling_record || lacks_version);
+    let node_exits = may_be_controller && (image.has_dangling_record || lacks_version);
     let dispensable = ClusterImage::dispensable_snapshots(store, &location.file)?;
     let names: Vec<&str> = dispensable
         .iter()
@@ -182,20 +183,26 @@ pub(crate) fn torn_snapshot_finding(
         at = location.offset,
         names = Fact::path(names.join(", ")),
     };
-    let finding = match (node_exits, dispensable) {
-        (true, Some(_)) => Finding::startup_blocker(ids::K_SNAPSHOT_TORN, Some(location), facts),
-        (true, None) => Finding::startup_blocker(ONLY_SNAPSHOT_TORN, Some(location), facts),
-        (false, Some(_)) => Finding {
-            hazard: Some(Hazard::default()),
-            ..Finding::new(
-                ids::K_SNAPSHOT_SHORT,
-                Severity::Error,
-                Some(location),
-                facts,
-            )
-        },
-        (false, None) => return Ok(None),
-    };
+    let can_be_deleted = dispensable.is_some();
+    if node_exits {
+        let id = if can_be_deleted {
+            ids::K_SNAPSHOT_TORN
+        } else {
+            ONLY_SNAPSHOT_TORN
+        };
+        return Ok(Some(Finding::startup_blocker(id, Some(location), facts)));
+    }
+    if !can_be_deleted {
+        // No other file shows what the snapshot lacks. `metadata_gap_finding` reports this case.
+        return Ok(None);
+    }
+    let mut finding = Finding::new(
+        ids::K_SNAPSHOT_SHORT,
+        Severity::Error,
+        Some(location),
+        facts,
+    );
+    finding.hazard = Some(Hazard::default());
     Ok(Some(finding))
 }
 

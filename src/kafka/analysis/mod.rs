@@ -77,7 +77,7 @@ const UNKNOWN_FILE_ROLE: &str = "other";
 /// Simulates a broker's startup on a log directory and returns the full result.
 ///
 /// `without_rule` disables one rule of the decision table in `kafka::rules`, to show which results
-/// depend on that rule.
+/// depend on that rule. `with_state` adds a dump of the broker's state.
 pub fn recover_without(
     store: &Store,
     options: &RecoveryOptions,
@@ -88,9 +88,10 @@ pub fn recover_without(
 ) -> Result<RecoveryResult, BadSetting> {
     let mut resolved = options::resolve_settings(options, store)?;
     if let Some(startup_time_ms) = options.at {
+        let has_producer_expiration = release.is_since("3.4.0");
         resolved
             .settings
-            .set_startup_time(startup_time_ms, release.is_since("3.4.0"));
+            .set_startup_time(startup_time_ms, has_producer_expiration);
     }
     let policy = release.known.recovery_behavior();
     let rules = ActiveRules::of(release.known).without(without_rule);
@@ -102,10 +103,11 @@ pub fn recover_without(
     // Fail if the store's files could not all be listed, because simulating on a partial listing
     // would give a wrong result.
     let open_result = match store.is_listed() {
+        Err(error) => Err(BrokerException::from(error)),
         Ok(()) if opens_metadata => broker.open_metadata_log(),
-        listing => listing.map_err(BrokerException::from),
+        Ok(()) => Ok(()),
     };
-    let metadata = ClusterMetadata::read(&broker, options, opens_metadata, open_result.is_ok());
+    let metadata = ClusterMetadata::read(&broker, options, opens_metadata, &open_result);
     metadata.apply_topic_settings(store, options, &mut resolved.settings);
     broker.settings = &resolved.settings;
     let load_result = open_result.and_then(|()| broker.load_logs());
@@ -139,12 +141,13 @@ struct LoadAnalysis {
     partitions: Vec<PartitionFate>,
     marks: BTreeMap<Mark, BeforeAfter>,
     files: Vec<FileFate>,
-    memory: consumer::LoadedBroker,
+    loaded: consumer::LoadedBroker,
     findings: Vec<Finding>,
 }
 
 impl LoadAnalysis {
-    /// Analyses `broker` after loading has ended with `load_result`.
+    /// Analyses `broker` after loading has ended with `load_result`. If a read for the byte totals
+    /// or the metadata snapshot fails, the startup is reported as unreadable.
     fn new(
         broker: &StartupContext<'_>,
         load_result: &StartupResult,
@@ -167,17 +170,16 @@ impl LoadAnalysis {
         let partitions = broker.partition_fates(&totals);
         let marks = broker.partition_offset_summary();
         let files = broker.file_fates(&end);
-        let memory = consumer::LoadedBroker {
-            replaced_metadata: metadata.replaced_records(),
-            ..consumer::LoadedBroker::new(
-                broker,
-                |dir| strays.contains_key(dir),
-                &metadata.replicas,
-            )
-        };
+        let is_stray = |dir: &StorePath| strays.contains_key(dir);
+        let mut loaded = consumer::LoadedBroker::new(broker, is_stray, &metadata.replicas);
+        loaded.replaced_metadata = metadata.replaced_records();
 
+        // The final sort is stable, so findings of equal severity stay in this order.
         let has_started = end.kind == EndKind::Started;
-        let mut findings = broker.ignored_and_unvalidated_input_findings(ignored_settings, &end);
+        let mut findings = broker.ignored_input_findings(ignored_settings);
+        if has_started {
+            findings.extend(broker.unvalidated_data_finding());
+        }
         findings.extend(metadata.coverage_finding(store, torn_snapshot.is_some()));
         findings.extend(torn_snapshot);
         findings.extend(metadata::truncation_finding(&partitions));
@@ -185,9 +187,9 @@ impl LoadAnalysis {
         if has_started {
             findings.extend(stray::stray_findings(broker, &strays));
         }
-        findings.extend(input_findings(broker, store, options, release, metadata));
+        findings.extend(input_findings(broker, inputs));
         if has_started {
-            findings.extend(serving_findings(broker, store, &memory, &partitions));
+            findings.extend(serving_findings(broker, store, &loaded, &partitions));
         }
         findings.stable_sort_by_key(|finding| finding.severity);
         Self {
@@ -196,7 +198,7 @@ impl LoadAnalysis {
             partitions,
             marks,
             files,
-            memory,
+            loaded,
             findings,
         }
     }
@@ -217,8 +219,8 @@ impl LoadAnalysis {
         if self.end.kind == EndKind::Started {
             broker.record_shutdown(&mut stages, state.as_mut());
         }
-        let mut map = broker.map.take_store_map();
-        map.dirty = self.totals.dirty;
+        let mut map = broker.diagram.take_store_map();
+        map.dirty = self.totals.truncated_ranges;
         let (trace, rules) = broker.recorder.finish();
         RecoveryResult {
             outcome: Outcome {
@@ -237,7 +239,7 @@ impl LoadAnalysis {
                 ..outcome
             },
             stages,
-            memory: Rc::new(self.memory),
+            memory: Rc::new(self.loaded),
         }
     }
 }
@@ -264,19 +266,19 @@ struct ClusterMetadata {
 
 impl ClusterMetadata {
     /// Reads the metadata log as `broker` has recovered it. `is_simulated` is true if that recovery
-    /// was attempted, and `is_open` is false if it failed.
+    /// was attempted. After an error in `open_result`, the log is not replayed.
     fn read(
         broker: &StartupContext<'_>,
         options: &RecoveryOptions,
         is_simulated: bool,
-        is_open: bool,
+        open_result: &StartupResult,
     ) -> Self {
         let store = broker.store;
-        let has_image = is_open
+        let can_replay = open_result.is_ok()
             && broker.policy.metadata_topic == Some(layout::METADATA_TOPIC)
             && store.is_dir(&StorePath::new(layout::METADATA_DIR));
-        // An unreadable log is treated as absent.
-        let mut image = if has_image {
+        // An unreadable log is treated as absent. The store records and reports the failed read.
+        let mut image = if can_replay {
             ClusterImage::read(&broker.disk.to_store()).ok().flatten()
         } else {
             None
@@ -292,7 +294,7 @@ impl ClusterMetadata {
             NodeReplicationState::from_image(store, options, image.as_ref())
         };
         // The only controller starts without any topic if it truncates its entire log.
-        let is_emptied = has_image && is_truncated && metadata::is_first_segment_empty(broker);
+        let is_emptied = can_replay && is_truncated && metadata::is_first_segment_empty(broker);
         if is_emptied && !replicas.has_other_controllers {
             image.get_or_insert_default();
         }
@@ -367,14 +369,12 @@ impl ClusterMetadata {
 
 /// Returns the findings about the files, the settings and the host. They apply whether or not the
 /// broker starts.
-fn input_findings(
-    broker: &StartupContext<'_>,
-    store: &Store,
-    options: &RecoveryOptions,
-    release: &Release,
-    metadata: &ClusterMetadata,
-) -> Vec<Finding> {
-    let image = metadata.image.as_ref();
+fn input_findings(broker: &StartupContext<'_>, inputs: &StartupInputs<'_>) -> Vec<Finding> {
+    let StartupInputs {
+        options, release, ..
+    } = *inputs;
+    let store = broker.store;
+    let image = inputs.metadata.image.as_ref();
     let mut findings = Vec::new();
     findings.extend(partial::missing_file_findings(broker));
     findings.extend(missing_directories_finding(store, options, image));
@@ -515,7 +515,7 @@ impl StartupContext<'_> {
             } else {
                 format!("{} ", log.dir.as_str())
             };
-            let key = format!("{}-{}", log.name.topic, log.name.partition);
+            let key = log.name.topic_partition();
             let offset_in = |checkpoint: &observations::OffsetCheckpoint| {
                 checkpoint.offsets.as_ref()?.get(&key).copied()
             };
@@ -552,42 +552,37 @@ impl StartupContext<'_> {
     fn file_fate(&self, path: &StorePath, is_refused: bool) -> FileFate {
         let input_file = self.store.get(path);
         let recovered_file = self.disk.find(path);
-        let before = input_file.map(|file| file.size());
-        let after = recovered_file.map(|file| self.disk.size(file));
+        let size_before = input_file.map(|file| file.size());
+        let size_after = recovered_file.map(|file| self.disk.size(file));
         let is_written = recovered_file.is_some_and(|file| self.disk.is_written(file));
         let role = layout::file_role(path);
-        // Truncating only trailing zeros loses no data.
+        // Truncating only trailing zeros loses no data. The store reports a failed read separately.
         let loses_data = |new_size| {
             input_file
                 .is_some_and(|file| end_of_data(&**file, new_size).is_ok_and(|end| new_size < end))
         };
-        let fate = match (before, after) {
+        let fate = match (size_before, size_after) {
             _ if is_refused => Fate::Refused,
             (_, None) => Fate::Deleted,
             (None, Some(_)) => Fate::Created,
-            (Some(before), Some(after)) if after < before && loses_data(after) => Fate::Cut,
-            _ if is_written || after != before => Fate::Changed,
+            (Some(old), Some(new)) if new < old && loses_data(new) => Fate::Cut,
+            _ if is_written || size_after != size_before => Fate::Changed,
             _ if role == UNKNOWN_FILE_ROLE => Fate::Ignored,
             _ => Fate::Kept,
         };
         FileFate {
             path: path.clone(),
             role: role.to_owned(),
-            before,
-            after,
+            before: size_before,
+            after: size_after,
             written: None,
             fate,
             goes: None,
         }
     }
 
-    /// Returns the findings about ignored settings, unknown files and data that startup does not
-    /// validate.
-    fn ignored_and_unvalidated_input_findings(
-        &self,
-        ignored_settings: &[String],
-        end: &StartupEnd,
-    ) -> Vec<Finding> {
+    /// Reports the settings and the files that startup ignores.
+    fn ignored_input_findings(&self, ignored_settings: &[String]) -> Vec<Finding> {
         let info = |id, location, facts| Finding::new(id, Severity::Info, location, facts);
         let mut findings = Vec::new();
         for key in ignored_settings {
@@ -600,16 +595,18 @@ impl StartupContext<'_> {
                 findings.push(info(ids::FILE_UNKNOWN, location, facts! { path = path }));
             }
         }
-        let unvalidated_bytes = self.observations.unvalidated_bytes(self);
-        if end.kind == EndKind::Started && unvalidated_bytes > 0 {
-            let id = if self.observations.clean_shutdown_file.is_some() {
-                ids::K_NOTHING_CHECKED
-            } else {
-                ids::K_NOT_CHECKED
-            };
-            findings.push(info(id, None, facts! { bytes = unvalidated_bytes }));
-        }
         findings
+    }
+
+    /// Reports the loaded segments that startup does not validate.
+    fn unvalidated_data_finding(&self) -> Option<Finding> {
+        let bytes = self.observations.unvalidated_bytes(self);
+        let id = if self.observations.clean_shutdown_file.is_some() {
+            ids::K_NOTHING_CHECKED
+        } else {
+            ids::K_NOT_CHECKED
+        };
+        (bytes > 0).then(|| Finding::new(id, Severity::Info, None, facts! { bytes = bytes }))
     }
 }
 

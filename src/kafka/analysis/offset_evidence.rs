@@ -13,8 +13,8 @@ use crate::kafka::contents::next_batch::IntactBatchFinder;
 use crate::kafka::format::batch::MARKER_BYTES;
 use crate::kafka::format::{legacy, record};
 use crate::kafka::release::SegmentReadMode;
-use crate::kafka::startup::BrokerException;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, max_records_in};
+use crate::kafka::startup::{BrokerException, none_if_thrown};
 use crate::recovery::Location;
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, StorePath};
@@ -138,12 +138,13 @@ pub(crate) struct ScannedOffsets {
 struct OffsetScanner {
     runs: Vec<ConsecutiveBatches>,
     /// The next expected offset.
-    next: Option<i64>,
+    expected_offset: Option<i64>,
     /// True if data may be missing since the last intact batch.
     may_have_gap: bool,
-    unreadable: Option<Location>,
+    /// The most recent damaged bytes of this segment, unless an intact batch has followed them.
+    last_damage: Option<Location>,
     /// The bytes since the last intact batch that held batches whose offsets are unknown.
-    unexplained: Option<Location>,
+    unexplained_bytes: Option<Location>,
     destroyed: Vec<DestroyedRange>,
     /// True if a repair wrote the last intact batch.
     follows_repair: bool,
@@ -264,11 +265,7 @@ impl<'s> SegmentReaders<'s> {
     /// Returns the header at `position`, whether or not its batch is intact.
     fn header_at(&mut self, position: u64) -> Result<Option<LocatedBatchHeader>, ReadError> {
         self.batches.skip_to(position);
-        match self.batches.peek(self.segment.file.size()) {
-            Ok(header) => Ok(header),
-            Err(BrokerException::Read(error)) => Err(error),
-            Err(_) => Ok(None),
-        }
+        Ok(none_if_thrown(self.batches.peek(self.segment.file.size()))?.flatten())
     }
 
     /// Returns the base offset of the intact batch at `position`, if there is one.
@@ -317,7 +314,7 @@ impl OffsetScanner {
                 continue;
             };
             position = intact.batch.end();
-            let expected = self.next.unwrap_or(*base);
+            let expected = self.expected_offset.unwrap_or(*base);
             if intact.base == expected {
                 self.add_intact_batch(path, intact);
             } else if intact.batch.is_filler_before(expected) {
@@ -331,7 +328,7 @@ impl OffsetScanner {
         // segment have replaced batches.
         if position < file.size() {
             let zeros = Location::before(path, position, file.size().saturating_sub(position));
-            self.unexplained.get_or_insert(zeros);
+            self.unexplained_bytes.get_or_insert(zeros);
         }
         Ok(())
     }
@@ -340,28 +337,29 @@ impl OffsetScanner {
     /// between the two may be missing.
     fn begin_segment(&mut self, base: i64) {
         self.may_have_gap = true;
-        self.unreadable = None;
+        self.last_damage = None;
         self.advance_to(base);
         self.may_have_gap = false;
-        self.unexplained = None;
+        self.unexplained_bytes = None;
     }
 
     /// Advances the expected offset to `offset`. Skipped offsets are recorded as a gap if damage or
     /// a missing file can explain them.
     fn advance_to(&mut self, offset: i64) {
-        let expected = *self.next.get_or_insert(offset);
+        let expected = *self.expected_offset.get_or_insert(offset);
         if offset <= expected {
             return;
         }
         let last_skipped = offset.saturating_sub(1);
-        if let Some(location) = self.unexplained.take() {
+        if let Some(location) = self.unexplained_bytes.take() {
             self.destroyed.push(DestroyedRange {
                 place: location,
                 first: expected,
                 last: last_skipped,
             });
         }
-        let max_skipped = match &self.unreadable {
+        // A gap that is too large for the missing data means a wrong offset, not lost records.
+        let max_skipped = match &self.last_damage {
             Some(location) => max_records_in(location.length),
             None => MAX_MISSING_OFFSETS,
         };
@@ -369,21 +367,23 @@ impl OffsetScanner {
             self.push_range(KnownOffsetRange {
                 first: expected,
                 last: last_skipped,
-                by: OffsetEvidence::Gap(self.unreadable.clone()),
+                by: OffsetEvidence::Gap(self.last_damage.clone()),
             });
         }
         // Only compaction or a repair leaves a gap between adjacent intact batches.
         self.is_compacted |= !self.may_have_gap && !self.follows_repair;
-        self.next = Some(offset);
+        self.expected_offset = Some(offset);
     }
 
     fn add_intact_batch(&mut self, path: &StorePath, intact: IntactBatch) {
         self.follows_repair = intact.batch.is_written_by_repair();
         self.is_compacted |= intact.batch.is_compacted() && !self.follows_repair;
-        self.unexplained = None;
-        self.next = self.next.max(Some(intact.last.saturating_add(1)));
+        self.unexplained_bytes = None;
+        self.expected_offset = self
+            .expected_offset
+            .max(Some(intact.last.saturating_add(1)));
         self.may_have_gap = false;
-        self.unreadable = None;
+        self.last_damage = None;
         match self.runs.last_mut() {
             Some(run) if run.is_continued_by(path, &intact) => {
                 (run.last, run.others.end) = (intact.last, intact.batch.end());
@@ -423,7 +423,7 @@ impl OffsetScanner {
                     last: following_base.saturating_sub(1),
                     by: OffsetEvidence::Neighbours(path.clone(), intact.batch),
                 });
-                self.next = Some(following_base);
+                self.expected_offset = Some(following_base);
                 return;
             }
             // The neighbours leave more offsets unused than the batch has, as in a compacted log.
@@ -444,7 +444,7 @@ impl OffsetScanner {
         position: u64,
     ) -> Result<u64, ReadError> {
         let InputSegment { base, path, file } = readers.segment;
-        let expected = self.next.unwrap_or(*base);
+        let expected = self.expected_offset.unwrap_or(*base);
         let header = readers.header_at(position)?;
         let damage_end = match &header {
             Some(header) if readers.is_length_trusted(header)? => header.end(),
@@ -452,26 +452,28 @@ impl OffsetScanner {
         };
         let damaged = Location::before(path, position, damage_end.saturating_sub(position));
         self.may_have_gap = true;
-        self.unreadable = Some(damaged.clone());
-        self.unexplained.get_or_insert_with(|| damaged.clone());
+        self.last_damage = Some(damaged.clone());
+        self.unexplained_bytes
+            .get_or_insert_with(|| damaged.clone());
 
+        // The header's offsets are trusted only if they end before the next batch or segment.
         let following_base = readers
             .base_offset_at(damage_end)?
             .or(self.next_segment_base);
         if let Some(header) = header
             && let Some((first, last)) =
                 plausible_offsets_in_header(&header, &damaged, file.size(), expected)
-            && following_base.is_none_or(|base| last < base)
+            && following_base.is_none_or(|following_base| last < following_base)
         {
             self.advance_to(first);
             // The header does not explain any damaged bytes after its own batch.
-            self.unexplained = (header.size < damaged.length).then(|| damaged.clone());
+            self.unexplained_bytes = (header.size < damaged.length).then(|| damaged.clone());
             self.push_range(KnownOffsetRange {
                 first,
                 last,
                 by: OffsetEvidence::Header(damaged),
             });
-            self.next = Some(last.saturating_add(1));
+            self.expected_offset = Some(last.saturating_add(1));
         }
         Ok(damage_end)
     }

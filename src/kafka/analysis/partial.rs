@@ -35,7 +35,8 @@ pub(crate) fn missing_file_findings(broker: &StartupContext<'_>) -> Vec<Finding>
             missing_segment_causes.push((cause, files.dir));
             findings.push(finding);
         } else if !files.is_metadata() {
-            if files.start > files.checkpointed_offset(&broker.observations.log_starts) {
+            let log_start = files.checkpointed_offset(&broker.observations.log_starts);
+            if files.first_base_offset > log_start {
                 lacking_unread_segments.push(files.dir);
             }
             findings.extend(files.missing_snapshot_finding());
@@ -63,7 +64,7 @@ struct PartitionFiles<'b, 's> {
     /// The partition's name in checkpoint files.
     key: String,
     /// The base offset of the partition's first segment in the input.
-    start: i64,
+    first_base_offset: i64,
     segments: BTreeSet<i64>,
     indexes: BTreeSet<i64>,
     snapshots: BTreeSet<i64>,
@@ -86,8 +87,8 @@ impl<'b, 's> PartitionFiles<'b, 's> {
         Some(Self {
             broker,
             dir,
-            key: format!("{}-{}", name.topic, name.partition),
-            start: *segments.union(&swapped).next()?,
+            key: name.topic_partition(),
+            first_base_offset: *segments.union(&swapped).next()?,
             segments,
             indexes: offsets(layout::INDEX),
             snapshots: offsets(layout::SNAPSHOT),
@@ -99,14 +100,15 @@ impl<'b, 's> PartitionFiles<'b, 's> {
     fn missing_segments_finding(&self) -> Option<(MissingLogFilesCause, Finding)> {
         let point = self
             .recovery_start_offset()
-            .filter(|point| *point < self.start)?;
-        let began = self.original_log_start();
-        let absence = match began {
-            Some(began) if began >= self.start => return None,
+            .filter(|point| *point < self.first_base_offset)?;
+        let log_start = self.original_log_start();
+        let absence = match log_start {
+            Some(log_start) if log_start >= self.first_base_offset => return None,
             Some(_) => MissingLogFilesCause::NotCleanedUp,
             None => MissingLogFilesCause::Unexplained,
         };
-        let facts = facts! { from = point.max(began.unwrap_or(0)), to = self.start };
+        let facts =
+            facts! { from = point.max(log_start.unwrap_or(0)), to = self.first_base_offset };
         Some((
             absence,
             missing_file_finding(ids::K_PARTIAL_WALKED, self.dir, facts),
@@ -126,10 +128,12 @@ impl<'b, 's> PartitionFiles<'b, 's> {
                 self.snapshots.last(),
             ),
         };
-        let is_missing = self.broker.policy.old.is_none()
+        let is_missing = self.broker.policy.legacy.is_none()
             && wanted > 0
-            && newest.is_none_or(|newest| *newest < self.start)
-            && self.original_log_start().is_none_or(|began| began < wanted);
+            && newest.is_none_or(|newest| *newest < self.first_base_offset)
+            && self
+                .original_log_start()
+                .is_none_or(|log_start| log_start < wanted);
         let path = layout::segment_file_path(self.dir, wanted, layout::SNAPSHOT, "");
         is_missing.then(|| missing_file_finding(ids::K_PARTIAL_SNAPSHOT, &path, facts! {}))
     }
@@ -137,10 +141,10 @@ impl<'b, 's> PartitionFiles<'b, 's> {
     /// Reports a missing segment that holds the first record of the oldest open transaction.
     /// Startup looks that record up, however old it is.
     fn missing_transaction_start_finding(&self, first: i64) -> Option<Finding> {
-        let is_missing = first < self.start
+        let is_missing = first < self.first_base_offset
             && self
                 .original_log_start()
-                .is_none_or(|began| began < self.start);
+                .is_none_or(|log_start| log_start < self.first_base_offset);
         is_missing.then(|| {
             missing_file_finding(
                 ids::K_PARTIAL_TRANSACTION,
@@ -178,7 +182,7 @@ impl<'b, 's> PartitionFiles<'b, 's> {
     /// shows that no segment is missing.
     fn original_log_start(&self) -> Option<i64> {
         let checkpointed = self.checkpointed_offset(&self.broker.observations.log_starts);
-        if checkpointed >= self.start {
+        if checkpointed >= self.first_base_offset {
             return Some(checkpointed);
         }
         let file = self
@@ -188,7 +192,9 @@ impl<'b, 's> PartitionFiles<'b, 's> {
         let epochs = checkpoint::entries(&read_small_file(&**file).ok()?, epoch_entry).ok()?;
         // Ignore a first epoch that begins after the first segment. Legacy messages have no epoch,
         // so the log may start earlier.
-        let (_, first) = epochs.first().filter(|(_, first)| *first <= self.start)?;
+        let (_, first) = epochs
+            .first()
+            .filter(|(_, first)| *first <= self.first_base_offset)?;
         Some(checkpointed.max(*first))
     }
 

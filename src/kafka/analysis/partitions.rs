@@ -40,9 +40,10 @@ impl StartupContext<'_> {
             .map(|load| (&load.dir, load))
             .collect();
         let logs = self.loaded_logs();
+        // A malformed checkpoint gives no offsets. `corrupt_late_checkpoint_findings` reports it.
         let high_watermarks = self.late_checkpoint(layout::REPLICATION_OFFSETS).flatten();
         let folders: BTreeSet<&StorePath> = totals
-            .of_folder
+            .by_partition
             .keys()
             .filter(|dir| self.partition_name(dir).is_some())
             .chain(partition_loads.keys().copied())
@@ -51,7 +52,7 @@ impl StartupContext<'_> {
         for dir in folders {
             let load = partition_loads.get(dir).copied();
             let log = logs.get(dir).copied();
-            let bytes = totals.of_folder.get(dir).copied().unwrap_or_default();
+            let bytes = totals.by_partition.get(dir).copied().unwrap_or_default();
             partitions.push(self.partition_fate(dir, load, log, &bytes, high_watermarks.as_ref()));
         }
         sort_worst_first(&mut partitions);
@@ -75,9 +76,7 @@ impl StartupContext<'_> {
     ) -> PartitionFate {
         let indexes_rebuilt = u64_of(self.observations.indexes_rebuilt(dir));
         let failure = load.and_then(|load| load.failed);
-        let key = self
-            .partition_name(dir)
-            .map(|name| format!("{}-{}", name.topic, name.partition));
+        let key = self.partition_name(dir).map(|name| name.topic_partition());
         let in_checkpoint =
             |offsets: Option<&CheckpointOffsets>| offsets?.get(key.as_deref()?).copied();
         let high_watermark = in_checkpoint(high_watermarks);
@@ -86,7 +85,7 @@ impl StartupContext<'_> {
             verdict: self.partition_verdict(failure, log, totals, indexes_rebuilt),
             rule: failure.map(|failure| failure.rule.id.into()),
             bytes: totals.total,
-            walked_bytes: totals.walked,
+            walked_bytes: totals.validated,
             cut_readable: totals.readable,
             cut_unreadable: totals.truncated_unreadable(),
             cut_zeros: totals.unwritten,
@@ -101,6 +100,7 @@ impl StartupContext<'_> {
             },
             high_watermark: BeforeAfter {
                 before: high_watermark,
+                // A checkpointed high watermark is limited to the offsets of the loaded log.
                 after: log
                     .zip(high_watermark)
                     .map(|(log, offset)| offset.max(log.log_start).min(log.log_end)),
@@ -114,6 +114,7 @@ impl StartupContext<'_> {
                 before: log.map(|log| totals.readable_end.unwrap_or(i64::MIN).max(log.log_end)),
                 after: log.map(|log| log.log_end),
             },
+            // A load that recorded no step has an empty range.
             steps: load
                 .filter(|load| load.first_step <= load.last_step)
                 .map(|load| (load.first_step, load.last_step)),
@@ -135,7 +136,7 @@ impl StartupContext<'_> {
             (None, Some(_)) if part.truncated_bytes() > 0 => PartitionVerdict::Cut,
             (None, Some(_)) if indexes_rebuilt > 0 => PartitionVerdict::Rebuilt,
             (None, Some(_))
-                if self.observations.clean_shutdown_file.is_some() && part.walked == 0 =>
+                if self.observations.clean_shutdown_file.is_some() && part.validated == 0 =>
             {
                 PartitionVerdict::NotRead
             }

@@ -25,12 +25,11 @@ use crate::recovery::retention::{DeletionReason, RetentionForecast, ScheduledDel
 use crate::recovery::{Fact, Finding, Hazard, Location, Severity};
 use crate::store::overlay::Overlay;
 use crate::store::{Store, StorePath};
-use std::collections::BTreeSet;
 
 /// A segment that retention deletes, with the reason.
 struct ExpiredSegment<'s> {
     segment: &'s LogSegment,
-    because: DeletionReason,
+    reason: DeletionReason,
 }
 
 impl ExpiredSegment<'_> {
@@ -40,7 +39,7 @@ impl ExpiredSegment<'_> {
         dir: &StorePath,
     ) -> impl IntoIterator<Item = (StorePath, ScheduledDeletion)> {
         let deletion = ScheduledDeletion {
-            because: self.because,
+            because: self.reason,
             waits: false,
         };
         let base = self.segment.base_offset;
@@ -60,11 +59,11 @@ struct RetentionDeletionTotals {
     segments: usize,
     bytes: u64,
     /// The timestamp of the newest deleted record.
-    until: i64,
+    newest_timestamp: i64,
     /// The first partition that loses all its segments because the entire broker was idle for
     /// longer than the partition's retention time.
-    emptied: Option<StorePath>,
-    first: Option<StorePath>,
+    first_emptied: Option<StorePath>,
+    first_partition: Option<StorePath>,
 }
 
 /// Returns the files that retention deletes if it runs at `now_ms`, in Unix milliseconds.
@@ -82,6 +81,7 @@ pub(crate) fn predict_retention_deletions(
     let partitions = loaded.partitions.iter().filter(|log| {
         !log.is_stray && !matches!(log.name.mark, DirSuffix::Delete | DirSuffix::Stray)
     });
+    // The broker has been idle since the newest record in any of its active segments.
     let idle_ms = partitions
         .clone()
         .filter_map(|log| newest_record_timestamp(&mut broker, log.segments.values().next_back()?))
@@ -91,8 +91,11 @@ pub(crate) fn predict_retention_deletions(
     for partition in partitions {
         let retention = loaded.settings.retention(&partition.name.topic);
         let expired = expired_segments(&mut broker, partition, retention, now_ms);
-        let was_idle = retention.ms >= 0 && idle_ms.is_some_and(|idle_ms| idle_ms > retention.ms);
-        let is_emptied = was_idle && expired.len() == partition.segments.len();
+        let outlasted_retention = retention
+            .max_age_ms()
+            .zip(idle_ms)
+            .is_some_and(|(max_age_ms, idle_ms)| idle_ms > max_age_ms);
+        let is_emptied = outlasted_retention && expired.len() == partition.segments.len();
         totals.add_partition(&mut broker, partition, &expired, is_emptied);
         for segment in expired {
             forecast
@@ -101,7 +104,8 @@ pub(crate) fn predict_retention_deletions(
         }
     }
     if let Some(finding) = totals.finding() {
-        forecast.add_finding(finding, totals.emptied.is_some());
+        let empties_partition = totals.first_emptied.is_some();
+        forecast.add_finding(finding, empties_partition);
     }
     forecast
 }
@@ -116,38 +120,38 @@ fn state_after_loading(recovery: &RecoveryResult) -> Option<(&LoadedBroker, &Ove
     Some((loaded, &stage.after))
 }
 
-/// Returns the lines for `server.properties` that keep segments which the forecast deletes. A limit
-/// that no such line can lift gives none, because the line would only let the other topics fill the
-/// disk.
+/// Returns the lines for `server.properties` that keep the segments which the forecast deletes. A
+/// limit that a topic or dynamic config overrides is left out, because lifting it there would save
+/// nothing and let the other topics fill the disk.
 pub(crate) fn settings_to_keep_segments(
     forecast: &RetentionForecast,
     loaded: &LoadedBroker,
 ) -> Vec<(String, String)> {
     const UNLIMITED: &str = "-1";
-    let mut names = BTreeSet::new();
+    let mut lifts_time_limit = false;
+    let mut lifts_size_limit = false;
     for (path, deletion) in &forecast.files {
         let Some(name) = layout::parse_dir_name(path.parent().as_str(), &DirSuffix::ALL) else {
             continue;
         };
         let limits = loaded.settings.retention(&name.topic);
         match deletion.because {
-            DeletionReason::Age if !limits.is_ms_overridden => {
-                names.insert("log.retention.ms");
-            }
+            DeletionReason::Age if !limits.is_ms_overridden => lifts_time_limit = true,
             DeletionReason::Size => {}
             _ => continue,
         }
         // A segment that is kept despite its age can still exceed the size limit.
-        if limits.bytes >= 0 && !limits.is_bytes_overridden {
-            names.insert("log.retention.bytes");
-        }
+        lifts_size_limit |= limits.max_bytes().is_some() && !limits.is_bytes_overridden;
     }
-    // The reverse order puts the time limit first.
-    names
-        .into_iter()
-        .rev()
-        .map(|name| (name.to_owned(), UNLIMITED.to_owned()))
-        .collect()
+    let unlimited = |key: &str| (key.to_owned(), UNLIMITED.to_owned());
+    let mut lines = Vec::new();
+    if lifts_time_limit {
+        lines.push(unlimited("log.retention.ms"));
+    }
+    if lifts_size_limit {
+        lines.push(unlimited("log.retention.bytes"));
+    }
+    lines
 }
 
 /// Reports partitions in which a segment has a timestamp in the future. Time-based retention stops
@@ -211,7 +215,7 @@ impl RetentionDeletionTotals {
         // counted.
         let visible: Vec<&LogSegment> = expired
             .iter()
-            .filter(|expired| expired.because != DeletionReason::Useless)
+            .filter(|expired| expired.reason != DeletionReason::Useless)
             .map(|expired| expired.segment)
             .collect();
         let Some(newest) = visible.last() else {
@@ -223,22 +227,27 @@ impl RetentionDeletionTotals {
             self.bytes = self.bytes.saturating_add(segment.size);
         }
         let newest_timestamp = largest_timestamp(broker, newest).unwrap_or(0);
-        self.until = self.until.max(newest_timestamp);
-        self.first.get_or_insert_with(|| partition.dir.clone());
+        self.newest_timestamp = self.newest_timestamp.max(newest_timestamp);
+        self.first_partition
+            .get_or_insert_with(|| partition.dir.clone());
         if is_emptied {
-            self.emptied.get_or_insert_with(|| partition.dir.clone());
+            self.first_emptied
+                .get_or_insert_with(|| partition.dir.clone());
         }
     }
 
     /// Returns the finding that reports these totals, if anything is deleted.
     fn finding(&self) -> Option<Finding> {
-        let dir = self.emptied.as_ref().or(self.first.as_ref())?;
+        let dir = self
+            .first_emptied
+            .as_ref()
+            .or(self.first_partition.as_ref())?;
         let facts = facts! {
             path = dir,
             partitions = self.partitions,
             segments = self.segments,
             bytes = self.bytes,
-            until = self.until,
+            until = self.newest_timestamp,
         };
         let location = Some(Location::whole(dir, 0));
         Some(Finding::new(
@@ -296,25 +305,33 @@ fn expired_segments<'s>(
     let mut segments = partition.segments.values().peekable();
     while let Some(segment) = segments.next() {
         let next_base = segments.peek().map(|next| next.base_offset);
-        let is_too_old = |broker: &mut StartupContext<'_>| {
-            retention.ms >= 0
-                && largest_timestamp(broker, segment)
-                    .is_some_and(|time| now_ms.saturating_sub(time) > retention.ms)
+        // An empty active segment is never deleted.
+        if next_base.is_none() && segment.size == 0 {
+            break;
+        }
+        let is_too_old = retention.deletes
+            && retention.max_age_ms().is_some_and(|max_age_ms| {
+                largest_timestamp(broker, segment)
+                    .is_some_and(|time| now_ms.saturating_sub(time) > max_age_ms)
+            });
+        // A segment is deleted by size only if the rest of the log still reaches the limit.
+        let remaining_size = log_size.saturating_sub(segment.size);
+        let is_log_too_large = retention.deletes
+            && retention
+                .max_bytes()
+                .is_some_and(|max_bytes| long_of(remaining_size) >= max_bytes);
+        let is_before_log_start = next_base.is_some_and(|base| base <= partition.start);
+        let reason = if is_too_old {
+            DeletionReason::Age
+        } else if is_log_too_large {
+            DeletionReason::Size
+        } else if is_before_log_start {
+            DeletionReason::Useless
+        } else {
+            break;
         };
-        // A segment is deleted by size only if the rest of the log is still at least
-        // `retention.bytes` long.
-        let is_log_too_large = retention.bytes >= 0
-            && long_of(log_size.saturating_sub(segment.size)) >= retention.bytes;
-        let because = match next_base {
-            // An empty active segment is never deleted.
-            None if segment.size == 0 => break,
-            _ if retention.deletes && is_too_old(broker) => DeletionReason::Age,
-            _ if retention.deletes && is_log_too_large => DeletionReason::Size,
-            Some(next_base) if next_base <= partition.start => DeletionReason::Useless,
-            _ => break,
-        };
-        log_size = log_size.saturating_sub(segment.size);
-        expired.push(ExpiredSegment { segment, because });
+        log_size = remaining_size;
+        expired.push(ExpiredSegment { segment, reason });
     }
     expired
 }

@@ -198,7 +198,7 @@ fn aborted_txn_json(txn: &AbortedTxn) -> Value {
 }
 
 fn checkpoint_json(read: &OffsetCheckpoint) -> Value {
-    match (&read.offsets, read.was_there) {
+    match (&read.offsets, read.file_existed) {
         (_, false) => Value::Null,
         (Some(offsets), true) => json!(offsets),
         (None, true) => json!({"error": "unreadable"}),
@@ -228,12 +228,19 @@ fn value_or_error_json(value: StartupResult<Value>) -> Value {
 impl StartupContext<'_> {
     /// Returns the simulated broker's state directly after log loading, as JSON.
     pub(crate) fn state_json(&mut self, end: &StartupEnd) -> Value {
-        let result = match (&end.kind, &self.offline) {
-            (EndKind::Started, _) => "ok",
-            (_, Some(offline)) if end.rule.as_deref() == Some(offline.rule.id) => "offline",
-            _ => "exception",
+        let has_started = end.kind == EndKind::Started;
+        let went_offline = self
+            .offline
+            .as_ref()
+            .is_some_and(|failure| end.rule.as_deref() == Some(failure.rule.id));
+        let has_failed = !has_started && !went_offline;
+        let result = if has_started {
+            "ok"
+        } else if went_offline {
+            "offline"
+        } else {
+            "exception"
         };
-        let has_failed = result == "exception";
         let clean_shutdown_text = self
             .observations
             .clean_shutdown_file
@@ -248,10 +255,12 @@ impl StartupContext<'_> {
         insert("recoveryPoints", recovery_points);
         insert("logStartOffsets", log_starts);
         insert("result", result.into());
+        let mut log_states = BTreeMap::new();
         if has_failed {
             insert("exception", json!([{"rule": end.rule}]));
+        } else {
+            log_states = self.all_logs_json();
         }
-        let log_states = self.all_logs_json(has_failed);
         insert("partitions", self.all_partitions_json(&log_states));
         let mut root_files = files_in_folder(&self.disk, &StorePath::new(""));
         root_files.remove(layout::LOCK);
@@ -275,21 +284,18 @@ impl StartupContext<'_> {
 
     /// Returns the state of every log in use. Reading the state maps lazily loaded indexes, which
     /// can create files, so the simulated disk is restored afterwards.
-    fn all_logs_json(&mut self, failed: bool) -> BTreeMap<String, Value> {
-        let mut trees = BTreeMap::new();
-        if failed {
-            return trees;
-        }
+    fn all_logs_json(&mut self) -> BTreeMap<String, Value> {
+        let mut dumps = BTreeMap::new();
         let disk = self.disk.clone();
         let logs = std::mem::take(&mut self.logs);
         for log in &logs {
             if !matches!(log.name.mark, DirSuffix::Delete | DirSuffix::Stray) {
-                trees.insert(log.dir.as_str().to_owned(), self.log_json(log));
+                dumps.insert(log.dir.as_str().to_owned(), self.log_json(log));
             }
         }
         self.logs = logs;
         self.disk = disk;
-        trees
+        dumps
     }
 
     /// Returns the in-memory state of a loaded log.
@@ -313,7 +319,7 @@ impl StartupContext<'_> {
             .into_iter()
             .map(|(id, entry)| producer_json(id, entry, self.policy.producer_quirks))
             .collect();
-        let mut tree = json!({
+        let mut dump = json!({
             "logStartOffset": log.log_start,
             "logEndOffset": log.log_end,
             "recoveryPoint": log.recovery_point,
@@ -322,17 +328,18 @@ impl StartupContext<'_> {
             "topicId": log.topic_id,
             "segments": segments,
             "leaderEpochs": epochs,
-            "producerMapEndOffset": log.producers.map_end,
+            "producerMapEndOffset": log.producers.end_offset,
             "producers": producers,
         });
+        // Older releases have no local log start offset, and always report a topic id.
         if !self.policy.has_local_log_start
-            && let Value::Object(members) = &mut tree
+            && let Value::Object(members) = &mut dump
         {
             members.remove("localLogStartOffset");
             let id = log.topic_id.as_deref().unwrap_or(ZERO_TOPIC_ID);
             members.insert("topicId".to_owned(), id.into());
         }
-        tree
+        dump
     }
 
     /// Returns the state of a segment and the entries of its indexes. This takes a copy of the
@@ -342,9 +349,13 @@ impl StartupContext<'_> {
         let max_timestamp = segment
             .max_timestamp(self)
             .map(|(timestamp, _)| timestamp.into());
-        // Older releases report index offsets as stored in the file, relative to the base offset.
-        let is_relative = self.policy.old.is_some() || self.policy.indexes.are_checked();
-        let base = if is_relative { segment.base_offset } else { 0 };
+        // Releases up to 2.2, which map indexes on opening, report index offsets as stored in the
+        // file, relative to the base offset.
+        let base = if self.policy.maps_indexes_on_open() {
+            segment.base_offset
+        } else {
+            0
+        };
         let offset_index = self.index_json(&mut segment.offset_index, |(offset, position)| {
             json!([offset.wrapping_sub(base), position])
         });
@@ -398,7 +409,7 @@ impl StartupContext<'_> {
         let (recovered, rebuilt) = self.recovered_and_rebuilt_segments(dir);
         let recovery_points = self.observations.recovery_points.offsets.as_ref();
         let recovery_point = recovery_points.and_then(|offsets| offsets.get(dir.as_str()));
-        let mut tree = json!({
+        let mut dump = json!({
             "dir": dir.as_str(),
             "loaded": state.is_some(),
             "recoveryPointUsed": recovery_point.copied().unwrap_or(0),
@@ -409,10 +420,10 @@ impl StartupContext<'_> {
             "filesAfter": sizes_and_crcs(&after),
             "snapshots": self.snapshots_json(&after),
         });
-        if let (Some(state), Value::Object(members)) = (state, &mut tree) {
+        if let (Some(state), Value::Object(members)) = (state, &mut dump) {
             members.insert("state".to_owned(), state.clone());
         }
-        tree
+        dump
     }
 
     /// Returns the content of each producer snapshot among `files`, by name.
@@ -433,8 +444,8 @@ impl StartupContext<'_> {
         let mut rebuilt = Vec::new();
         for (walked, (walk, indexes)) in &self.observations.walks {
             let marks = [DirSuffix::Delete, DirSuffix::Future, DirSuffix::Stray];
-            let named = layout::parse_dir_name(walked.as_str(), &marks)
-                .map(|name| format!("{}-{}", name.topic, name.partition));
+            let named =
+                layout::parse_dir_name(walked.as_str(), &marks).map(|name| name.topic_partition());
             if named.as_deref() == Some(dir.as_str()) {
                 recovered.extend(walk);
             }

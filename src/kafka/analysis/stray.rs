@@ -25,7 +25,7 @@ pub(crate) enum StrayReason {
     /// it. An empty partition is simply recreated.
     NoTopicId,
     /// The topic is unknown, or the partition is assigned to other brokers.
-    Stray,
+    Unassigned,
     /// The directory was written under ZooKeeper, and no migration has brought its topics into
     /// KRaft's metadata.
     NotMigrated,
@@ -39,6 +39,7 @@ pub(crate) fn find_stray_partitions(
 ) -> BTreeMap<StorePath, StrayReason> {
     let store = broker.store;
     let meta = StorePath::new(layout::META_PROPERTIES);
+    // Version 0 of `meta.properties` is written in ZooKeeper mode.
     let is_zookeeper_dir = read_property(store, &meta, "version").as_deref() == Some("0");
     let runs_kraft = is_kraft_meta_properties(store, &meta)
         || (is_zookeeper_dir && preflight::runs_kraft(options));
@@ -48,6 +49,7 @@ pub(crate) fn find_stray_partitions(
     }
     let is_not_migrated = is_zookeeper_dir && rules_out_migration(options, image);
     let node_id = read_node_id(store);
+    // Without the metadata and both ids, a partition is assumed to be assigned to this node.
     let is_unassigned = |log: &PartitionLog| match (image, node_id, &log.topic_id) {
         (Some(image), Some(node_id), Some(topic_id)) => {
             !image.has(topic_id, log.name.partition, node_id)
@@ -55,7 +57,9 @@ pub(crate) fn find_stray_partitions(
         _ => false,
     };
     for log in &broker.logs {
-        if log.name.mark != DirSuffix::None || log.log_end <= log.log_start {
+        let has_suffix = log.name.mark != DirSuffix::None;
+        let is_empty = log.log_end <= log.log_start;
+        if has_suffix || is_empty {
             continue;
         }
         let has_id_file = store
@@ -66,7 +70,7 @@ pub(crate) fn find_stray_partitions(
         } else if !has_id_file && broker.policy.renames_strays {
             StrayReason::NoTopicId
         } else if has_id_file && is_unassigned(log) {
-            StrayReason::Stray
+            StrayReason::Unassigned
         } else {
             continue;
         };
@@ -140,6 +144,7 @@ pub(crate) fn stray_findings(
     broker: &StartupContext<'_>,
     reasons: &BTreeMap<StorePath, StrayReason>,
 ) -> Vec<Finding> {
+    // A release that has no `-stray` folders deletes an unassigned partition instead.
     let unassigned_id = if broker.policy.knows_stray {
         ids::K_NOT_HERE
     } else {
@@ -148,7 +153,7 @@ pub(crate) fn stray_findings(
     let mut findings = Vec::new();
     for (reason, id) in [
         (StrayReason::NoTopicId, ids::K_NO_TOPIC_ID),
-        (StrayReason::Stray, unassigned_id),
+        (StrayReason::Unassigned, unassigned_id),
         (StrayReason::NotMigrated, ids::K_NOT_MIGRATED),
     ] {
         let has_reason = |log: &&PartitionLog| reasons.get(&log.dir) == Some(&reason);

@@ -95,7 +95,7 @@ impl TransactionHistory {
         let scan = TransactionScan::from_runs(segments, runs, read_mode)?;
         let evidence = TransactionOutcomeEvidence {
             name,
-            index: read_aborted_transactions(store, &first_segment.path.parent())?,
+            aborted: read_aborted_transactions(store, &first_segment.path.parent())?,
             segments,
             coordinator,
         };
@@ -154,15 +154,15 @@ impl TransactionHistory {
                 }
                 ProducerEvent::Span(span) => span,
             };
-            let InferredOutcome {
-                outcome,
-                had_marker,
-            } = if gaps.is_empty() && !is_last_event {
+            let inferred = if gaps.is_empty() && !is_last_event {
                 InferredOutcome::with_marker(next_outcome)
             } else {
                 evidence.infer_outcome(span, gaps, next_outcome)?
             };
-            if outcome.needs_marker_before(next_outcome) && (had_marker || !is_last_event) {
+            let outcome = inferred.outcome;
+            // The coordinator may not yet have written the marker of a producer's last span.
+            let was_marker_written = inferred.had_marker || !is_last_event;
+            if was_marker_written && outcome.needs_marker_before(next_outcome) {
                 self.missing.push(MissingTransactionMarker {
                     producer: span.producer,
                     epoch: span.epoch,
@@ -248,7 +248,7 @@ pub(crate) fn read_aborted_transactions(
 /// coordinator's log.
 struct TransactionOutcomeEvidence<'e> {
     name: &'e PartitionDirName,
-    index: Vec<AbortedTxn>,
+    aborted: Vec<AbortedTxn>,
     segments: &'e [InputSegment],
     coordinator: &'e TransactionCoordinatorLog<'e>,
 }
@@ -262,12 +262,9 @@ impl TransactionOutcomeEvidence<'_> {
         gaps: &[OffsetGap],
         next_outcome: TransactionOutcome,
     ) -> Result<InferredOutcome, ReadError> {
-        let producer_aborts = || {
-            self.index
-                .iter()
-                .filter(|txn| txn.producer_id == span.producer)
-        };
-        if producer_aborts().any(|txn| (txn.first_offset..txn.last_offset).contains(&span.last)) {
+        let contains_span =
+            |txn: &AbortedTxn| (txn.first_offset..txn.last_offset).contains(&span.last);
+        if self.aborts_of(span.producer).any(contains_span) {
             return Ok(InferredOutcome::with_marker(TransactionOutcome::Aborted));
         }
         let decision = self.coordinator.find(
@@ -287,24 +284,41 @@ impl TransactionOutcomeEvidence<'_> {
                 return Ok(InferredOutcome::OPEN);
             }
         }
+        // Without damage no marker can have been lost, so the transaction has not ended.
         if gaps.is_empty() {
             return Ok(InferredOutcome::OPEN);
         }
-        // The batches committed if neither a destroyed marker nor the next one aborted them.
-        let no_abort_in_gaps = gaps.iter().all(|gap| self.abort_index_covers_gap(gap));
-        let no_abort_after_gaps = match next_outcome {
-            TransactionOutcome::Committed => true,
-            TransactionOutcome::Aborted => {
-                producer_aborts().any(|txn| txn.first_offset > span.last)
-            }
-            TransactionOutcome::Open | TransactionOutcome::Unknown => false,
-        };
-        let outcome = if no_abort_in_gaps && no_abort_after_gaps {
+        let outcome = if self.rules_out_abort(span, gaps, next_outcome) {
             TransactionOutcome::Committed
         } else {
             TransactionOutcome::Unknown
         };
         Ok(InferredOutcome::with_marker(outcome))
+    }
+
+    /// Returns the entries of the transaction indexes for one producer.
+    fn aborts_of(&self, producer: i64) -> impl Iterator<Item = &AbortedTxn> {
+        self.aborted
+            .iter()
+            .filter(move |txn| txn.producer_id == producer)
+    }
+
+    /// Returns true if neither a marker that was destroyed in `gaps` nor the producer's next marker
+    /// can have aborted `span`, which the transaction indexes do not list.
+    fn rules_out_abort(
+        &self,
+        span: &TransactionSpan,
+        gaps: &[OffsetGap],
+        next_outcome: TransactionOutcome,
+    ) -> bool {
+        let no_abort_after_gaps = match next_outcome {
+            TransactionOutcome::Committed => true,
+            TransactionOutcome::Aborted => self
+                .aborts_of(span.producer)
+                .any(|txn| txn.first_offset > span.last),
+            TransactionOutcome::Open | TransactionOutcome::Unknown => false,
+        };
+        no_abort_after_gaps && gaps.iter().all(|gap| self.abort_index_covers_gap(gap))
     }
 
     /// Returns true if the transaction index of the gap's segment has an entry after the gap.
@@ -317,7 +331,9 @@ impl TransactionOutcomeEvidence<'_> {
             .map(|segment| segment.base)
             .find(|base| *base > gap.first);
         let rest = gap.next..next_segment.unwrap_or(i64::MAX);
-        self.index.iter().any(|txn| rest.contains(&txn.last_offset))
+        self.aborted
+            .iter()
+            .any(|txn| rest.contains(&txn.last_offset))
     }
 }
 
@@ -340,6 +356,31 @@ struct ProducerEvents {
     coordinator_epoch: i32,
 }
 
+impl ProducerEvents {
+    /// Appends a span that has `gaps_before` gaps before it in the log. If no marker or gap
+    /// separates it from the previous span, the two are merged.
+    fn add_span(&mut self, gaps_before: usize, mut span: TransactionSpan) {
+        let adjacent_event = self
+            .list
+            .last_mut()
+            .filter(|(gaps, _)| *gaps == gaps_before);
+        match adjacent_event {
+            Some((_, ProducerEvent::Span(previous))) => {
+                previous.last = span.last;
+                previous.epoch = span.epoch;
+                previous.time_ms = span.time_ms;
+                previous.records = previous.records.saturating_add(span.records);
+                return;
+            }
+            Some((_, ProducerEvent::Marker { time_ms, .. })) => {
+                span.previous_marker_ms = Some(*time_ms)
+            }
+            None => {}
+        }
+        self.list.push((gaps_before, ProducerEvent::Span(span)));
+    }
+}
+
 /// The transactional batches and the gaps of a partition, in log order.
 #[derive(Default)]
 struct TransactionScan {
@@ -357,7 +398,7 @@ impl TransactionScan {
         read_mode: SegmentReadMode,
     ) -> Result<Self, ReadError> {
         let mut scan = Self::default();
-        let mut reader: Option<BatchReader<'_>> = None;
+        let mut current_reader: Option<BatchReader<'_>> = None;
         let mut previous_batch_end = 0;
         // Counts the offsets in the current gap that held data according to a damaged batch's
         // header. Those offsets cannot have held a marker.
@@ -375,7 +416,7 @@ impl TransactionScan {
                 }
                 OffsetEvidence::Header(_) | OffsetEvidence::Gap(_) => continue,
             };
-            let has_room_for_marker = match &reader {
+            let has_room_for_marker = match &current_reader {
                 Some(reader) if reader.path() == path => {
                     batch.position.saturating_sub(previous_batch_end) >= MARKER_BYTES
                 }
@@ -384,10 +425,12 @@ impl TransactionScan {
                 Some(_) => true,
                 None => false,
             };
-            let Some(reader) = switch_to_segment(&mut reader, segments, path, read_mode) else {
+            let Some(reader) = switch_to_segment(&mut current_reader, segments, path, read_mode)
+            else {
                 continue;
             };
-            if has_room_for_marker && pos_of(range.first.saturating_sub(scan.end)) > data_offsets {
+            let skipped_offsets = pos_of(range.first.saturating_sub(scan.end));
+            if has_room_for_marker && skipped_offsets > data_offsets {
                 scan.gaps.push(OffsetGap {
                     first: scan.end,
                     next: range.first,
@@ -432,34 +475,17 @@ impl TransactionScan {
             }
             return Ok(());
         }
-        let records = pos_of(count.into());
-        // The producer's previous event counts only if there is no damage in between.
-        let adjacent_event = events
-            .list
-            .last_mut()
-            .filter(|(gaps, _)| *gaps == gaps_before);
-        let previous_marker_ms = match adjacent_event {
-            Some((_, ProducerEvent::Span(span))) => {
-                span.last = last;
-                span.epoch = epoch;
-                span.time_ms = time_ms;
-                span.records = span.records.saturating_add(records);
-                return Ok(());
-            }
-            Some((_, ProducerEvent::Marker { time_ms, .. })) => Some(*time_ms),
-            None => None,
-        };
         let span = TransactionSpan {
             producer,
             first,
             last,
-            records,
+            records: pos_of(count.into()),
             outcome: TransactionOutcome::Open,
             epoch,
             time_ms,
-            previous_marker_ms,
+            previous_marker_ms: None,
         };
-        events.list.push((gaps_before, ProducerEvent::Span(span)));
+        events.add_span(gaps_before, span);
         Ok(())
     }
 }

@@ -303,6 +303,7 @@ fn decompress_xerial_blocks(mut input: &[u8], out: &mut Vec<u8>) -> Decompressio
             let (header, after_header) = input
                 .split_first_chunk::<XERIAL_HEADER_BYTES>()
                 .ok_or("snappy: a header is cut off")?;
+            // A header with only the first half of the magic also ends the stream without an error.
             if !header.starts_with(&XERIAL) {
                 return Ok(());
             }
@@ -558,18 +559,23 @@ fn rewrite_empty_zstd_blocks(frame: &[u8]) -> Option<Vec<u8>> {
     let mut rewritten = frame.to_vec();
     let mut position = frame.len().checked_sub(blocks.len())?;
     while let Some([low, middle, high, ..]) = rewritten.get_mut(position..) {
-        let mut size = u32::from_le_bytes([*low, *middle, *high, 0]) >> SIZE_SHIFT;
-        match *low & TYPE_MASK {
-            ONE_BYTE_REPEATED => size = 1,
-            COMPRESSED if size == 0 => *low &= !TYPE_MASK,
-            _ => {}
+        let size = u32::from_le_bytes([*low, *middle, *high, 0]) >> SIZE_SHIFT;
+        let block_type = *low & TYPE_MASK;
+        if block_type == COMPRESSED && size == 0 {
+            // A raw block has the type 0.
+            *low &= !TYPE_MASK;
         }
         if *low & LAST_BLOCK != 0 {
             break;
         }
+        let stored_size = if block_type == ONE_BYTE_REPEATED {
+            1
+        } else {
+            size
+        };
         position = position
             .checked_add(HEADER_BYTES)?
-            .checked_add(size.try_into().ok()?)?;
+            .checked_add(stored_size.try_into().ok()?)?;
     }
     (rewritten != frame).then_some(rewritten)
 }

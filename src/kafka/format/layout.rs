@@ -138,6 +138,13 @@ pub(crate) struct PartitionDirName {
     pub mark: DirSuffix,
 }
 
+impl PartitionDirName {
+    /// Returns the name without a folder suffix, such as `orders-0`. Checkpoints are keyed by it.
+    pub fn topic_partition(&self) -> String {
+        format!("{}-{}", self.topic, self.partition)
+    }
+}
+
 /// The suffix of a partition folder: none, `-delete`, `-future` or `-stray`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum DirSuffix {
@@ -215,6 +222,7 @@ pub(crate) fn file_role(path: &StorePath) -> &'static str {
             _ => "other",
         };
     }
+    // A file that is being deleted, compacted or swapped keeps the role of its plain name.
     let unsuffixed_name = [DELETED, CLEANED, SWAP]
         .iter()
         .find_map(|suffix| name.strip_suffix(suffix))

@@ -182,6 +182,25 @@ pub enum WrapperDecodingMode {
 }
 
 impl WrapperDecodingMode {
+    /// Returns the mode for the messages inside a wrapper of this `magic`. Kafka 0.10.0.0 reads
+    /// those of a v1 wrapper as 0.10.0.1 does.
+    fn for_inner_messages(self, magic: i8) -> Self {
+        match self {
+            Self::OneByOneInV0 if magic != 0 => Self::OfOneMagic,
+            _ => self,
+        }
+    }
+
+    /// Returns true if the entire stream is decompressed before any message is read, as in 0.8.
+    fn decompresses_before_reading(self) -> bool {
+        self == Self::AsTheyStand
+    }
+
+    /// Returns true if the maximum message size also applies to inner messages, as from 0.9.
+    fn limits_inner_size(self) -> bool {
+        self != Self::AsTheyStand
+    }
+
     /// Returns true if inner messages are decoded one at a time, so that those before an error are
     /// kept.
     fn is_lazy(self) -> bool {
@@ -327,14 +346,13 @@ struct InnerMessages {
 
 impl InnerMessages {
     /// Handles a decode error inside a compressed message. A release that decodes one message at a
-    /// time (`is_lazy`) keeps the messages before the error. Other releases reject all the
-    /// messages.
+    /// time keeps the messages before the error. Other releases reject all the messages.
     fn partial_if_lazy(
         messages: Vec<(i64, OwnedMessage)>,
         fault: RecordError,
-        is_lazy: bool,
+        mode: WrapperDecodingMode,
     ) -> Result<Self, RecordError> {
-        if !is_lazy {
+        if !mode.is_lazy() {
             return Err(fault);
         }
         let fault = Some(fault);
@@ -350,7 +368,8 @@ impl OwnedMessage {
     }
 }
 
-/// Decompresses a wrapper, and returns its inner messages with their absolute offsets.
+/// Decompresses a wrapper, and returns its inner messages with their absolute offsets. Of several
+/// errors, it reports the one that the release meets first.
 fn decompress_inner_messages(
     wrapper: LegacyMessage<'_>,
     wrapper_offset: i64,
@@ -366,25 +385,24 @@ fn decompress_inner_messages(
         ..CodecChecks::NEWEST
     };
     let stream = decompress_stream(codec, compressed_value(wrapper, codec, mode)?, checks);
-    // Kafka 0.10.0.0 reads a v1 wrapper as 0.10.0.1 does.
-    let mode = match mode {
-        WrapperDecodingMode::OneByOneInV0 if magic != 0 => WrapperDecodingMode::OfOneMagic,
-        _ => mode,
-    };
-    let stream_error = stream.fault.and_then(|reason| mode.stream_error(reason));
-    // Kafka 0.8 decompresses everything first. Later releases meet a broken stream only after the
-    // messages before it.
-    if mode == WrapperDecodingMode::AsTheyStand
+    let inner_mode = mode.for_inner_messages(magic);
+    let stream_error = stream
+        .fault
+        .and_then(|reason| inner_mode.stream_error(reason));
+    if inner_mode.decompresses_before_reading()
         && let Some(error) = stream_error
     {
         return Err(error);
     }
-    let mut inner = split_inner_messages(&stream.bytes, wrapper.magic(), mode, max_size)?;
+
+    let mut inner = split_inner_messages(&stream.bytes, wrapper.magic(), inner_mode, max_size)?;
+    // The messages precede the point at which the stream breaks, so their error comes first.
     if let Some(error) = inner.fault.or(stream_error) {
-        return InnerMessages::partial_if_lazy(inner.messages, error, mode.is_lazy());
+        return InnerMessages::partial_if_lazy(inner.messages, error, inner_mode);
     }
+
     let last_stored_offset = inner.messages.last().map(|(offset, _)| *offset);
-    let base_offset = inner_offset_base(mode, magic, wrapper_offset, last_stored_offset)?;
+    let base_offset = inner_offset_base(inner_mode, magic, wrapper_offset, last_stored_offset)?;
     for (offset, _) in &mut inner.messages {
         *offset = base_offset.wrapping_add(*offset);
     }
@@ -419,7 +437,8 @@ fn compressed_value(
 }
 
 /// Splits a decompressed message set into messages with their stored offsets. An incomplete last
-/// message is ignored.
+/// message is ignored. A lazy `mode` keeps the messages before a malformed one, but exceeding a
+/// limit always rejects the entire set.
 fn split_inner_messages(
     mut rest: &[u8],
     wrapper_magic: Option<i8>,
@@ -433,12 +452,12 @@ fn split_inner_messages(
         let size = i32::from_be_bytes(*size);
         if size < MIN_MESSAGE_SIZE {
             let error = RecordError::Invalid("an inner message below the minimum size");
-            return InnerMessages::partial_if_lazy(messages, error, mode.is_lazy());
+            return InnerMessages::partial_if_lazy(messages, error, mode);
         }
         if messages.len() == record::MAX_RECORDS {
             return Err(RecordError::TooLarge);
         }
-        if mode != WrapperDecodingMode::AsTheyStand && size > max_size {
+        if mode.limits_inner_size() && size > max_size {
             return Err(RecordError::Invalid("an inner message larger than allowed"));
         }
         let length = num::usize_of(num::pos_of(size.into()));
@@ -447,7 +466,7 @@ fn split_inner_messages(
         };
         if mode.requires_one_magic() && LegacyMessage::new(bytes).magic() != wrapper_magic {
             let error = RecordError::Throws("an inner message of another magic");
-            return InnerMessages::partial_if_lazy(messages, error, mode.is_lazy());
+            return InnerMessages::partial_if_lazy(messages, error, mode);
         }
         messages.push((i64::from_be_bytes(*offset), OwnedMessage(bytes.to_vec())));
         rest = after_message;
@@ -471,18 +490,22 @@ fn inner_offset_base(
         AsTheyStand, Checked, OfAnyMagic, OfOneMagic, OneByOne, OneByOneInV0, Relative,
     };
     let Some(last_stored_offset) = last_stored_offset else {
+        // An empty wrapper is an error from 0.10.2.
         return match mode {
             Relative { .. } | Checked => Err(mode.malformed_wrapper_error("no inner messages")),
             _ => Ok(0),
         };
     };
+    // The inner offsets of a v0 wrapper are already absolute.
     if magic <= 0 {
         return Ok(0);
     }
     let base = wrapper_offset.wrapping_sub(last_stored_offset);
     match mode {
+        // These modes do not support relative offsets.
         AsTheyStand | OneByOne | OneByOneInV0 => Ok(0),
         OfOneMagic | OfAnyMagic => Ok(base),
+        // Kafka 0.10.2 uses the stored offsets if the base would be negative.
         Relative { .. } => Ok(base.max(0)),
         // Some clients leave the wrapper's offset at 0.
         Checked if wrapper_offset == 0 => Ok(0),

@@ -171,7 +171,7 @@ fn with_reader<T>(
     };
     let decompressed = decompress_stream(codec, payload, checks);
     read(RecordReader {
-        is_stream: true,
+        is_compressed: true,
         fault: decompressed.fault,
         ..RecordReader::new(header, &decompressed.bytes)
     })
@@ -192,8 +192,8 @@ struct RecordReader<'a> {
     bytes: &'a [u8],
     /// The error that ended decompression early, if any.
     fault: Option<&'static str>,
-    is_stream: bool,
-    at: usize,
+    is_compressed: bool,
+    position: usize,
     base_offset: i64,
     base_timestamp: i64,
     base_sequence: i32,
@@ -206,8 +206,8 @@ impl<'a> RecordReader<'a> {
         Self {
             bytes,
             fault: None,
-            is_stream: false,
-            at: 0,
+            is_compressed: false,
+            position: 0,
             base_offset: header.offset().unwrap_or(0),
             base_timestamp: header.base_timestamp().unwrap_or(0),
             base_sequence: header.base_sequence().unwrap_or(batch::NO_SEQUENCE),
@@ -217,7 +217,7 @@ impl<'a> RecordReader<'a> {
     }
 
     fn remaining(&self) -> &'a [u8] {
-        self.bytes.get(self.at..).unwrap_or(&[])
+        self.bytes.get(self.position..).unwrap_or(&[])
     }
 
     /// Returns true if the input is exactly `count` valid records with the offset deltas
@@ -264,7 +264,7 @@ impl<'a> RecordReader<'a> {
     /// failed, or else the message `otherwise`.
     fn end_of_input_error(&self, otherwise: &'static str) -> RecordError {
         match self.fault {
-            Some(why) if self.is_stream => RecordError::from_decompression(why),
+            Some(why) if self.is_compressed => RecordError::from_decompression(why),
             _ => RecordError::Invalid(otherwise),
         }
     }
@@ -274,7 +274,7 @@ impl<'a> RecordReader<'a> {
     fn to_record(&self, fields: &RecordFields<'_>) -> Record {
         let mut header_reader = RecordFieldReader {
             bytes: fields.headers,
-            at: 0,
+            position: 0,
         };
         let headers = std::iter::from_fn(|| header_reader.read_header())
             .map(|(name, value)| (name.to_vec(), value.map(<[u8]>::to_vec)))
@@ -301,10 +301,12 @@ impl<'a> RecordReader<'a> {
         let (length, varint_len) = varint(self.remaining()).map_err(|error| match error {
             VarintError::Ends => self.end_of_input_error("the records end early"),
             // Kafka converts this error to corruption only when it reads from a compressed stream.
-            VarintError::TooLong if self.is_stream => RecordError::Invalid("a length is too long"),
+            VarintError::TooLong if self.is_compressed => {
+                RecordError::Invalid("a length is too long")
+            }
             VarintError::TooLong => RecordError::Throws("a length is too long"),
         })?;
-        self.at = self.at.saturating_add(varint_len);
+        self.position = self.position.saturating_add(varint_len);
         let Ok(length) = usize::try_from(length) else {
             return Err(RecordError::Invalid("a record length below zero"));
         };
@@ -314,17 +316,17 @@ impl<'a> RecordReader<'a> {
         };
         // In an uncompressed batch, Kafka lets a record's fields run past the record's stated
         // length, and checks that length only afterwards.
-        let bytes = if self.is_stream { body } else { rest };
-        let mut reader = RecordFieldReader { bytes, at: 0 };
+        let bytes = if self.is_compressed { body } else { rest };
+        let mut reader = RecordFieldReader { bytes, position: 0 };
         let fields = reader
             .read_record()
             .ok_or(RecordError::Invalid("invalid record fields"))?;
-        if reader.at != length {
+        if reader.position != length {
             return Err(RecordError::Invalid(
                 "a record's fields do not fit its length",
             ));
         }
-        self.at = self.at.saturating_add(length);
+        self.position = self.position.saturating_add(length);
         Ok(fields)
     }
 }
@@ -341,17 +343,17 @@ struct RecordFields<'a> {
 
 struct RecordFieldReader<'a> {
     bytes: &'a [u8],
-    at: usize,
+    position: usize,
 }
 
 impl<'a> RecordFieldReader<'a> {
     fn remaining(&self) -> &'a [u8] {
-        self.bytes.get(self.at..).unwrap_or(&[])
+        self.bytes.get(self.position..).unwrap_or(&[])
     }
 
     fn read_varint(&mut self) -> Option<i32> {
         let (value, len) = varint(self.remaining()).ok()?;
-        self.at = self.at.saturating_add(len);
+        self.position = self.position.saturating_add(len);
         Some(value)
     }
 
@@ -362,7 +364,7 @@ impl<'a> RecordFieldReader<'a> {
             return Some(None);
         };
         let bytes = self.remaining().get(..length)?;
-        self.at = self.at.saturating_add(length);
+        self.position = self.position.saturating_add(length);
         Some(Some(bytes))
     }
 
@@ -373,9 +375,9 @@ impl<'a> RecordFieldReader<'a> {
 
     fn read_record(&mut self) -> Option<RecordFields<'a>> {
         self.remaining().first()?;
-        self.at = self.at.saturating_add(1);
+        self.position = self.position.saturating_add(1);
         let (timestamp_delta, len) = varlong(self.remaining()).ok()?;
-        self.at = self.at.saturating_add(len);
+        self.position = self.position.saturating_add(len);
         let offset_delta = self.read_varint()?;
         let key = self.read_nullable_bytes()?;
         let value = self.read_nullable_bytes()?;
@@ -383,7 +385,7 @@ impl<'a> RecordFieldReader<'a> {
         if count > self.remaining().len() {
             return None;
         }
-        let headers_at = self.at;
+        let headers_at = self.position;
         for _ in 0..count {
             self.read_header()?;
         }
@@ -392,7 +394,7 @@ impl<'a> RecordFieldReader<'a> {
             offset_delta,
             key,
             value,
-            headers: self.bytes.get(headers_at..self.at)?,
+            headers: self.bytes.get(headers_at..self.position)?,
         })
     }
 }

@@ -153,10 +153,11 @@ fn read_value(
         FieldType::Long => SchemaValue::Int(cursor.i64()?),
         FieldType::Time => SchemaValue::Time(cursor.i64()?),
         FieldType::Double => SchemaValue::Double(f64::from_bits(cursor.i64()?.cast_unsigned())),
-        FieldType::Uuid => match <[u8; 16]>::try_from(cursor.take(16)?) {
-            Ok(uuid) => SchemaValue::Uuid(uuid_text(uuid)),
-            Err(_) => SchemaValue::Null,
-        },
+        FieldType::Uuid => {
+            let mut uuid = [0; 16];
+            uuid.copy_from_slice(cursor.take(16)?);
+            SchemaValue::Uuid(uuid_text(uuid))
+        }
         FieldType::Text => match read_length(cursor, kind, version)? {
             None => SchemaValue::Null,
             Some(len) => SchemaValue::Text(String::from_utf8_lossy(cursor.take(len)?).into_owned()),

@@ -11,7 +11,7 @@ use crate::kafka::format::layout::{self, SnapshotState};
 use crate::kafka::format::metadata_record::{self, MetadataRecord};
 use crate::kafka::format::record::Record;
 use crate::kafka::format::schema::{self, Members, SchemaValue};
-use crate::kafka::startup::batches::BatchReader;
+use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
 use crate::kafka::startup::{BrokerException, StartupResult};
 use crate::recovery::Location;
 use crate::store::{ReadError, Store, StorePath};
@@ -153,11 +153,11 @@ impl ClusterImage {
             if *base_offset > replay.image.end {
                 replay.record_first_gap(&path, 0);
             }
-            replay.replay_file(store, &path, Some(start_offset))?;
+            replay.replay_file(store, &path, ReplaySource::Segment { start_offset })?;
         }
         let mut image = replay.image;
         // A transaction that is still open may have lost its end to damage.
-        image.has_dangling_record |= replay.skips_damage && replay.open.is_some();
+        image.has_dangling_record |= replay.skips_damage && replay.open_transaction.is_some();
         let is_empty = image.end <= 0 && image.first_hole.is_none();
         Ok((!is_empty).then_some(image))
     }
@@ -313,12 +313,34 @@ fn topic_id_field(members: &Members) -> String {
     }
 }
 
+/// The kind of file that is being replayed.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum ReplaySource {
+    Snapshot,
+    /// A segment, whose records before `start_offset` are already in the snapshot.
+    Segment {
+        start_offset: i64,
+    },
+}
+
+impl ReplaySource {
+    fn is_already_replayed(self, offset: i64) -> bool {
+        matches!(self, Self::Segment { start_offset } if offset < start_offset)
+    }
+}
+
+/// The result of an attempt to replay one batch.
+enum BatchReplay {
+    Advanced,
+    NoCompleteBatch,
+}
+
 /// The state of a replay of the metadata log.
 #[derive(Default)]
 struct MetadataReplay {
     image: ClusterImage,
     /// The records of the open metadata transaction, which are applied all together or not at all.
-    open: Option<Vec<MetadataRecord>>,
+    open_transaction: Option<Vec<MetadataRecord>>,
     /// The record type of the last batch, if it was a control batch.
     last_control: Option<&'static str>,
     skips_damage: bool,
@@ -332,7 +354,7 @@ impl MetadataReplay {
         path: &StorePath,
         end_offset: i64,
     ) -> Result<(), ReadError> {
-        let end_position = self.replay_file(store, path, None)?;
+        let end_position = self.replay_file(store, path, ReplaySource::Snapshot)?;
         if self.last_control != Some(metadata_record::SNAPSHOT_FOOTER) {
             self.record_first_gap(path, end_position);
             self.image.torn_snapshot = Some(Location::before(path, end_position, 0));
@@ -342,26 +364,28 @@ impl MetadataReplay {
         Ok(())
     }
 
-    /// Replays a segment from `start_offset`, or a snapshot if that is `None`. Stops at damage
-    /// unless `skips_damage` is set, and returns the position reached.
+    /// Replays a segment or a snapshot. Stops at damage unless `skips_damage` is set, and returns
+    /// the position reached.
     fn replay_file(
         &mut self,
         store: &Store,
         path: &StorePath,
-        start_offset: Option<i64>,
+        source: ReplaySource,
     ) -> Result<u64, ReadError> {
         let Some(file) = store.get(path) else {
             return Ok(0);
         };
-        let is_segment = start_offset.is_some();
+        let is_segment = source != ReplaySource::Snapshot;
         let mut batches = BatchReader::new(&**file, path, 0, file.size());
         let mut finder = IntactBatchFinder::new(&**file, path);
         loop {
             let position = batches.position();
             let is_at_end = position >= file.size();
-            match self.replay_next_batch(&mut batches, start_offset) {
-                Ok(true) => continue,
-                Ok(false) => self.image.has_torn_segment |= is_segment && !is_at_end,
+            match self.replay_next_batch(&mut batches, source) {
+                Ok(BatchReplay::Advanced) => continue,
+                Ok(BatchReplay::NoCompleteBatch) => {
+                    self.image.has_torn_segment |= is_segment && !is_at_end
+                }
                 Err(BrokerException::Read(error)) => return Err(error),
                 Err(_) => self.record_first_gap(path, position),
             }
@@ -372,23 +396,24 @@ impl MetadataReplay {
         }
     }
 
-    /// Replays the next batch, and returns false if no complete batch remains. In a segment, the
-    /// records before `start_offset` are skipped and the offsets must be contiguous.
+    /// Replays the next batch. In a segment, a batch that does not continue from the previous
+    /// offset is recorded as a gap.
     fn replay_next_batch(
         &mut self,
         batches: &mut BatchReader<'_>,
-        start_offset: Option<i64>,
-    ) -> StartupResult<bool> {
+        source: ReplaySource,
+    ) -> StartupResult<BatchReplay> {
         let Some(batch) = batches.next()? else {
-            return Ok(false);
+            return Ok(BatchReplay::NoCompleteBatch);
         };
-        let is_before_start = |offset| start_offset.is_some_and(|start| offset < start);
         let last_offset = batch.last_offset(batches.path())?;
-        if is_before_start(last_offset) {
-            return Ok(true);
+        if source.is_already_replayed(last_offset) {
+            return Ok(BatchReplay::Advanced);
         }
         batches.ensure_valid(&batch)?;
-        if start_offset.is_some_and(|start| batch.offset.max(start) != self.image.end) {
+        if let ReplaySource::Segment { start_offset } = source
+            && batch.offset.max(start_offset) != self.image.end
+        {
             self.record_first_gap(batches.path(), batch.position);
         }
         self.image.end = last_offset.saturating_add(1);
@@ -398,24 +423,36 @@ impl MetadataReplay {
             for record in batches.records(&batch)?.records {
                 self.apply_voters(&record);
             }
-            return Ok(true);
+        } else {
+            self.replay_data_batch(batches, &batch, source)?;
         }
-        let records = batches.records(&batch)?.records;
+        Ok(BatchReplay::Advanced)
+    }
+
+    /// Replays the metadata records of a batch. An undecodable record is recorded as a gap.
+    fn replay_data_batch(
+        &mut self,
+        batches: &mut BatchReader<'_>,
+        batch: &LocatedBatchHeader,
+        source: ReplaySource,
+    ) -> StartupResult {
+        let records = batches.records(batch)?.records;
         for record in records
             .iter()
-            .filter(|record| !is_before_start(record.offset))
+            .filter(|record| !source.is_already_replayed(record.offset))
         {
             let Some(metadata) = record.value.as_deref().and_then(metadata_record::read) else {
                 self.record_first_gap(batches.path(), batch.position);
                 continue;
             };
+            // Only the last record of a filler batch is marked, but all of them are replacements.
             if is_filler(&metadata) {
                 let replaced = &mut self.image.replaced_records;
                 *replaced = replaced.saturating_add(u64_of(records.len()));
             }
             self.replay_record(metadata);
         }
-        Ok(true)
+        Ok(())
     }
 
     /// Updates the list of controllers (voters) from a control record, if the record has one.
@@ -442,15 +479,15 @@ impl MetadataReplay {
 
     fn replay_record(&mut self, record: MetadataRecord) {
         self.image.has_dangling_record |= match record.name {
-            "BeginTransactionRecord" => self.open.is_some(),
-            "EndTransactionRecord" | "AbortTransactionRecord" => self.open.is_none(),
+            "BeginTransactionRecord" => self.open_transaction.is_some(),
+            "EndTransactionRecord" | "AbortTransactionRecord" => self.open_transaction.is_none(),
             _ => false,
         };
-        match (record.name, &mut self.open) {
-            ("BeginTransactionRecord", _) => self.open = Some(Vec::new()),
-            ("AbortTransactionRecord", _) => self.open = None,
+        match (record.name, &mut self.open_transaction) {
+            ("BeginTransactionRecord", _) => self.open_transaction = Some(Vec::new()),
+            ("AbortTransactionRecord", _) => self.open_transaction = None,
             ("EndTransactionRecord", _) => {
-                for record in self.open.take().into_iter().flatten() {
+                for record in self.open_transaction.take().into_iter().flatten() {
                     self.image.apply_record(&record);
                 }
             }

@@ -30,22 +30,16 @@ pub fn detect_release(store: &Store) -> Result<DetectedVersion<SupportedRelease>
     add_file_evidence(store, &mut hints);
     add_kraft_evidence(store, &mut hints)?;
     add_format_evidence(store, &mut hints)?;
-    let Some(line) = release_line_in_metadata(store) else {
+    let Some(release_line) = release_line_in_metadata(store) else {
         return Ok(DetectedVersion::from_hints(hints));
     };
     let location = Location::whole(&StorePath::new(layout::METADATA_DIR), 0);
-    hints.insert(
-        0,
-        hint(
-            VersionBound::Since(line),
-            ids::RELEASE_METADATA_VERSION,
-            location,
-        ),
-    );
+    let bound = VersionBound::Since(release_line);
+    hints.insert(0, hint(bound, ids::RELEASE_METADATA_VERSION, location));
     let mut detected = DetectedVersion::from_hints(hints);
     // Most clusters run the Kafka version that introduced their `metadata.version`, so prefer that
     // version's newest patch release. Later releases remain candidates.
-    if let Some(release) = newest_patch_release(line)
+    if let Some(release) = newest_patch_release(release_line)
         && detected.candidates.contains(&release.known)
     {
         detected.release = Release {

@@ -24,8 +24,8 @@ pub(crate) const CHECKPOINTS: [&str; 4] = [
     layout::CLEANER_OFFSETS,
 ];
 
-/// Returns the main directory if `folders` are several log directories of one broker that can be
-/// joined.
+/// Returns the main directory if `folders` are several log directories that can be joined: they
+/// belong to one broker, share no partition, and agree on whether the shutdown was clean.
 ///
 /// The main directory is the one with the metadata log, or else the first.
 pub(crate) fn main_directory_if_mergeable<'f>(
@@ -48,6 +48,9 @@ pub(crate) fn main_directory_if_mergeable<'f>(
     let mut seen_partitions = BTreeSet::new();
     let mut shutdown_states = BTreeSet::new();
     for folder in folders {
+        if node_and_cluster(folder)? != main_ids {
+            return None;
+        }
         let partitions = partition_folder_names(input, folder);
         // A directory that holds only the metadata log never has a clean shutdown file, so skip it
         // when comparing how the broker stopped.
@@ -55,11 +58,10 @@ pub(crate) fn main_directory_if_mergeable<'f>(
             let shutdown_file = input.get(&folder.join(layout::CLEAN_SHUTDOWN_FILE));
             shutdown_states.insert(shutdown_file.is_some());
         }
-        let has_duplicate = partitions
-            .into_iter()
-            .any(|name| !seen_partitions.insert(name));
-        if node_and_cluster(folder).as_ref() != Some(&main_ids) || has_duplicate {
-            return None;
+        for name in partitions {
+            if !seen_partitions.insert(name) {
+                return None;
+            }
         }
     }
     (shutdown_states.len() <= 1).then_some(main)

@@ -26,7 +26,8 @@ pub(crate) fn of_directory(directory: &Store) -> Option<DirectoryEvidence> {
     })
 }
 
-/// Compares all `settings` of a file with the log directory at `folder`.
+/// Returns the evidence on whether a settings file belongs to the log directory at `folder`: the
+/// directories that it lists, and whether its node ID or its mode (KRaft or ZooKeeper) differs.
 pub(crate) fn of_settings(
     settings: &BTreeMap<String, String>,
     input: &Store,
@@ -48,6 +49,7 @@ pub(crate) fn of_settings(
         .map(str::to_owned)
         .collect();
     let settings_use_kraft = settings.contains_key("process.roles");
+    // KRaft writes version 1 of `meta.properties`.
     let directory_uses_kraft = stored_property("version").map(|version| version == "1");
     SettingsEvidence {
         directories,

@@ -58,7 +58,9 @@ pub fn find_meta_properties_error(
     configured_node_id: Option<i32>,
 ) -> Option<MetaPropertiesError> {
     use MetaPropertiesError::{MetadataLog, Missing, Unreadable};
-    let files: Vec<_> = dirs.iter().map(|dir| dir.bytes.map(parse_ids)).collect();
+    // A missing file is `None`, and an invalid one has its offending key as the error.
+    let files: Vec<Option<Result<MetaPropertiesIds, &'static str>>> =
+        dirs.iter().map(|dir| dir.bytes.map(parse_ids)).collect();
     let valid_ids: Vec<&MetaPropertiesIds> = files.iter().flatten().flatten().collect();
     if let Some(conflict) = find_id_conflict(&valid_ids, configured_node_id) {
         return Some(conflict);
@@ -121,6 +123,7 @@ pub fn finding(store: &Store, options: &RecoveryOptions) -> Option<Finding> {
     let has_metadata_log = store.is_dir(&StorePath::new(METADATA_DIR));
     let setting = |key: &str| options.settings.get(key).map(|value| value.trim());
     let bytes = match store.get(&path) {
+        // A failed read says nothing about the ids, and the store reports it separately.
         Some(file) => Some(read_small_file(&**file).ok()?),
         None => None,
     };
@@ -182,9 +185,11 @@ pub fn conflicting_dir_ids_finding(input: &Store, folder: &StorePath) -> Option<
         let Some(error) = find_error_in_directories(input, &compared_dirs) else {
             continue;
         };
+        // The simulated startup already reports an error in `folder` itself.
+        if dir == folder {
+            return None;
+        }
         let key = match error {
-            // The error is in `folder` itself, and the simulated startup already reports that.
-            _ if dir == folder => return None,
             MetaPropertiesError::Cluster | MetaPropertiesError::MetadataLog => return None,
             MetaPropertiesError::Missing | MetaPropertiesError::Node { .. } => "node.id",
             MetaPropertiesError::DirectoryId => "directory.id",

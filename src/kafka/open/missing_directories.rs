@@ -24,7 +24,7 @@ pub(crate) fn missing_directories_finding(
 ) -> Option<Finding> {
     let configured = configured_directories(options);
     let finding = if configured.is_empty() {
-        absent_metadata_log(store).or_else(|| directory_in_metadata(store, image?))
+        absent_metadata_log(store).or_else(|| absent_replicas_finding(store, image?))
     } else {
         directory_in_settings(store, &configured)
     };
@@ -79,7 +79,7 @@ fn absent_metadata_log(store: &Store) -> Option<Finding> {
 /// Reports the replicas of this node that may be in a directory that was not provided. From Kafka
 /// 3.7 the metadata has the id of the directory that holds each replica. Before that, any absent
 /// replica may be in another directory.
-fn directory_in_metadata(store: &Store, image: &ClusterImage) -> Option<Finding> {
+fn absent_replicas_finding(store: &Store, image: &ClusterImage) -> Option<Finding> {
     let node_id = read_node_id(store)?;
     let provided_ids = provided_directory_ids(store);
     let is_missing_directory =

@@ -44,15 +44,18 @@ pub(crate) fn startup_blocking_setting_findings(
     if !invalid_settings.is_empty() {
         return invalid_settings;
     }
-    let mut violation = setting_conflict(store, options);
-    if violation.is_none() && options.file_settings.is_some() {
-        let is_since = |line: &str| release.is_since(line);
-        violation = constraints::first_violated_constraint(&options.settings, &is_since);
-    }
+    let violation =
+        setting_conflict(store, options).or_else(|| config_file_violation(options, release));
     if let Some((setting, requirement)) = violation {
         return vec![Finding::unmet_setting_dependency(setting, requirement)];
     }
     Vec::from_iter(changed_voters_finding(store, options, release))
+}
+
+/// Returns the first constraint that `server.properties` violates, if that file was provided.
+fn config_file_violation(options: &RecoveryOptions, release: &Release) -> Option<SettingViolation> {
+    options.file_settings.as_ref()?;
+    constraints::first_violated_constraint(&options.settings, &|line| release.is_since(line))
 }
 
 /// Reports the settings of the simulation that a config provider supplies.
@@ -135,10 +138,16 @@ fn node_id_conflict(options: &RecoveryOptions) -> Option<SettingViolation> {
     }
     let Some(id) = node_id.or(broker_id).filter(|id| *id >= 0) else {
         let needs_id = runs_kraft(options) && options.is_set_by_config_file("process.roles");
-        let is_id_provided = file::is_provided(&options.settings, "node.id")
+        let has_config_provider = file::is_provided(&options.settings, "node.id")
             || file::is_provided(&options.settings, "broker.id");
-        return (needs_id && !is_id_provided).then_some(("process.roles", "node.id >= 0"));
+        return (needs_id && !has_config_provider).then_some(("process.roles", "node.id >= 0"));
     };
+    voter_conflict(options, id)
+}
+
+/// Returns a conflict if node `id` is a controller but not a voter, or a broker-only node but a
+/// voter.
+fn voter_conflict(options: &RecoveryOptions, id: i64) -> Option<SettingViolation> {
     let voters = configured_voters(options);
     if voters.is_empty() {
         return None;

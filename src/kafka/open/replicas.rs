@@ -27,7 +27,7 @@ pub(crate) struct NodeReplicationState {
     /// The state of each partition, by a name such as `orders-0`.
     partitions: BTreeMap<String, ReplicationRole>,
     /// The state of any partition that the metadata does not list.
-    otherwise: ReplicationRole,
+    unlisted_role: ReplicationRole,
     /// How the state of the partitions is known.
     source: PremiseState,
     /// The partitions that the metadata assigns to this node.
@@ -82,10 +82,10 @@ impl NodeReplicationState {
             is_single_node = !voters.is_empty() && !has_other_controllers && !has_other_brokers;
         }
         let usable_image = image_and_node.map(|(image, _)| image);
-        let (otherwise, source) = default_role(store, options, usable_image, is_single_node);
+        let (unlisted_role, source) = default_role(store, options, usable_image, is_single_node);
         Self {
             partitions,
-            otherwise,
+            unlisted_role,
             source,
             assigned,
             is_single_node,
@@ -98,7 +98,7 @@ impl NodeReplicationState {
         let served = self.assigned.iter().filter(|dir| store.is_dir(dir));
         let roles: Vec<_> = served.map(|dir| self.partition_replication(dir)).collect();
         if roles.is_empty() {
-            vec![self.otherwise]
+            vec![self.unlisted_role]
         } else {
             roles
         }
@@ -150,7 +150,7 @@ impl NodeReplicationState {
         self.partitions
             .get(dir.as_str())
             .copied()
-            .unwrap_or(self.otherwise)
+            .unwrap_or(self.unlisted_role)
     }
 
     /// Returns true if this node is the cluster's only controller and only broker.

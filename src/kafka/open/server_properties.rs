@@ -38,7 +38,7 @@ pub fn find(input: &Store) -> Option<BrokerConf> {
     let all = at_top.chain(packaged);
     let mut found: Vec<BrokerConf> = all
         .filter_map(|(path, file)| {
-            read_if(path.clone(), &**file, |key| IDENTIFYING_KEYS.contains(&key))
+            read_broker_config(path.clone(), &**file, |key| IDENTIFYING_KEYS.contains(&key))
         })
         .collect();
     // A distribution has one file for ZooKeeper and one for KRaft. The log directories show which
@@ -55,7 +55,7 @@ pub fn find(input: &Store) -> Option<BrokerConf> {
 /// lines that differ from the defaults. Returns `None` if the file is unreadable or has no broker
 /// setting.
 pub fn read(file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
-    read_if(file, bytes, |key| {
+    read_broker_config(file, bytes, |key| {
         [IDENTIFYING_KEYS.as_slice(), &SETTINGS, &constraints::KEYS]
             .iter()
             .any(|keys| keys.contains(&key))
@@ -65,15 +65,16 @@ pub fn read(file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
 
 /// Reads the settings that affect startup from the file at `path`. Returns `None` unless one of its
 /// keys satisfies `is_broker_key`.
-fn read_if(
+fn read_broker_config(
     path: StorePath,
-    bytes: &dyn ReadAt,
+    file: &dyn ReadAt,
     is_broker_key: impl Fn(&str) -> bool,
 ) -> Option<BrokerConf> {
+    // `meta.properties` shares keys such as `node.id` with a configuration, but is not one.
     if path.name() == META_PROPERTIES {
         return None;
     }
-    let mut settings = BrokerConf::read_properties(bytes)?;
+    let mut settings = BrokerConf::read_properties(file)?;
     if !settings.keys().any(|key| is_broker_key(key)) {
         return None;
     }

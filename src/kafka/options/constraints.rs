@@ -243,6 +243,7 @@ fn has_voter_port_without_listener(settings: &Settings, bound: &[Listener<'_>]) 
 /// because a start script often supplies that setting with `--override`.
 fn listener_violation(settings: &Settings, is_since: IsSince<'_>) -> Option<SettingViolation> {
     const FORM: &str = "NAME://HOST:PORT,...";
+    // A value from a config provider is unknown, so it cannot be compared.
     if LISTENER_KEYS.iter().any(|key| is_provided(settings, key)) {
         return None;
     }
@@ -270,7 +271,8 @@ fn listener_violation(settings: &Settings, is_since: IsSince<'_>) -> Option<Sett
     config
         .bound_violation()
         .or_else(|| config.controller_violation(is_since))
-        .or_else(|| config.advertised_violation(is_since))
+        .or_else(|| config.advertised_violation())
+        .or_else(|| config.wildcard_violation(is_since))
         .or_else(|| config.voter_violation())
 }
 
@@ -332,29 +334,34 @@ impl ListenerConfig<'_> {
         None
     }
 
-    /// Checks that a broker advertises its inter-broker listener, and only listeners that it binds
-    /// and that clients can reach.
-    fn advertised_violation(&self, is_since: IsSince<'_>) -> Option<SettingViolation> {
+    /// Checks that a broker advertises its inter-broker listener, and only listeners that it binds.
+    fn advertised_violation(&self) -> Option<SettingViolation> {
         const INTER_BROKER: &str = "inter.broker.listener.name";
         let inter_broker_listener = self.settings.get(INTER_BROKER);
         let inter_broker_protocol = self.settings.get("security.inter.broker.protocol");
         if inter_broker_listener.is_some() && inter_broker_protocol.is_some() {
             return Some((INTER_BROKER, "security.inter.broker.protocol = ∅"));
         }
-        let is_broker = self.is_kraft_broker || !self.is_controller;
-        if is_broker {
-            let inter_broker_name = inter_broker_listener
-                .or(inter_broker_protocol)
-                .map_or("PLAINTEXT", |name| name.trim());
-            let mut broker_names = listener_names(&self.advertised);
-            broker_names.retain(|name| !self.controller_names.contains(name));
-            if !broker_names.contains(&inter_broker_name.to_ascii_uppercase()) {
-                return Some((INTER_BROKER, "NAME ∈ advertised.listeners"));
-            }
-            if !broker_names.is_subset(&self.bound_names) {
-                return Some(("advertised.listeners", "NAME ∈ listeners"));
-            }
+        let is_controller_only = self.is_controller && !self.is_kraft_broker;
+        if is_controller_only {
+            return None;
         }
+        let inter_broker_name = inter_broker_listener
+            .or(inter_broker_protocol)
+            .map_or("PLAINTEXT", |name| name.trim());
+        let mut broker_names = listener_names(&self.advertised);
+        broker_names.retain(|name| !self.controller_names.contains(name));
+        if !broker_names.contains(&inter_broker_name.to_ascii_uppercase()) {
+            return Some((INTER_BROKER, "NAME ∈ advertised.listeners"));
+        }
+        if !broker_names.is_subset(&self.bound_names) {
+            return Some(("advertised.listeners", "NAME ∈ listeners"));
+        }
+        None
+    }
+
+    /// Checks that no listener is advertised with the wildcard address, which clients cannot reach.
+    fn wildcard_violation(&self, is_since: IsSince<'_>) -> Option<SettingViolation> {
         // A controller listener may be bound to the wildcard address, but not advertised with it.
         let checks_controllers =
             self.settings.contains_key("advertised.listeners") && is_since("3.9");

@@ -70,40 +70,47 @@ pub(super) fn fill_hole_with_filler_batches(
             bytes: HexBytes(marker_bytes),
         });
     }
-    let segment_base = layout::offset_from_name(hole.path.name()).unwrap_or(0);
-    let last_free_offset = hole.offsets.end.saturating_sub(1);
     let mut window = ReadWindow::for_point_reads(&**file);
     while unfilled.bytes > 0 {
-        let UnfilledRange {
-            position,
-            next_offset,
-            ..
-        } = unfilled;
+        let position = unfilled.position;
         let size = unfilled.next_filler_size();
-        let old_bytes = window
+        let buffered = window
             .bytes_at(position, usize_of(size))
             .map_err(|error| error.in_file(hole.path.as_str()))?;
-        let old_bytes = old_bytes.get(..usize_of(size)).unwrap_or(old_bytes);
-        // Each filler takes one offset, and the final one takes all that remain.
-        let last_offset = if size == unfilled.bytes {
-            last_free_offset
-        } else {
-            next_offset.min(last_free_offset)
-        };
-        let fits_empty_batch = size >= HEADER_U64 && last_offset >= segment_base;
-        let new_bytes = if fits_empty_batch && !read_mode.is_legacy() {
-            empty_batch(old_bytes, next_offset.min(last_offset), last_offset)
-        } else if size >= MIN_MESSAGE_BYTES {
-            placeholder_message(old_bytes, next_offset.saturating_sub(1))
-        } else {
+        let old_bytes = buffered.get(..usize_of(size)).unwrap_or(buffered);
+        let Some(filler) = encode_next_filler(hole, &unfilled, old_bytes, read_mode) else {
             break;
         };
-        edits.extend(Edit::write_over(
-            &hole.path, position, old_bytes, &new_bytes,
-        ));
+        edits.extend(Edit::write_over(&hole.path, position, old_bytes, &filler));
         unfilled.advance(size);
     }
     Ok(edits)
+}
+
+/// Returns the filler that replaces `old_bytes` at the front of `unfilled`: an empty batch if
+/// possible, or else a placeholder message. Returns `None` if neither fits.
+fn encode_next_filler(
+    hole: &MissingBatchRange,
+    unfilled: &UnfilledRange,
+    old_bytes: &[u8],
+    read_mode: SegmentReadMode,
+) -> Option<Vec<u8>> {
+    let size = unfilled.next_filler_size();
+    let last_free_offset = hole.offsets.end.saturating_sub(1);
+    let first_offset = unfilled.next_offset.min(last_free_offset);
+    // Each filler takes one offset, and the final one takes all that remain.
+    let last_offset = if size == unfilled.bytes {
+        last_free_offset
+    } else {
+        first_offset
+    };
+    let segment_base = layout::offset_from_name(hole.path.name()).unwrap_or(0);
+    let fits_empty_batch = size >= HEADER_U64 && last_offset >= segment_base;
+    if fits_empty_batch && !read_mode.is_legacy() {
+        return Some(empty_batch(old_bytes, first_offset, last_offset));
+    }
+    let previous_offset = unfilled.next_offset.saturating_sub(1);
+    (size >= MIN_MESSAGE_BYTES).then(|| placeholder_message(old_bytes, previous_offset))
 }
 
 /// The part of a destroyed range that has not been filled yet.
@@ -157,7 +164,8 @@ fn place_markers(
         let is_last = offset.saturating_add(1) == unfilled.next_offset;
         let mut size = MARKER_BYTES;
         if is_last && !filler_can_follow {
-            size = size.saturating_add(std::mem::take(&mut unfilled.bytes));
+            size = size.saturating_add(unfilled.bytes);
+            unfilled.bytes = 0;
         }
         encoded.extend(encode_transaction_marker(marker, offset, size).unwrap_or_default());
     }
@@ -241,25 +249,26 @@ pub(super) fn length_field(batch: &[u8]) -> [u8; 4] {
 /// Turns `old_bytes` into a v2 batch with no records. The bytes after the header stay, covered by
 /// the checksum but never read.
 fn empty_batch(old_bytes: &[u8], first_offset: i64, last_offset: i64) -> Vec<u8> {
-    let no_epoch = [0xff; 4];
-    let magic = [2];
-    let no_crc = [0; 4];
-    let no_attributes = [0; 2];
-    let no_times = [0xff; 16];
-    let no_producer = [0xff; 14];
-    let no_records = [0; 4];
+    const MAGIC_V2: u8 = 2;
+    const CRC_PLACEHOLDER: u32 = 0;
+    const NO_ATTRIBUTES: i16 = 0;
+    const NO_PRODUCER_EPOCH: i16 = -1;
+    const RECORD_COUNT: i32 = 0;
+    let base_and_max_timestamp = [batch::NO_TIMESTAMP.to_be_bytes(); 2];
     let last_offset_delta = i32::try_from(last_offset.saturating_sub(first_offset)).unwrap_or(0);
     let mut header = Vec::with_capacity(HEADER);
     header.extend(first_offset.to_be_bytes());
     header.extend(length_field(old_bytes));
-    header.extend(no_epoch);
-    header.extend(magic);
-    header.extend(no_crc);
-    header.extend(no_attributes);
+    header.extend(batch::NO_LEADER_EPOCH.to_be_bytes());
+    header.push(MAGIC_V2);
+    header.extend(CRC_PLACEHOLDER.to_be_bytes());
+    header.extend(NO_ATTRIBUTES.to_be_bytes());
     header.extend(last_offset_delta.to_be_bytes());
-    header.extend(no_times);
-    header.extend(no_producer);
-    header.extend(no_records);
+    header.extend(base_and_max_timestamp.as_flattened());
+    header.extend(batch::NO_PRODUCER_ID.to_be_bytes());
+    header.extend(NO_PRODUCER_EPOCH.to_be_bytes());
+    header.extend(batch::NO_SEQUENCE.to_be_bytes());
+    header.extend(RECORD_COUNT.to_be_bytes());
     let mut new_bytes = old_bytes.to_vec();
     overwrite_at(&mut new_bytes, 0, &header);
     update_crc(&mut new_bytes);

@@ -31,6 +31,7 @@ pub(super) fn raise_message_size_limit(
     if !policy.checks_max_message_size {
         return Ok(None);
     }
+    // The simulated startup reports invalid settings, which leave no limit to raise.
     let Ok(resolved) = options::resolve_settings(options, store) else {
         return Ok(None);
     };
@@ -41,6 +42,7 @@ pub(super) fn raise_message_size_limit(
         };
         let config = resolved.settings.segment_config(&name.topic, policy);
         let limit = config.largest_message.map_or(i64::MAX, i64::from);
+        // A topic's own limit overrides the broker's, so that is the one to raise.
         let topic_settings = options.topics.get(&name.topic).unwrap_or(&options.settings);
         let setting = if topic_settings.contains_key(TOPIC_LIMIT_KEY) {
             TOPIC_LIMIT_KEY

@@ -56,6 +56,7 @@ pub(super) fn repair_metadata_log(
     let repaired =
         segments::repair_segments(store, read_mode, &StorePath::new(layout::METADATA_DIR))?;
     let mut edits = repaired.edits;
+    // A range without a size is only the end of a segment, not destroyed data.
     let holes: Vec<&MissingBatchRange> = repaired
         .holes
         .iter()
@@ -69,7 +70,8 @@ pub(super) fn repair_metadata_log(
         return Ok(None);
     }
     let restored = edit::apply(store, &edits)?;
-    let mut lost_records = match ClusterImage::read_past_damage(&restored)? {
+    // The folders show a partition's entire assignment only if there is no other node.
+    let mut unplaced_records = match ClusterImage::read_past_damage(&restored)? {
         Some(image) if replicas.is_single_node() && !holes.is_empty() => {
             rebuild_lost_records(store, read_mode, &image)?
         }
@@ -77,7 +79,7 @@ pub(super) fn repair_metadata_log(
     };
     for hole in &holes {
         let Some(bytes) =
-            encode_replacement_metadata_batches(&restored, read_mode, hole, &mut lost_records)?
+            encode_replacement_metadata_batches(&restored, read_mode, hole, &mut unplaced_records)?
         else {
             return Ok(None);
         };
@@ -88,7 +90,7 @@ pub(super) fn repair_metadata_log(
         });
     }
     // The repair is incomplete if the holes had no room for some of the rebuilt records.
-    if !replays_without_errors(&edit::apply(store, &edits)?)? || !lost_records.is_empty() {
+    if !replays_without_errors(&edit::apply(store, &edits)?)? || !unplaced_records.is_empty() {
         return Ok(None);
     }
     let id = if holes.is_empty() {
@@ -107,8 +109,9 @@ fn replays_without_errors(store: &Store) -> Result<bool, ReadError> {
     }))
 }
 
-/// Returns the batches that fill a destroyed range of the metadata log. They hold as many records
-/// from `rebuilt` as the range has offsets, and those records are removed from `rebuilt`.
+/// Returns the batches that fill a destroyed range of the metadata log with one record for each
+/// offset. The records are taken from the front of `rebuilt`, and `NoOpRecord`s make up the rest.
+/// Returns `None` if the range cannot be filled exactly.
 fn encode_replacement_metadata_batches(
     store: &Store,
     read_mode: SegmentReadMode,
@@ -121,6 +124,7 @@ fn encode_replacement_metadata_batches(
     let Some(size) = hole.size.filter(|size| *size <= LARGEST_BATCH) else {
         return Ok(None);
     };
+    // The replacement takes its leader epoch and timestamp from the batch after the range.
     let hole_end = hole.position.saturating_add(size);
     let mut batches = BatchReader::with_small_buffer(&**file, &hole.path, hole_end, file.size())
         .with_read_mode(read_mode);
@@ -129,9 +133,9 @@ fn encode_replacement_metadata_batches(
     };
     let encode = |first_offset, values| encode_batch_like(&next.batch, first_offset, values);
     let no_op = MetadataEncoder::new(NO_OP).finish();
-    let count = pos_of(hole.offsets.end.saturating_sub(hole.offsets.start));
+    let offset_count = pos_of(hole.offsets.end.saturating_sub(hole.offsets.start));
     // A range of exactly this density held only the `NoOpRecord`s of an idle controller.
-    if count.checked_mul(NO_OP_BATCH_BYTES) == Some(size) {
+    if offset_count.checked_mul(NO_OP_BATCH_BYTES) == Some(size) {
         let no_op_batches: Option<Vec<_>> = hole
             .offsets
             .clone()
@@ -139,13 +143,14 @@ fn encode_replacement_metadata_batches(
             .collect();
         return Ok(no_op_batches.map(|batches| batches.concat()));
     }
-    if count == 0 || count > size {
+    // KRaft accepts no empty batch, and every record needs at least one byte.
+    if offset_count == 0 || offset_count > size {
         return Ok(None);
     }
     let mut values: Vec<Vec<u8>> = rebuilt
-        .drain(..rebuilt.len().min(usize_of(count)))
+        .drain(..rebuilt.len().min(usize_of(offset_count)))
         .collect();
-    values.resize(usize_of(count), no_op);
+    values.resize(usize_of(offset_count), no_op);
     Ok(encode_batch_padded_to_size(size, |padding| {
         let mut padded = values.clone();
         append_padding(padded.last_mut()?, padding);
@@ -198,8 +203,7 @@ fn rebuild_lost_records(
         return Ok(Vec::new());
     };
     let known_ids = image.topic_ids();
-    // The leader epoch of each partition, by topic name and id.
-    let mut lost_topics: BTreeMap<(String, [u8; 16]), BTreeMap<i32, i32>> = BTreeMap::new();
+    let mut lost_topics = LostTopics::new();
     let mut highest_producer = NO_PRODUCER_ID;
     let metadata_files = store
         .files()
@@ -214,6 +218,7 @@ fn rebuild_lost_records(
         }
         let (epoch, producer) = highest_epoch_and_producer_id(store, read_mode, &dir)?;
         highest_producer = highest_producer.max(producer);
+        // A topic cannot be rebuilt from a malformed file, because its id is then unknown.
         let accepts_later_versions = false;
         if let Ok(id) = checkpoint::topic_id(&read_small_file(&**file)?, accepts_later_versions)
             && !known_ids.contains(id.as_str())
@@ -223,11 +228,23 @@ fn rebuild_lost_records(
             epochs.insert(name.partition, epoch);
         }
     }
+    let mut records = encode_lost_topics(store, lost_topics, node);
+    if highest_producer >= image.next_producer_id {
+        records.push(producer_ids_record(image, node, highest_producer));
+    }
+    Ok(records)
+}
+
+/// The leader epoch of each partition, by topic name and id and then by partition number.
+type LostTopics = BTreeMap<(String, [u8; 16]), BTreeMap<i32, i32>>;
+
+/// Encodes the records that create `topics`, with all their partitions on `node`.
+fn encode_lost_topics(store: &Store, topics: LostTopics, node: i32) -> Vec<Vec<u8>> {
     let compacted: BTreeSet<String> = compacted_topics(store)
         .chain(layout::INTERNAL_TOPICS.map(str::to_owned))
         .collect();
     let mut records = Vec::new();
-    for ((topic, id), epochs) in lost_topics {
+    for ((topic, id), epochs) in topics {
         records.push(topic_record(&topic, &id));
         if compacted.contains(&topic) {
             records.push(compaction_config_record(&topic));
@@ -236,10 +253,7 @@ fn rebuild_lost_records(
             records.push(partition_record(&id, partition, node, epoch));
         }
     }
-    if highest_producer >= image.next_producer_id {
-        records.push(producer_ids_record(image, node, highest_producer));
-    }
-    Ok(records)
+    records
 }
 
 fn topic_record(topic: &str, id: &[u8; 16]) -> Vec<u8> {

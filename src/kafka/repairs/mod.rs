@@ -105,6 +105,7 @@ pub(super) fn repair_for_failed_startup(
     let is_in_metadata_log = path.as_str().split('/').next() == Some(layout::METADATA_DIR);
     let is_derived =
         layout::is_index_file_name(path.name()) || path.name() == layout::LEADER_EPOCHS;
+    // The broker rebuilds derived files, so those are repaired as in any other partition.
     if is_in_metadata_log && !is_derived {
         let snapshot_repair = delete_dispensable_snapshots(store, path)?;
         return Ok(snapshot_repair.or_else(|| delete_metadata_log_for_refetch(options)));
@@ -117,7 +118,7 @@ pub(super) fn repair_for_failed_startup(
         .filter_map(|step| step.place.as_ref())
         .any(|rebuilt| rebuilt.file == *path);
     let replicas = NodeReplicationState::read(store, options);
-    if is_segment(path) || was_rebuilt {
+    if is_segment_named_by_offset(path) || was_rebuilt {
         if replicas.partition_replication(&path.parent()) == ReplicationRole::Follower {
             return Ok(refetch::truncate_before_segment(store, path));
         }
@@ -131,7 +132,7 @@ pub(super) fn repair_for_failed_startup(
 }
 
 /// Returns true for a segment's log file whose name is an offset.
-fn is_segment(path: &StorePath) -> bool {
+fn is_segment_named_by_offset(path: &StorePath) -> bool {
     layout::file_role(path) == "segment" && layout::offset_from_name(path.name()).is_ok()
 }
 
@@ -143,10 +144,14 @@ fn repair_rejected_file(
 ) -> Result<Option<Repair>, ReadError> {
     let path = location.file.clone();
     let delete = |path| vec![Edit::delete(path)];
+    if store.is_dir(&path) {
+        return Ok(Some(Repair::new(ids::REPAIR_FOLDER_AWAY, delete(path))));
+    }
+    if store.get(&path).is_none() {
+        return Ok(None);
+    }
     let (id, edits) = match layout::file_role(&path) {
-        _ if store.is_dir(&path) => (ids::REPAIR_FOLDER_AWAY, delete(path)),
-        _ if store.get(&path).is_none() => return Ok(None),
-        "segment" if is_segment(&path) => {
+        "segment" if is_segment_named_by_offset(&path) => {
             // The batch has a valid checksum, but the broker still cannot read it.
             let edits = segments::replace_batch_with_filler(
                 store,
@@ -214,6 +219,7 @@ pub(super) fn available_repairs(
     repairs.extend(message_limit::raise_message_size_limit(
         store, options, policy,
     )?);
+    // Another controller would resend the metadata, so only a sole controller's log is repaired.
     if !replicas.has_other_controllers {
         repairs.extend(metadata::repair_metadata_log(
             store,
@@ -234,24 +240,28 @@ pub(super) fn available_repairs(
     repairs.extend(replace_undecodable_batches(
         store, policy, &replicas, damaged,
     )?);
-    if let Some(edit) = drop_invalid_log_starts(store, &partitions.ends)? {
+    if let Some(edit) = drop_invalid_log_starts(store, &partitions.log_ends)? {
         repairs.push(Repair::new(ids::REPAIR_LOG_START_RIGHT, vec![edit]));
     }
 
     let served: BTreeSet<StorePath> = served_partitions(store, policy).collect();
     repairs.extend(rename_misnamed_segments(store, policy, &served)?);
+    // Without the clean shutdown file, the broker recovers its logs.
     if !has_crashed {
         repairs.push(Repair::new(
             ids::REPAIR_FLAG_AWAY,
             vec![Edit::delete(shutdown_file)],
         ));
     }
-    let indexes = index_files(store).filter(|path| served.contains(&path.parent()));
-    let deletions: Vec<Edit> = indexes.cloned().map(Edit::delete).collect();
-    if !deletions.is_empty() {
-        repairs.push(Repair::new(ids::REPAIR_REBUILD_INDEXES, deletions));
-    }
+    repairs.extend(delete_indexes(store, &served));
     Ok(repairs)
+}
+
+/// Deletes the index files in the `partitions` folders, so that the broker rebuilds them.
+fn delete_indexes(store: &Store, partitions: &BTreeSet<StorePath>) -> Option<Repair> {
+    let indexes = index_files(store).filter(|path| partitions.contains(&path.parent()));
+    let edits: Vec<Edit> = indexes.cloned().map(Edit::delete).collect();
+    (!edits.is_empty()).then(|| Repair::new(ids::REPAIR_REBUILD_INDEXES, edits))
 }
 
 /// Replaces the damaged batches that consumers cannot decode with fillers, except on followers.
@@ -344,7 +354,7 @@ fn served_partitions(store: &Store, policy: &ReleaseBehavior) -> impl Iterator<I
 struct PartitionRepairs {
     repair: Option<Repair>,
     /// The log end offset of each partition, by folder name.
-    ends: BTreeMap<String, i64>,
+    log_ends: BTreeMap<String, i64>,
 }
 
 /// Repairs every partition that no other replica can resend. If startup `truncates_tails` by
@@ -358,7 +368,7 @@ fn repair_partitions(
 ) -> Result<PartitionRepairs, ReadError> {
     let mut edits = Vec::new();
     let mut has_lost_records = false;
-    let mut ends = BTreeMap::new();
+    let mut log_ends = BTreeMap::new();
     let mut restored_offsets = BTreeMap::new();
     let coordinator = TransactionCoordinatorLog::new(store);
     for dir in served_partitions(store, policy) {
@@ -369,17 +379,17 @@ fn repair_partitions(
         let is_only_copy = replication == ReplicationRole::OnlyCopy;
         let repaired =
             partition::repair_partition(store, policy.read_mode, &dir, &coordinator, is_only_copy)?;
-        if repaired.holes.is_empty() {
-            // The partition has no segment to examine.
+        if !repaired.has_segments() {
             continue;
         }
-        if !(truncates_tails && repaired.only_truncates_tail()) {
+        let is_repaired_by_startup = truncates_tails && repaired.only_truncates_tail();
+        if !is_repaired_by_startup {
             edits.extend(repaired.edits);
-            has_lost_records |= repaired.has_lost;
+            has_lost_records |= repaired.has_lost_data;
         }
         let name = dir.as_str().to_owned();
         restored_offsets.insert(name.clone(), repaired.restored);
-        ends.insert(name, repaired.end);
+        log_ends.insert(name, repaired.end);
     }
     let is_restored = |loss: &&Loss| {
         let offsets = restored_offsets.get(partition_dir_of(loss).as_str());
@@ -394,7 +404,7 @@ fn repair_partitions(
         restores: u64_of(damaged.iter().filter(is_restored).count()),
         ..Repair::new(id, edits)
     });
-    Ok(PartitionRepairs { repair, ends })
+    Ok(PartitionRepairs { repair, log_ends })
 }
 
 /// Writes `partition.metadata` where it is missing, because a KRaft broker does not serve such a
@@ -473,6 +483,7 @@ fn drop_invalid_log_starts(
         return Ok(None);
     };
     let bytes = read_small_file(&**file).map_err(|error| error.in_file(path.as_str()))?;
+    // A malformed checkpoint gives the broker no offsets, so none needs to be removed.
     let Ok(mut starts) = checkpoint::entries(&bytes, offset_entry) else {
         return Ok(None);
     };

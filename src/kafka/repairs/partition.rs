@@ -36,6 +36,18 @@ pub(super) fn repair_partition(
         }
         _ => TransactionHistory::default(),
     };
+    fill_holes(store, read_mode, history, &mut repaired)?;
+    Ok(repaired)
+}
+
+/// Adds the edits that fill the holes in `repaired` with fillers and with the markers that
+/// `history` lacks. Each marker belongs to the first hole that has free offsets and ends after it.
+fn fill_holes(
+    store: &Store,
+    read_mode: SegmentReadMode,
+    history: TransactionHistory,
+    repaired: &mut SegmentRepairs,
+) -> Result<(), ReadError> {
     let has_transactions = history.spans().next().is_some();
     let mut unplaced_markers = history.missing;
     let mut changed_segments = BTreeSet::new();
@@ -47,7 +59,7 @@ pub(super) fn repair_partition(
         let edits = filler::fill_hole_with_filler_batches(store, read_mode, hole, &markers)?;
         if !edits.is_empty() {
             changed_segments.insert(&hole.path);
-            repaired.has_lost = true;
+            repaired.has_lost_data = true;
         }
         repaired.edits.extend(edits);
     }
@@ -59,7 +71,7 @@ pub(super) fn repair_partition(
             .filter_map(|segment| existing_offset_index(store, segment));
         repaired.edits.extend(indexes.map(Edit::delete));
     }
-    Ok(repaired)
+    Ok(())
 }
 
 fn existing_offset_index(store: &Store, segment: &StorePath) -> Option<StorePath> {

@@ -22,11 +22,12 @@ use crate::kafka::analysis::offset_set::OffsetSet;
 use crate::kafka::format::batch::{HEADER, LOG_OVERHEAD, computed_crc};
 use crate::kafka::format::legacy::LegacyMessage;
 use crate::kafka::release::SegmentReadMode;
-use crate::kafka::startup::BrokerException;
 use crate::kafka::startup::batches::BatchReader;
+use crate::kafka::startup::{BrokerException, none_if_thrown};
 use crate::recovery::edit::{Edit, HexBytes};
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use std::ops::Range;
 
 /// The result of repairing a partition's segments.
 pub(super) struct SegmentRepairs {
@@ -37,12 +38,17 @@ pub(super) struct SegmentRepairs {
     /// The offsets of the records whose batch is intact again.
     pub restored: OffsetSet,
     /// True if some data is destroyed and cannot be restored.
-    pub has_lost: bool,
+    pub has_lost_data: bool,
     /// The offset after the last record.
     pub end: i64,
 }
 
 impl SegmentRepairs {
+    /// Returns true if the partition has a segment. The end of each one is listed in `holes`.
+    pub fn has_segments(&self) -> bool {
+        !self.holes.is_empty()
+    }
+
     /// Returns true if the only edit truncates a torn tail of the newest segment.
     pub fn only_truncates_tail(&self) -> bool {
         let newest = self.holes.last().map(|hole| &hole.path);
@@ -94,12 +100,12 @@ fn repair_between_batches(
         SegmentRepairer::new(read_mode, segments.first().map_or(0, |first| first.base));
     for (index, segment) in segments.iter().enumerate() {
         let next_segment_base = segments.get(index.saturating_add(1)).map(|next| next.base);
-        repairer.next = repairer.next.max(segment.base);
+        repairer.next_offset = repairer.next_offset.max(segment.base);
         let mut position = 0;
         while let Some(batch) = readable.next_if(|batch| batch.path == segment.path) {
             let next_base = readable.peek().map(|next| next.first).or(next_segment_base);
             // A batch that does not fit is repaired as part of the range before the next one.
-            if !batch.fits_between_neighbours(repairer.next, next_base) {
+            if !batch.fits_between_neighbours(repairer.next_offset, next_base) {
                 continue;
             }
             repairer.repair_range(segment, position..batch.position, Some(batch.first))?;
@@ -107,19 +113,20 @@ fn repair_between_batches(
             position = batch.end;
         }
         let end = repairer.repair_range(segment, position..segment.file.size(), None)?;
+        // Lost transaction markers can be appended to the end of any segment.
         repairer.holes.push(MissingBatchRange {
             path: segment.path.clone(),
             position: end,
             size: None,
-            offsets: repairer.next..next_segment_base.unwrap_or(i64::MAX),
+            offsets: repairer.next_offset..next_segment_base.unwrap_or(i64::MAX),
         });
     }
     Ok(SegmentRepairs {
         edits: repairer.edits,
         holes: repairer.holes,
         restored: repairer.restored,
-        has_lost: repairer.has_lost,
-        end: repairer.next,
+        has_lost_data: repairer.has_lost_data,
+        end: repairer.next_offset,
     })
 }
 
@@ -162,20 +169,20 @@ struct SegmentRepairer {
     edits: Vec<Edit>,
     holes: Vec<MissingBatchRange>,
     restored: OffsetSet,
-    has_lost: bool,
+    has_lost_data: bool,
     /// The next expected offset.
-    next: i64,
+    next_offset: i64,
 }
 
 impl SegmentRepairer {
-    fn new(read_mode: SegmentReadMode, next: i64) -> Self {
+    fn new(read_mode: SegmentReadMode, next_offset: i64) -> Self {
         Self {
             read_mode,
             edits: Vec::new(),
             holes: Vec::new(),
             restored: OffsetSet::default(),
-            has_lost: false,
-            next,
+            has_lost_data: false,
+            next_offset,
         }
     }
 
@@ -196,7 +203,7 @@ impl SegmentRepairer {
         {
             last_offset = next_base.saturating_sub(1);
         }
-        self.next = last_offset.saturating_add(1);
+        self.next_offset = last_offset.saturating_add(1);
         Ok(())
     }
 
@@ -206,7 +213,7 @@ impl SegmentRepairer {
     fn repair_range(
         &mut self,
         segment: &InputSegment,
-        range: std::ops::Range<u64>,
+        range: Range<u64>,
         next_base: Option<i64>,
     ) -> Result<u64, ReadError> {
         let mut position = range.start;
@@ -219,13 +226,15 @@ impl SegmentRepairer {
             return Ok(position);
         }
         // Trailing zeros hold no data, so nothing is lost with them.
-        self.has_lost |= position < range.end && end_of_data(&*segment.file, position)? > position;
+        self.has_lost_data |=
+            position < range.end && end_of_data(&*segment.file, position)? > position;
+        // Damage before another batch must be filled. At the end of the file it is truncated.
         match next_base {
             Some(next_base) => self.holes.push(MissingBatchRange {
                 path: segment.path.clone(),
                 position,
                 size: Some(range.end.saturating_sub(position)),
-                offsets: self.next..next_base,
+                offsets: self.next_offset..next_base,
             }),
             None => self.edits.push(Edit::Truncate {
                 path: segment.path.clone(),
@@ -240,54 +249,39 @@ impl SegmentRepairer {
     fn restore_batch(
         &mut self,
         segment: &InputSegment,
-        range: std::ops::Range<u64>,
+        range: Range<u64>,
         next_base: Option<i64>,
     ) -> Result<Option<u64>, ReadError> {
         let path = &segment.path;
-        let in_file = |error: ReadError| error.in_file(path.as_str());
         let mut batches =
             BatchReader::with_small_buffer(&*segment.file, path, range.start, range.end)
                 .with_read_mode(self.read_mode);
         // Giving an earlier repair's filler an offset of its own would deliver it to consumers.
         if let Some(intact) = intact_batch_at(&mut batches, path, range.start)?
-            && intact.batch.is_filler_before(self.next)
+            && intact.batch.is_filler_before(self.next_offset)
         {
             return Ok(Some(intact.batch.end()));
         }
-        let mut window = ReadWindow::for_point_reads(&*segment.file);
-        let header = window.bytes_at(range.start, HEADER).map_err(in_file)?;
-        let stored_length = u64::from(u32_at(header, LENGTH).unwrap_or(0));
-        let available = range.end.saturating_sub(range.start);
-        // If the length field is what is damaged, the batch may fill the entire range.
-        for size in [stored_length.saturating_add(LOG_OVERHEAD), available] {
-            if !(MIN_MESSAGE_BYTES..=available.min(MAX_BATCH_BYTES)).contains(&size) {
-                continue;
-            }
-            let bytes = window.bytes_at(range.start, usize_of(size));
-            let old_bytes = bytes.map_err(in_file)?;
-            let old_bytes = old_bytes.get(..usize_of(size)).unwrap_or(old_bytes);
-            let Some(mut corrected) = correct_batch_by_checksum(old_bytes, path, self.read_mode)?
-            else {
-                continue;
-            };
-            // No checksum protects the base offset, so it is replaced if it conflicts with a
-            // neighbour.
-            let fits = corrected.first >= self.next
-                && next_base.is_none_or(|next_base| corrected.last < next_base);
-            if !fits {
-                corrected.move_to(self.next);
-            }
-            self.restored.add(corrected.first, corrected.last);
-            self.next = corrected.last.saturating_add(1);
-            self.edits.extend(Edit::write_over(
-                path,
-                range.start,
-                old_bytes,
-                &corrected.bytes,
-            ));
-            return Ok(Some(range.start.saturating_add(size)));
+        let Some(mut corrected) = find_correctable_batch(segment, &range, self.read_mode)? else {
+            return Ok(None);
+        };
+        // No checksum protects the base offset, so it is replaced if it conflicts with a neighbour.
+        let fits = corrected.first >= self.next_offset
+            && next_base.is_none_or(|next_base| corrected.last < next_base);
+        if !fits {
+            corrected.move_to(self.next_offset);
         }
-        Ok(None)
+        self.restored.add(corrected.first, corrected.last);
+        self.next_offset = corrected.last.saturating_add(1);
+        self.edits.extend(Edit::write_over(
+            path,
+            range.start,
+            &corrected.damaged_bytes,
+            &corrected.bytes,
+        ));
+        Ok(Some(
+            range.start.saturating_add(u64_of(corrected.bytes.len())),
+        ))
     }
 
     /// Corrects a batch's stored base offset, so that the batch has the offsets that its neighbours
@@ -325,26 +319,24 @@ impl SegmentRepairer {
         let Some(stored) = intact_batch_at(&mut batches, path, batch.position)? else {
             return Ok(false);
         };
-        let last_record_offset = match batches.decode_records_until_error(&stored.batch) {
-            Ok(decoded) if decoded.fault.is_none() => {
-                decoded.records.last().map(|record| record.offset)
-            }
-            Err(BrokerException::Read(error)) => return Err(error),
-            _ => None,
-        };
-        let only_header_overlaps =
-            last_record_offset.is_some_and(|last_record_offset| last_record_offset < next_base);
-        if !stored.batch.is_v2() || !only_header_overlaps {
-            return Ok(false);
-        }
-        let Ok(delta) = i32::try_from(next_base.saturating_sub(1).saturating_sub(batch.first))
+        let Some(decoded) = none_if_thrown(batches.decode_records_until_error(&stored.batch))?
         else {
             return Ok(false);
         };
-        let old_bytes = match batches.bytes(&stored.batch) {
-            Ok(bytes) => bytes,
-            Err(BrokerException::Read(error)) => return Err(error),
-            Err(_) => return Ok(false),
+        let only_header_overlaps = decoded.fault.is_none()
+            && decoded
+                .records
+                .last()
+                .is_some_and(|record| record.offset < next_base);
+        if !stored.batch.is_v2() || !only_header_overlaps {
+            return Ok(false);
+        }
+        let last_offset = next_base.saturating_sub(1);
+        let Ok(delta) = i32::try_from(last_offset.saturating_sub(batch.first)) else {
+            return Ok(false);
+        };
+        let Some(old_bytes) = none_if_thrown(batches.bytes(&stored.batch))? else {
+            return Ok(false);
         };
         let mut new_bytes = old_bytes.to_vec();
         overwrite_at(&mut new_bytes, LAST_OFFSET_DELTA, &delta.to_be_bytes());
@@ -370,6 +362,8 @@ impl SegmentRepairer {
 /// The original bytes of a damaged batch, with its first and last offset.
 struct CorrectedBatch {
     bytes: Vec<u8>,
+    /// The bytes that the file has in place of `bytes`.
+    damaged_bytes: Vec<u8>,
     first: i64,
     last: i64,
 }
@@ -384,6 +378,33 @@ impl CorrectedBatch {
         self.first = first;
         self.last = self.last.wrapping_add(shift);
     }
+}
+
+/// Returns the corrected batch at the start of a byte range, if its damage is minor.
+fn find_correctable_batch(
+    segment: &InputSegment,
+    range: &Range<u64>,
+    read_mode: SegmentReadMode,
+) -> Result<Option<CorrectedBatch>, ReadError> {
+    let in_file = |error: ReadError| error.in_file(segment.path.as_str());
+    let mut window = ReadWindow::for_point_reads(&*segment.file);
+    let header = window.bytes_at(range.start, HEADER).map_err(in_file)?;
+    let stored_length = u64::from(u32_at(header, LENGTH).unwrap_or(0));
+    let available = range.end.saturating_sub(range.start);
+    // If the length field is what is damaged, the batch may fill the entire range.
+    for size in [stored_length.saturating_add(LOG_OVERHEAD), available] {
+        if !(MIN_MESSAGE_BYTES..=available.min(MAX_BATCH_BYTES)).contains(&size) {
+            continue;
+        }
+        let buffered = window
+            .bytes_at(range.start, usize_of(size))
+            .map_err(in_file)?;
+        let bytes = buffered.get(..usize_of(size)).unwrap_or(buffered);
+        if let Some(corrected) = correct_batch_by_checksum(bytes, &segment.path, read_mode)? {
+            return Ok(Some(corrected));
+        }
+    }
+    Ok(None)
 }
 
 /// Returns the original batch, if correcting the length, the magic or one byte makes the checksum
@@ -412,6 +433,7 @@ fn correct_batch_by_checksum(
         if let Some(intact) = intact_batch_at(&mut batches, path, 0)? {
             return Ok(Some(CorrectedBatch {
                 bytes,
+                damaged_bytes: old_bytes.to_vec(),
                 first: intact.base,
                 last: intact.last,
             }));
@@ -422,19 +444,18 @@ fn correct_batch_by_checksum(
 
 /// Returns true if the checksum matches, after correcting a single byte in place if necessary.
 fn correct_single_byte(batch: &mut [u8], is_v2: bool) -> bool {
-    let (crc_position, covered_from) = if is_v2 {
-        (CRC, ATTRIBUTES)
+    let (crc_position, covered_from, polynomial) = if is_v2 {
+        (CRC, ATTRIBUTES, CASTAGNOLI)
     } else {
-        (LEGACY_CRC, MAGIC)
+        (LEGACY_CRC, MAGIC, IEEE)
     };
     let Some(stored) = u32_at(batch, crc_position) else {
         return false;
     };
-    let (computed, polynomial) = if is_v2 {
-        (computed_crc(batch), CASTAGNOLI)
+    let computed = if is_v2 {
+        computed_crc(batch)
     } else {
-        let message = LegacyMessage::new(batch.get(LEGACY_CRC..).unwrap_or(&[]));
-        (message.computed_crc(), IEEE)
+        LegacyMessage::new(batch.get(LEGACY_CRC..).unwrap_or(&[])).computed_crc()
     };
     let difference = stored ^ computed;
     // If the checksums differ in at most one byte, any damage is in the stored checksum itself.
@@ -448,6 +469,7 @@ fn correct_single_byte(batch: &mut [u8], is_v2: bool) -> bool {
         return true;
     }
     let covered = batch.get_mut(covered_from..).unwrap_or_default();
+    // In a large batch only a single bit is corrected, because a byte could match by chance.
     let mut correction = flipped_bit(polynomial, difference, covered.len());
     if correction.is_none() && covered.len() <= MAX_BYTE_CORRECTION_SIZE {
         correction = locate_single_corrupt_byte(polynomial, difference, covered.len());

@@ -26,7 +26,7 @@ pub(crate) struct LocatedBatchHeader {
     pub magic: i8,
     pub header: BatchHeader,
     /// True if the release predates v2 and treats this as a legacy message, whatever its magic is.
-    is_message: bool,
+    is_read_as_legacy: bool,
     /// True if a worker thread has already verified the checksum.
     pub crc_verified: bool,
 }
@@ -40,11 +40,11 @@ pub(crate) struct BatchReader<'f> {
     path: &'f StorePath,
     position: u64,
     end: u64,
-    largest: MaxMessageSize,
+    max_message_size: MaxMessageSize,
     read_mode: SegmentReadMode,
     /// The number of key and value bytes decoded so far.
     decoded_bytes: u64,
-    pub ahead: Option<VerifiedBatches>,
+    pub verified: Option<VerifiedBatches>,
 }
 
 impl<'f> BatchReader<'f> {
@@ -55,17 +55,17 @@ impl<'f> BatchReader<'f> {
             path,
             position,
             end,
-            largest: None,
+            max_message_size: None,
             read_mode: SegmentReadMode::Batches,
             decoded_bytes: 0,
-            ahead: None,
+            verified: None,
         }
     }
 
     /// Starts worker threads that verify the checksums in `part` of the file, for callers that
     /// validate every batch in order.
     pub fn with_parallel_crc_verification(mut self, file: &dyn ReadAt, part: Range<u64>) -> Self {
-        self.ahead = VerifiedBatches::for_range(file, part, BatchScanner::default());
+        self.verified = VerifiedBatches::for_range(file, part, BatchScanner::default());
         self
     }
 
@@ -107,8 +107,9 @@ impl<'f> BatchReader<'f> {
             return Ok(None);
         }
         let position = self.position;
+        // A worker thread may already have read this header and verified the batch.
         let verified_header = self
-            .ahead
+            .verified
             .as_mut()
             .and_then(|verified| verified.verified_header_at(position));
         let crc_verified = verified_header.is_some() && !self.is_legacy();
@@ -134,7 +135,7 @@ impl<'f> BatchReader<'f> {
             offset,
             magic: header.magic().unwrap_or(0),
             header,
-            is_message: self.is_legacy(),
+            is_read_as_legacy: self.is_legacy(),
             crc_verified,
         }))
     }
@@ -170,7 +171,7 @@ impl<'f> BatchReader<'f> {
             };
             return Err(corrupt_length(&rules::CHECK_SIZE, facts));
         }
-        if let Some(max_size) = self.largest
+        if let Some(max_size) = self.max_message_size
             && length > max_size
         {
             let facts =
@@ -178,6 +179,7 @@ impl<'f> BatchReader<'f> {
             return Err(corrupt_length(&rules::CHECK_LARGEST, facts));
         }
         let size = u64::from(length.unsigned_abs()).saturating_add(batch::LOG_OVERHEAD);
+        // From 0.11 to 1.1.0, an overflowing size passes the bounds check and then fails the read.
         let overflows_java_int = self.position.saturating_add(size) > JAVA_INT_MAX;
         if self.read_mode == SegmentReadMode::BatchesOfAnySize && overflows_java_int {
             let reason = "a batch size beyond the 2 GiB file limit";
@@ -228,16 +230,16 @@ impl<'f> BatchReader<'f> {
             offset,
             magic: header.magic().unwrap_or(0),
             header,
-            is_message: true,
+            is_read_as_legacy: true,
             crc_verified: false,
         }))
     }
 
     /// Returns the next batch, ignoring the maximum message size.
     pub fn next_of_any_size(&mut self) -> StartupResult<Option<LocatedBatchHeader>> {
-        let largest = self.largest.take();
+        let max_message_size = self.max_message_size.take();
         let next = self.next();
-        self.largest = largest;
+        self.max_message_size = max_message_size;
         next
     }
 
@@ -253,8 +255,8 @@ impl<'f> BatchReader<'f> {
     }
 
     /// Sets the maximum message size, above which a batch counts as corrupt.
-    pub fn with_max_message_size(mut self, largest: MaxMessageSize) -> Self {
-        self.largest = largest;
+    pub fn with_max_message_size(mut self, max_message_size: MaxMessageSize) -> Self {
+        self.max_message_size = max_message_size;
         self
     }
 
@@ -286,9 +288,9 @@ impl<'f> BatchReader<'f> {
 
     /// Returns all bytes of a batch.
     pub fn bytes(&mut self, batch: &LocatedBatchHeader) -> StartupResult<&[u8]> {
-        let ahead = self.ahead.as_ref();
+        let verified = self.verified.as_ref();
         if let Some(noted) =
-            ahead.and_then(|ahead| ahead.cached_batch_bytes(batch.position..batch.end()))
+            verified.and_then(|verified| verified.cached_batch_bytes(batch.position..batch.end()))
         {
             return Ok(noted);
         }
@@ -341,9 +343,9 @@ impl<'f> BatchReader<'f> {
     /// its offsets. `batch` must be the one that was returned last.
     pub fn is_known_to_have_every_offset(&self, batch: &LocatedBatchHeader) -> bool {
         let has_every_offset =
-            |ahead: &VerifiedBatches| ahead.has_record_for_every_offset(batch.position);
+            |verified: &VerifiedBatches| verified.has_record_for_every_offset(batch.position);
         batch.crc_verified
-            && self.ahead.as_ref().is_some_and(has_every_offset)
+            && self.verified.as_ref().is_some_and(has_every_offset)
             && !self.has_unknown_zstd(batch)
     }
 
@@ -552,7 +554,7 @@ impl LocatedBatchHeader {
     /// Returns true if a client can read the batch's format version (magic). Unlike a client, a
     /// broker treats any magic above 2 as v2.
     pub fn has_known_magic(&self) -> bool {
-        self.is_message || (0..=2).contains(&self.magic)
+        self.is_read_as_legacy || (0..=2).contains(&self.magic)
     }
 
     /// Returns true if the batch has fewer records than offsets, which means that compaction
@@ -600,7 +602,7 @@ impl LocatedBatchHeader {
 
     /// Returns true if the release reads this as a v2 record batch.
     pub fn is_v2(&self) -> bool {
-        self.magic >= 2 && !self.is_message
+        self.magic >= 2 && !self.is_read_as_legacy
     }
 
     /// Unwraps a header field, or returns Kafka's exception if the header extends past the end of
@@ -659,11 +661,6 @@ pub(crate) fn record_count(batch: &LocatedBatchHeader) -> Option<u64> {
 /// is damaged, so callers must not loop over its stated count.
 pub(crate) fn max_records_in(bytes: u64) -> u64 {
     bytes.saturating_mul(8)
-}
-
-/// Returns the file position of the next batch.
-pub(crate) fn position_after(batch: &LocatedBatchHeader) -> u64 {
-    batch.end()
 }
 
 /// Reads a small file into memory, up to a limit of 64 MiB.

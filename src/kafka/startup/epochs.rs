@@ -223,21 +223,18 @@ impl LeaderEpochs {
                 .iter()
                 .filter(|(_, offset)| *offset > log_start),
         );
-        if retained != self.entries {
-            self.entries = retained;
-            let facts = facts! { path = &self.path, start = log_start, epoch = epoch };
-            return self.write_truncation_and_record_step(
-                broker,
-                &rules::EPOCHS_BEFORE_START,
-                facts,
-            );
-        }
-        if broker.policy.epochs == LeaderEpochLoadingMode::Appended {
+        if retained == self.entries {
+            // From 2.0.1, the broker rewrites the file even though the entries are unchanged, which
+            // can normalise its formatting.
+            let rewrites_unchanged_file = broker.policy.epochs != LeaderEpochLoadingMode::Appended;
+            if rewrites_unchanged_file {
+                self.write_or_schedule_checkpoint(broker, broker.policy.epochs_flush_later)?;
+            }
             return Ok(());
         }
-        // The broker rewrites the file even though the entries are unchanged, which can normalise
-        // its formatting.
-        self.write_or_schedule_checkpoint(broker, broker.policy.epochs_flush_later)
+        self.entries = retained;
+        let facts = facts! { path = &self.path, start = log_start, epoch = epoch };
+        self.write_truncation_and_record_step(broker, &rules::EPOCHS_BEFORE_START, facts)
     }
 
     /// Removes all epochs and rewrites the file.

@@ -6,7 +6,7 @@
 //! startup.
 
 use super::batches::read_small_file;
-use super::{BrokerException, ExceptionDetails, StartupResult};
+use super::{BrokerException, ExceptionDetails, StartupResult, fatal_exception_at};
 use crate::decode::Cursor;
 use crate::decode::num::{java_int, long_of, pos_of, u64_of, usize_of};
 use crate::facts;
@@ -56,15 +56,6 @@ pub(crate) struct MappedIndex {
     pub last: MappedIndexEntry,
 }
 
-/// Returns an uncaught exception, which ends loading.
-fn uncaught_exception(path: &StorePath, at: u64, why: &'static str) -> BrokerException {
-    BrokerException::Fatal(ExceptionDetails {
-        rule: &rules::LOAD_THROWS,
-        place: Some(Location::before(path, at, 0)),
-        facts: facts! { path = path, at = at, why = why },
-    })
-}
-
 impl MappedIndex {
     /// Maps the index file. A missing file is created at its full size.
     pub fn open(
@@ -82,7 +73,7 @@ impl MappedIndex {
             .unwrap_or_else(|| disk.create(path.clone(), round_down(max_size, entry_size)));
         if is_new && max_size < entry_size {
             let reason = "the index size is below one entry";
-            return Err(uncaught_exception(path, 0, reason));
+            return Err(fatal_exception_at(path, 0, reason));
         }
         let length = disk.size(file);
         let max_entries = length.checked_div(entry_size).unwrap_or(0);
@@ -122,11 +113,11 @@ impl MappedIndex {
             .unwrap_or_else(|| self.entry_for_empty_index()))
     }
 
-    /// Reads entry number `no`, with an absolute offset.
-    pub fn entry(&self, disk: &Overlay, no: u64) -> Result<MappedIndexEntry, ReadError> {
+    /// Reads entry number `slot`, with an absolute offset.
+    pub fn entry(&self, disk: &Overlay, slot: u64) -> Result<MappedIndexEntry, ReadError> {
         let mut bytes = [0; 12];
         let len = self.kind.entry_size();
-        let at = no.saturating_mul(len);
+        let at = slot.saturating_mul(len);
         let buf = bytes.get_mut(..usize_of(len)).unwrap_or_default();
         disk.reader(self.file)
             .read_exact_at(at, buf)
@@ -154,7 +145,7 @@ impl MappedIndex {
             return Ok(java_int(offset.wrapping_sub(self.base_offset)));
         }
         relative_offset(self.base_offset, offset).ok_or_else(|| {
-            uncaught_exception(
+            fatal_exception_at(
                 &self.path(disk),
                 0,
                 "an offset that does not fit into the index",
@@ -165,7 +156,7 @@ impl MappedIndex {
     /// Appends an entry to an offset index (`OffsetIndex.append`).
     pub fn append(&mut self, disk: &mut Overlay, offset: i64, position: u64) -> StartupResult {
         if self.entries >= self.max_entries {
-            return Err(uncaught_exception(
+            return Err(fatal_exception_at(
                 &self.path(disk),
                 self.length,
                 "the index is full",
@@ -187,20 +178,28 @@ impl MappedIndex {
     }
 
     /// Appends an entry to a time index if its timestamp is larger than the last one
-    /// (`TimeIndex.maybeAppend`).
+    /// (`TimeIndex.maybeAppend`). The last slot is reserved for a segment's final entry.
     pub fn maybe_append(
         &mut self,
         disk: &mut Overlay,
         timestamp: i64,
         offset: i64,
-        skip_full_check: bool,
     ) -> StartupResult {
-        let exception = |position, reason| uncaught_exception(&self.path(disk), position, reason);
-        // The last slot is reserved for the entry that is written when the segment is closed.
-        let is_full = self.entries >= self.max_entries.saturating_sub(1);
-        if is_full && !skip_full_check {
-            return Err(exception(self.length, "the time index is full"));
+        if self.entries >= self.max_entries.saturating_sub(1) {
+            let reason = "the time index is full";
+            return Err(fatal_exception_at(&self.path(disk), self.length, reason));
         }
+        self.maybe_append_to_any_slot(disk, timestamp, offset)
+    }
+
+    /// Like [`Self::maybe_append`], but may also use the reserved last slot (`skipFullCheck`).
+    pub fn maybe_append_to_any_slot(
+        &mut self,
+        disk: &mut Overlay,
+        timestamp: i64,
+        offset: i64,
+    ) -> StartupResult {
+        let exception = |position, reason| fatal_exception_at(&self.path(disk), position, reason);
         let (last_timestamp, last_offset) = self.last;
         if self.entries > 0 && offset < last_offset {
             return Err(BrokerException::InvalidOffset);
@@ -239,7 +238,7 @@ impl MappedIndex {
         self.length = size;
         self.max_entries = size.checked_div(entry).unwrap_or(0);
         if self.entries > self.max_entries {
-            return Err(uncaught_exception(
+            return Err(fatal_exception_at(
                 &self.path(disk),
                 size,
                 "the index has more entries than its size allows",
@@ -370,7 +369,9 @@ impl MappedIndex {
 
     /// Returns all entries of the index, for the dump of the broker's state after recovery.
     pub fn all_entries(&self, disk: &Overlay) -> Result<Vec<MappedIndexEntry>, ReadError> {
-        (0..self.entries).map(|no| self.entry(disk, no)).collect()
+        (0..self.entries)
+            .map(|slot| self.entry(disk, slot))
+            .collect()
     }
 }
 
@@ -508,7 +509,7 @@ impl TxnIndex {
     /// Appends an aborted transaction, which must end after the previous one.
     pub fn append(&mut self, disk: &mut Overlay, txn: AbortedTxn) -> StartupResult {
         if self.last_offset.is_some_and(|last| last >= txn.last_offset) {
-            return Err(uncaught_exception(
+            return Err(fatal_exception_at(
                 &self.path,
                 0,
                 "an aborted transaction that ends before the last one",
@@ -562,7 +563,7 @@ impl TxnIndex {
             .map_err(|error| error.in_file(self.path.as_str()))?;
         for (slot, entry) in bytes.chunks_exact(usize_of(ABORTED_TXN)).enumerate() {
             let txn = aborted_txn(&mut Cursor::whole(entry), &mut ())
-                .map_err(|_| uncaught_exception(&self.path, 0, "an entry that is cut off"))?;
+                .map_err(|_| fatal_exception_at(&self.path, 0, "an entry that is cut off"))?;
             self.ensure_known_version(&txn, u64_of(slot).saturating_mul(ABORTED_TXN))?;
             if !wants_more(txn) {
                 break;
@@ -615,10 +616,10 @@ impl TxnIndex {
     /// Removes the entries that end at or after `offset`.
     pub fn truncate_to(&mut self, disk: &mut Overlay, offset: i64) -> StartupResult {
         let mut last = None;
-        for (no, txn) in self.all_entries(disk)?.iter().enumerate() {
+        for (slot, txn) in self.all_entries(disk)?.iter().enumerate() {
             if txn.last_offset >= offset {
                 if let Some(file) = disk.find(&self.path) {
-                    disk.set_size(file, u64_of(no).saturating_mul(ABORTED_TXN));
+                    disk.set_size(file, u64_of(slot).saturating_mul(ABORTED_TXN));
                 }
                 self.last_offset = last;
                 return Ok(());

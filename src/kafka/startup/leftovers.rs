@@ -21,6 +21,7 @@ impl LogLoader {
     ) -> StartupResult<Vec<String>> {
         let mut cleaned_files = Vec::new();
         let mut swap_files = Vec::new();
+        // This is where an incomplete split begins. It stays at the maximum if there is none.
         let mut min_cleaned_offset = i64::MAX;
         for name in broker.disk.names_in(&self.dir) {
             // KRaft snapshots are left to the Raft log, which knows whether they are still needed.
@@ -75,6 +76,7 @@ impl LogLoader {
         if broker.policy.swap == SwapFileHandling::Renamed {
             swap_files.push(name);
         } else if is_index && broker.policy.indexes == IndexMmapTiming::AtOnceOrRebuilt {
+            // Releases up to 1.0 delete only this file, and not the segment's other indexes.
             self.delete_leftover(broker, &name, &rules::SWAP_INDEX_DELETED);
         } else if is_index || is_log {
             let path = self.dir.join(&name);
@@ -282,7 +284,7 @@ impl LogLoader {
         }
         let path = segment.path();
         let size = segment.size;
-        let changes = broker.map.diagram_changes_for_deletion(&path);
+        let changes = broker.diagram.diagram_changes_for_deletion(&path);
         segment.change_suffix(broker, layout::DELETED);
         let facts = facts! { path = &path, base = segment.base_offset, bytes = size };
         broker.record_step(rule, Some(Location::whole(&path, size)), facts, changes);

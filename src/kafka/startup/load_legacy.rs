@@ -137,14 +137,10 @@ impl LogLoader {
             let is_time_index = behavior.has_time_index && name.ends_with(layout::TIME_INDEX);
             if name.ends_with(layout::INDEX) || is_time_index {
                 let stem = name
-                    .strip_suffix(layout::TIME_INDEX)
-                    .or_else(|| name.strip_suffix(layout::INDEX))
-                    .unwrap_or(&name);
+                    .rsplit_once('.')
+                    .map_or(name.as_str(), |(stem, _)| stem);
                 let log_path = self.dir.join(&format!("{stem}{}", layout::LOG));
-                if broker.disk.find(&log_path).is_none() {
-                    let facts = facts! { path = &path, log = &log_path };
-                    self.delete_file(broker, &name, &rules::INDEX_ORPHAN, facts);
-                }
+                self.delete_index_if_orphaned(broker, &name, &log_path);
             } else if let Some(stem) = name.strip_suffix(layout::LOG) {
                 let base_offset =
                     java::parse_long(stem).ok_or_else(|| bad_file_name_exception(&path))?;

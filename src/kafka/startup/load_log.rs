@@ -219,7 +219,8 @@ impl LogLoader {
         }
     }
 
-    /// Runs all loading phases: leftover files, segments, leader epochs and producer state.
+    /// Runs all loading phases: leftover files, segments, leader epochs and producer state. The log
+    /// of a `-delete` folder (`is_deleted`) is not recovered.
     fn load(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -280,6 +281,7 @@ impl LogLoader {
     ) -> StartupResult<RecoveredOffsets> {
         let begins_at_zero = is_deleted || !broker.policy.begins_at_log_start;
         if self.segments.is_empty() && begins_at_zero {
+            // Only 2.2.1 has this rule, by which an empty `-delete` folder fails startup.
             if broker.is_rule_enabled(&rules::DELETED_EMPTY) {
                 let location = Location::whole(&self.dir, 0);
                 let facts = facts! { path = &self.dir };
@@ -345,7 +347,7 @@ impl LogLoader {
             facts! { path = &segment.path(), base = base },
             Vec::new(),
         );
-        if broker.policy.old.is_some() || broker.policy.indexes.are_checked() {
+        if broker.policy.maps_indexes_on_open() {
             segment.map_indexes(broker)?;
         }
         self.segments.insert(base, Box::new(segment));
@@ -372,7 +374,7 @@ impl LogLoader {
         }
         if let Some(file) = broker.disk.find(&path) {
             broker.disk.delete(file);
-            let changes = broker.map.diagram_changes_for_deletion(&path);
+            let changes = broker.diagram.diagram_changes_for_deletion(&path);
             broker.record_step(rule, Some(Location::whole(&path, 0)), facts, changes);
         }
     }
@@ -401,6 +403,7 @@ impl LogLoader {
         base_offset: i64,
         overflowing_offset: i64,
     ) -> StartupResult {
+        // A segment that overflowed while its indexes were rebuilt is not part of the log yet.
         let loaded_segment = self.segments.get(&base_offset).map(Box::as_ref).cloned();
         let is_loaded = loaded_segment.is_some();
         let mut segment = match self.overflowed.take().or(loaded_segment) {
@@ -413,6 +416,7 @@ impl LogLoader {
         }
         let location = Location::whole(&path, segment.size);
         let facts = facts! { path = &path, base = base_offset, offset = overflowing_offset };
+        // The broker splits only if the last offset overflows, not just one in the middle.
         if !segment.has_overflow(broker)? {
             return Err(ExceptionDetails::new(&rules::SPLIT_IMPOSSIBLE, location, facts).into());
         }
@@ -485,6 +489,7 @@ impl LogLoader {
     /// Reproduces `loadSegmentFiles`: opens every `.log` file in name order, and deletes index
     /// files that have no log.
     fn load_segment_files(&mut self, broker: &mut StartupContext<'_>) -> StartupResult {
+        // This function runs again after a split, so it discards the earlier attempt.
         self.segments.clear();
         self.invalidate_snapshot_list();
         for name in broker.disk.names_in(&self.dir) {
@@ -496,10 +501,7 @@ impl LogLoader {
                     layout::LOG,
                     layout::NO_SUFFIX,
                 );
-                if broker.disk.find(&log_path).is_none() {
-                    let facts = facts! { path = &self.dir.join(&name), log = &log_path };
-                    self.delete_file(broker, &name, &rules::INDEX_ORPHAN, facts);
-                }
+                self.delete_index_if_orphaned(broker, &name, &log_path);
             } else if name.ends_with(layout::LOG) {
                 let base_offset = self.base_offset_from_name(&name)?;
                 let mut segment = self.open_segment(broker, base_offset, layout::NO_SUFFIX);
@@ -517,17 +519,30 @@ impl LogLoader {
         Ok(())
     }
 
-    /// Reproduces `sanityCheck`: the offset index must exist, and no aborted transaction may end
-    /// before the segment. From 2.3, offset and time index entries are not checked. From 1.1 to
-    /// 2.2, a missing offset index has already been created by this point.
+    /// Deletes the index file `name` if its segment `log_path` does not exist.
+    pub(super) fn delete_index_if_orphaned(
+        &self,
+        broker: &mut StartupContext<'_>,
+        name: &str,
+        log_path: &StorePath,
+    ) {
+        if broker.disk.find(log_path).is_none() {
+            let facts = facts! { path = &self.dir.join(name), log = log_path };
+            self.delete_file(broker, name, &rules::INDEX_ORPHAN, facts);
+        }
+    }
+
+    /// Reproduces `sanityCheck`: checks the offset, time and transaction index in that order, and
+    /// recovers the segment at the first one that fails. From 2.3, offset and time index entries
+    /// are not checked.
     fn check_and_rebuild_indexes(
         &mut self,
         broker: &mut StartupContext<'_>,
         segment: &mut LogSegment,
     ) -> StartupResult {
         let checks_entries = broker.policy.indexes.are_checked();
-        let notices_missing_index =
-            !checks_entries || broker.policy.indexes == IndexMmapTiming::AtOnceOrRebuilt;
+        // From 1.1 to 2.2, the broker creates a missing offset index before it can notice that.
+        let notices_missing_index = broker.policy.indexes != IndexMmapTiming::AtOnce;
         // Mapping creates the missing index files, so their presence is checked first.
         let had_time_index = broker.disk.find(&segment.time_index.path).is_some();
         let lacks_offset_index =
@@ -686,17 +701,20 @@ impl LogLoader {
         if !checkpointed.had_clean_shutdown {
             self.recover_unflushed_segments(broker)?;
         }
-        let existing_log_end = self.log_end_or_delete_segments(broker)?;
+        let existing_log_end = self.delete_segments_if_before_log_start(broker)?;
         if broker.rule_applies(&rules::SEGMENT_NEW, self.segments.is_empty()) {
             self.create_segment(broker, checkpointed.log_start)?;
         }
         let Some(log_end) = existing_log_end else {
+            // No segment was left, so the log ends in the one that has just been created.
             let log_end = self.read_log_end(broker)?;
             return Ok(RecoveredOffsets {
                 recovery_point: checkpointed.recovery_point.min(log_end),
                 log_end,
             });
         };
+        // After a crash, only 1.0 to 2.7 advance the recovery point. Later releases limit it to the
+        // log end offset, and 0.11 leaves it unchanged.
         let recovery_point =
             if checkpointed.had_clean_shutdown || broker.policy.advances_recovery_point {
                 log_end
@@ -737,6 +755,7 @@ impl LogLoader {
             };
             self.recovered.push(base_offset);
             let result = self.recover_unflushed_segment(broker, &mut segment);
+            // The copy is stored even after an error, because recovery may have changed its files.
             self.segments.insert(base_offset, segment);
             let truncated_bytes = result?;
             if truncated_bytes > 0 && deletes_later_segments {
@@ -783,7 +802,7 @@ impl LogLoader {
     ) -> StartupResult<u64> {
         let path = segment.path();
         broker.log_line(&server_log::UNFLUSHED, facts! { path = &path });
-        let is_legacy_release = broker.policy.old.is_some();
+        let is_legacy_release = broker.policy.legacy.is_some();
         let result = if is_legacy_release {
             segment.recover_legacy(broker)
         } else {
@@ -812,9 +831,9 @@ impl LogLoader {
         }
     }
 
-    /// Returns the log end offset, or `None` if no segment remains. All segments are deleted if the
-    /// log ends before the log start offset.
-    fn log_end_or_delete_segments(
+    /// Deletes all segments if the log ends before the log start offset. Returns the log end
+    /// offset, or `None` if no segment remains.
+    fn delete_segments_if_before_log_start(
         &mut self,
         broker: &mut StartupContext<'_>,
     ) -> StartupResult<Option<i64>> {

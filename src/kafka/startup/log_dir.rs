@@ -26,7 +26,7 @@ impl StartupContext<'_> {
         let had_clean_shutdown = self.check_clean_shutdown_file();
         let recovery_points =
             self.read_checkpoint(layout::RECOVERY_POINTS, &rules::RECOVERY_POINTS)?;
-        let is_legacy_release = self.policy.old.is_some();
+        let is_legacy_release = self.policy.legacy.is_some();
         let log_starts = if is_legacy_release {
             OffsetCheckpoint::default()
         } else {
@@ -74,7 +74,7 @@ impl StartupContext<'_> {
         name: PartitionDirName,
         checkpointed: CheckpointedState,
     ) -> StartupResult {
-        let mut log = match self.policy.old {
+        let mut log = match self.policy.legacy {
             Some(behavior) => PartitionLog::load_legacy(self, dir, name, checkpointed, behavior)?,
             None => PartitionLog::load(self, dir, name, checkpointed)?,
         };
@@ -190,17 +190,13 @@ impl StartupContext<'_> {
         exception: BrokerException,
         first_uncaught: &mut Option<ExceptionDetails>,
     ) -> Option<LoadFailure> {
-        let is_caught = match exception {
-            BrokerException::Io(_) if self.policy.takes_directories_offline => {
-                self.marked_offline = true;
-                true
-            }
-            BrokerException::Storage(_) => {
-                self.marked_offline = true;
-                self.policy.continues_after_storage_exception
-            }
-            _ => false,
-        };
+        let is_io_failure =
+            matches!(exception, BrokerException::Io(_)) && self.policy.takes_directories_offline;
+        let is_storage_failure = matches!(exception, BrokerException::Storage(_));
+        // A storage exception marks the directory offline even if the release does not catch it.
+        self.marked_offline |= is_io_failure || is_storage_failure;
+        let is_caught =
+            is_io_failure || (is_storage_failure && self.policy.continues_after_storage_exception);
         let failure = load_failure_details(exception)?;
         let rule = failure.rule;
         if !self.is_rule_enabled(rule) {
@@ -241,8 +237,8 @@ impl StartupContext<'_> {
         false
     }
 
-    /// Reads an offset checkpoint. An unreadable one counts as empty and, depending on the release,
-    /// takes the directory offline or fails startup.
+    /// Reads an offset checkpoint, and creates an empty one if it is missing. A malformed one has
+    /// no offsets and, depending on the release, takes the directory offline or fails startup.
     fn read_checkpoint(
         &mut self,
         name: &str,
@@ -256,7 +252,7 @@ impl StartupContext<'_> {
                 self.record_step_at(&rules::CHECKPOINT_MADE, location, facts! { path = &path });
             }
             return Ok(OffsetCheckpoint {
-                was_there: false,
+                file_existed: false,
                 offsets: Some(CheckpointOffsets::new()),
             });
         };
@@ -268,6 +264,7 @@ impl StartupContext<'_> {
                 self.record_step_at(rule, location, facts);
                 Some(offsets)
             }
+            // With `rule` disabled, the simulated broker ignores the file's entries.
             Ok(_) => Some(CheckpointOffsets::new()),
             Err(error) => {
                 self.handle_malformed_checkpoint(&path, location, &error)?;
@@ -275,7 +272,7 @@ impl StartupContext<'_> {
             }
         };
         Ok(OffsetCheckpoint {
-            was_there: true,
+            file_existed: true,
             offsets,
         })
     }
@@ -291,17 +288,20 @@ impl StartupContext<'_> {
         let facts = super::malformed_file_message_args(path, error);
         let is_fatal = self
             .policy
-            .old
+            .legacy
             .is_some_and(|behavior| behavior.bad_checkpoint_is_fatal);
         if self.rule_applies(&rules::CHECKPOINT_REFUSED, is_fatal) {
             let failure = ExceptionDetails::new(&rules::CHECKPOINT_REFUSED, location, facts);
             self.record_failure(failure.clone());
-            self.observations.recovery_points.was_there = true;
+            // The caller cannot record the file after this error. It must be the recovery point
+            // checkpoint, because a legacy release loads no other.
+            self.observations.recovery_points.file_existed = true;
             return Err(BrokerException::Fatal(failure));
         }
         let is_number_exception =
             matches!(error, TextFileError::Number(_)) && !self.policy.bad_number_is_malformed;
         let is_storage_exception = self.policy.takes_directories_offline && !is_number_exception;
+        // If the rule for one reaction is disabled, the simulation takes the other.
         let goes_offline = if is_storage_exception {
             self.is_rule_enabled(&rules::CHECKPOINT_UNREADABLE)
         } else {
@@ -340,7 +340,8 @@ impl StartupContext<'_> {
                 let facts = facts! { path = &dir, name = Fact::path(entry.name) };
                 let failure =
                     ExceptionDetails::new(&rules::DIR_NAME, Location::whole(&dir, 0), facts);
-                if self.policy.metadata_topic.is_some() {
+                let parses_names_first = self.policy.metadata_topic.is_some();
+                if parses_names_first {
                     return Err(self.fail_before_loading(dir, failure));
                 }
                 // Before 2.8, the name is parsed by the job that loads this folder, so the other
@@ -381,7 +382,7 @@ impl StartupContext<'_> {
             DirSuffix::Delete => &rules::DIR_TO_DELETE,
             _ => &rules::LOADED,
         };
-        let changes = self.map.diagram_changes_for_load(log);
+        let changes = self.diagram.diagram_changes_for_load(log);
         self.record_step(rule, Some(Location::whole(&log.dir, 0)), facts, changes);
     }
 
@@ -395,7 +396,7 @@ impl StartupContext<'_> {
         result?;
 
         self.write_checkpoint(layout::RECOVERY_POINTS, |log| Some(log.recovery_point))?;
-        let is_legacy_release = self.policy.old.is_some();
+        let is_legacy_release = self.policy.legacy.is_some();
         if !is_legacy_release {
             self.write_checkpoint(layout::LOG_START_OFFSETS, |log| {
                 let first_base_offset = *log.segments.keys().next()?;
@@ -493,7 +494,7 @@ fn is_live(log: &PartitionLog) -> bool {
 
 /// Returns the offset that `checkpoint` lists for a partition, or 0 if it lists none.
 fn checkpointed_offset(checkpoint: &OffsetCheckpoint, name: &PartitionDirName) -> i64 {
-    let key = format!("{}-{}", name.topic, name.partition);
+    let key = name.topic_partition();
     let offsets = checkpoint.offsets.as_ref();
     offsets
         .and_then(|offsets| offsets.get(&key))
@@ -511,7 +512,7 @@ fn has_every_offset_index(file_names: &[String]) -> bool {
 
 /// Parses the name of a partition folder with the suffixes that the release knows.
 fn parse_partition_dir_name(name: &str, policy: &ReleaseBehavior) -> Option<PartitionDirName> {
-    let legacy_parsing = policy.old.map(|behavior| behavior.deleted);
+    let legacy_parsing = policy.legacy.map(|behavior| behavior.deleted);
     let mut known_suffixes = match legacy_parsing {
         Some(DeletedDirParsing::ToFirstDot) if name.ends_with(layout::DELETE_DIR) => {
             return layout::parse_deleted_dir_to_first_dot(name);
@@ -554,7 +555,7 @@ pub(crate) fn parse_offset_checkpoint(
     bytes: &[u8],
     policy: &ReleaseBehavior,
 ) -> Result<CheckpointOffsets, TextFileError> {
-    let count = |entries: &[(String, i32, i64)]| match policy.old {
+    let count = |entries: &[(String, i32, i64)]| match policy.legacy {
         None => entries.len(),
         Some(_) => {
             let partitions = entries.iter().map(|(topic, id, _)| (topic, id));

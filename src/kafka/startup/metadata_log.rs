@@ -160,7 +160,7 @@ impl StartupContext<'_> {
     ) -> StartupResult {
         let mut changes = Vec::new();
         for mut segment in std::mem::take(&mut log.segments).into_values() {
-            changes.extend(self.map.diagram_changes_for_deletion(&segment.path()));
+            changes.extend(self.diagram.diagram_changes_for_deletion(&segment.path()));
             segment.change_suffix(self, layout::DELETED);
         }
         let location = Location::whole(&log.dir, 0);
@@ -253,6 +253,7 @@ impl StartupContext<'_> {
         let Some(file) = self.disk.find(path) else {
             return Ok(());
         };
+        // Releases before 3.7 ignore the file's version, and 3.7 accepts only version 0.
         let is_supported = |state: &QuorumState| match self.policy.release {
             release if release < SupportedRelease::R3_7_2 => state.has_fields_of_version(0),
             SupportedRelease::R3_7_2 => state.version == 0 && state.has_fields_of_version(0),
@@ -260,6 +261,7 @@ impl StartupContext<'_> {
         };
         match QuorumState::read(&self.read_text(file)?) {
             Some(state) if is_supported(&state) => {}
+            // Up to 3.7, a file that cannot be parsed is deleted instead of failing startup.
             None if self.is_rule_enabled(&rules::RAFT_QUORUM_RESET) => {
                 self.disk.delete(file);
                 self.record_file_step(&rules::RAFT_QUORUM_RESET, path);
@@ -300,7 +302,8 @@ fn first_corrupt_snapshot_position(
             Ok(SnapshotBatch::Valid) => {}
             Ok(SnapshotBatch::EndOfFile) => {
                 // `RecordsSnapshotReader` validates the length of a torn batch as soon as its first
-                // twelve bytes are present.
+                // twelve bytes are present. `peek` needs one byte more, so its limit is raised by
+                // one.
                 let torn_batch = batches.peek(file.size().saturating_add(1))?;
                 let is_corrupt =
                     torn_batch.is_some_and(|batch| !is_plausible_header(&batch.header));

@@ -109,6 +109,16 @@ impl From<ExceptionDetails> for BrokerException {
 /// The result of a startup procedure that may throw a broker exception.
 pub(crate) type StartupResult<T = ()> = Result<T, BrokerException>;
 
+/// Turns an exception of the simulated broker into `None`. A failed read of the input remains an
+/// error.
+pub(crate) fn none_if_thrown<T>(result: StartupResult<T>) -> Result<Option<T>, ReadError> {
+    match result {
+        Ok(value) => Ok(Some(value)),
+        Err(BrokerException::Read(error)) => Err(error),
+        Err(_) => Ok(None),
+    }
+}
+
 /// Returns the exception for a file whose name does not begin with an offset.
 pub(crate) fn bad_file_name_exception(path: &StorePath) -> BrokerException {
     BrokerException::Fatal(ExceptionDetails {
@@ -152,7 +162,7 @@ pub(crate) struct StartupContext<'s> {
     /// True while the metadata log is being opened. No `server.log` lines are recorded during that
     /// time.
     is_silent: bool,
-    pub(crate) map: SegmentDiagramLayout,
+    pub(crate) diagram: SegmentDiagramLayout,
     pub(crate) progress: &'s mut dyn FnMut(Progress),
     pub(crate) read: Progress,
     pub(crate) logs: Vec<PartitionLog>,
@@ -177,7 +187,7 @@ impl<'s> StartupContext<'s> {
         rules: ActiveRules<'s>,
         progress: &'s mut dyn FnMut(Progress),
     ) -> Self {
-        let diagram_layout = SegmentDiagramLayout::new(store);
+        let diagram = SegmentDiagramLayout::new(store);
         Self {
             store,
             settings,
@@ -189,9 +199,9 @@ impl<'s> StartupContext<'s> {
             is_silent: false,
             read: Progress {
                 bytes: 0,
-                of: diagram_layout.bytes(),
+                of: diagram.bytes(),
             },
-            map: diagram_layout,
+            diagram,
             progress,
             logs: Vec::new(),
             metadata_log: None,

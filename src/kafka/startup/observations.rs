@@ -86,6 +86,6 @@ pub(crate) type CheckpointOffsets = BTreeMap<String, i64>;
 /// not read.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct OffsetCheckpoint {
-    pub was_there: bool,
+    pub file_existed: bool,
     pub offsets: Option<CheckpointOffsets>,
 }

@@ -56,7 +56,7 @@ impl ProducerEntry {
     }
 
     /// Creates a producer's state from its snapshot entry.
-    pub fn from_snapshot_entry(entry: &SnapshotEntry, old: ProducerQuirks) -> Self {
+    pub fn from_snapshot_entry(entry: &SnapshotEntry, quirks: ProducerQuirks) -> Self {
         let batch = BatchMeta {
             last_sequence: entry.last_sequence,
             last_offset: entry.last_offset,
@@ -68,7 +68,7 @@ impl ProducerEntry {
             coordinator_epoch: entry.coordinator_epoch,
             last_timestamp: entry.timestamp,
             txn_first_offset: Some(entry.current_txn_first_offset).filter(|first| *first >= 0),
-            batches: (entry.last_offset >= 0 || old.loads_placeholder_batch)
+            batches: (entry.last_offset >= 0 || quirks.loads_placeholder_batch)
                 .then_some(batch)
                 .into_iter()
                 .collect(),
@@ -152,7 +152,8 @@ impl CompletedTxn {
 pub(crate) struct ProducerAppendInfo {
     producer_id: i64,
     entry: ProducerEntry,
-    started: Vec<i64>,
+    /// The first offsets of the transactions that these changes begin.
+    started_txns: Vec<i64>,
 }
 
 impl ProducerAppendInfo {
@@ -161,7 +162,7 @@ impl ProducerAppendInfo {
         Self {
             producer_id,
             entry: ProducerEntry::empty(),
-            started: Vec::new(),
+            started_txns: Vec::new(),
         }
     }
 
@@ -178,8 +179,7 @@ impl ProducerAppendInfo {
         let epoch = batch.field(path, batch.header.producer_epoch())?;
         let quirks = broker.policy.producer_quirks;
         if !broker.rule_applies(&rules::CHECK_CONTROL, attributes & CONTROL != 0) {
-            let is_transactional = attributes & TRANSACTIONAL != 0;
-            self.append_data(quirks, batch, path, epoch, is_transactional)?;
+            self.append_data(quirks, batch, path, epoch, attributes)?;
             return Ok(None);
         }
         let decoded = batches.records(batch)?;
@@ -214,11 +214,12 @@ impl ProducerAppendInfo {
         let mut first_offset = self.entry.txn_first_offset.take();
         if first_offset.is_none() && broker.policy.ends_empty_transactions {
             // The marker is the only batch of its transaction, so it also opens it.
-            self.started.push(batch.offset);
+            self.started_txns.push(batch.offset);
             first_offset = Some(batch.offset);
         }
         self.entry.set_epoch(epoch);
         if broker.policy.producer_quirks.keeps_one_batch {
+            // In 0.11, the marker replaces the retained batch and inherits its sequence number.
             let last_batch = self.entry.batches.back();
             self.entry.set_only_batch(BatchMeta {
                 last_sequence: last_batch
@@ -265,12 +266,13 @@ impl ProducerAppendInfo {
         batch: &LocatedBatchHeader,
         path: &StorePath,
         producer_epoch: i16,
-        is_transactional: bool,
+        attributes: i16,
     ) -> StartupResult {
         let last_offset = batch.last_offset(path)?;
         let timestamp = batch.max_timestamp(path)?;
         self.entry.set_epoch(producer_epoch);
         let last_sequence = batch.field(path, batch.header.last_sequence())?;
+        // Up to 2.1.0, the number of offsets in a batch is derived from its sequence numbers.
         let (first_offset, offset_delta) = if quirks.counts_sequences {
             let base_sequence = batch.field(path, batch.header.base_sequence())?;
             let delta = last_sequence.wrapping_sub(base_sequence);
@@ -291,6 +293,8 @@ impl ProducerAppendInfo {
             self.entry.push_batch(batch_meta);
         }
         self.entry.last_timestamp = timestamp;
+
+        let is_transactional = attributes & TRANSACTIONAL != 0;
         let has_open_txn = self.entry.txn_first_offset.is_some();
         if has_open_txn && !is_transactional {
             let reason = "a batch outside of its producer's open transaction";
@@ -298,7 +302,7 @@ impl ProducerAppendInfo {
         }
         if !has_open_txn && is_transactional {
             self.entry.txn_first_offset = Some(first_offset);
-            self.started.push(first_offset);
+            self.started_txns.push(first_offset);
         }
         Ok(())
     }
@@ -320,8 +324,9 @@ pub(crate) struct ProducerState {
     unreplicated: TransactionsByOffset,
     pub snapshots: ProducerSnapshots,
     /// The offset up to which this state is current.
-    pub map_end: i64,
-    snap_end: i64,
+    pub end_offset: i64,
+    /// The offset of the snapshot that was loaded or written last.
+    last_snapshot_offset: i64,
 }
 
 /// The producer snapshot files, by offset.
@@ -346,8 +351,8 @@ impl ProducerState {
             ongoing: TransactionsByOffset::new(),
             unreplicated: TransactionsByOffset::new(),
             snapshots: BTreeMap::new(),
-            map_end: 0,
-            snap_end: 0,
+            end_offset: 0,
+            last_snapshot_offset: 0,
         }
     }
 
@@ -380,10 +385,10 @@ impl ProducerState {
     }
 
     /// Begins a set of changes to a producer, based on its current state.
-    pub fn prepare_update(&self, producer_id: i64, old: ProducerQuirks) -> ProducerAppendInfo {
+    pub fn prepare_update(&self, producer_id: i64, quirks: ProducerQuirks) -> ProducerAppendInfo {
         let known = self.entries.iter().find(|(id, _)| *id == producer_id);
         let entry = match known {
-            Some((_, entry)) if old.keeps_one_batch => entry.clone(),
+            Some((_, entry)) if quirks.keeps_one_batch => entry.clone(),
             Some((_, entry)) => ProducerEntry {
                 batches: VecDeque::new(),
                 ..entry.clone()
@@ -393,7 +398,7 @@ impl ProducerState {
         ProducerAppendInfo {
             producer_id,
             entry,
-            started: Vec::new(),
+            started_txns: Vec::new(),
         }
     }
 
@@ -413,7 +418,7 @@ impl ProducerState {
             let last = entry.batches.back();
             entry.last_timestamp = last.map_or(-1, |batch| batch.timestamp);
         }
-        for first in appended.started {
+        for first in appended.started_txns {
             self.ongoing.insert(first, (id, None));
         }
     }
@@ -492,15 +497,15 @@ impl ProducerState {
                 self.delete_snapshot_and_record_step(broker, offset, &rules::SNAPSHOT_OUTSIDE);
             }
         }
-        if log_end != self.map_end {
+        if log_end != self.end_offset {
             self.clear();
             return self.load_snapshot(broker, log_start);
         }
         // The state is already current, so only what precedes the log start offset is removed.
         self.unreplicated
             .retain(|_, (_, last_offset)| last_offset.is_none_or(|offset| offset >= log_start));
-        self.map_end = self.map_end.max(log_start);
-        self.snap_end = self.latest_snapshot().unwrap_or(log_start);
+        self.end_offset = self.end_offset.max(log_start);
+        self.last_snapshot_offset = self.latest_snapshot().unwrap_or(log_start);
         Ok(())
     }
 
@@ -523,27 +528,20 @@ impl ProducerState {
                     for entry in &entries {
                         self.restore_producer(broker, entry, log_start);
                     }
-                    self.snap_end = offset;
-                    self.map_end = offset;
+                    self.last_snapshot_offset = offset;
+                    self.end_offset = offset;
                     let facts = facts! { path = &path, offset = offset, producers = entries.len() };
                     broker.record_step_at(&rules::SNAPSHOT_READ, location, facts);
                     return Ok(());
                 }
                 Err(error) => {
-                    let is_fatal = broker.policy.producer_quirks.bad_snapshot_is_fatal
-                        && !matches!(error, SnapshotError::Crc { .. });
-                    if is_fatal || !broker.is_rule_enabled(&rules::SNAPSHOT_BAD) {
-                        let reason = "a producer snapshot that is corrupt";
-                        return Err(fatal_exception_at(&path, 0, reason));
-                    }
-                    let facts = corrupt_snapshot_message_args(&path, error);
-                    broker.record_step_at(&rules::SNAPSHOT_BAD, location, facts);
+                    handle_corrupt_snapshot(broker, location, error)?;
                     self.remove_snapshot(broker, offset);
                 }
             }
         }
-        self.snap_end = log_start;
-        self.map_end = log_start;
+        self.last_snapshot_offset = log_start;
+        self.end_offset = log_start;
         Ok(())
     }
 
@@ -630,19 +628,25 @@ impl ProducerState {
         for offset in all {
             self.delete_snapshot_and_record_step(broker, offset, &rules::SNAPSHOT_OUTSIDE);
         }
-        self.snap_end = 0;
-        self.map_end = offset;
+        self.last_snapshot_offset = 0;
+        self.end_offset = offset;
     }
 
     /// Writes a producer snapshot if the state has advanced since the last snapshot
     /// (`takeSnapshot`). An existing file is overwritten. From 2.1, a longer existing file keeps
     /// its length.
     pub fn take_snapshot(&mut self, broker: &mut StartupContext<'_>) -> StartupResult {
-        if self.map_end <= self.snap_end || !broker.is_rule_enabled(&rules::SNAPSHOT_WRITTEN) {
+        if self.end_offset <= self.last_snapshot_offset
+            || !broker.is_rule_enabled(&rules::SNAPSHOT_WRITTEN)
+        {
             return Ok(());
         }
-        let path =
-            layout::segment_file_path(&self.dir, self.map_end, layout::SNAPSHOT, layout::NO_SUFFIX);
+        let path = layout::segment_file_path(
+            &self.dir,
+            self.end_offset,
+            layout::SNAPSHOT,
+            layout::NO_SUFFIX,
+        );
         let bytes = snapshot::write(&self.entries_in_hash_table_order(broker.policy.table));
         let length = u64_of(bytes.len());
         let file = match broker.disk.find(&path) {
@@ -656,10 +660,11 @@ impl ProducerState {
         }
         broker.disk.write(file, 0, &bytes)?;
         let location = Location::whole(&path, length);
-        let facts = facts! { path = &path, offset = self.map_end, producers = self.entries.len() };
+        let facts =
+            facts! { path = &path, offset = self.end_offset, producers = self.entries.len() };
         broker.record_step_at(&rules::SNAPSHOT_WRITTEN, location, facts);
-        self.snapshots.insert(self.map_end, path);
-        self.snap_end = self.map_end;
+        self.snapshots.insert(self.end_offset, path);
+        self.last_snapshot_offset = self.end_offset;
         Ok(())
     }
 
@@ -768,6 +773,24 @@ fn missing_snapshot_exception(path: &StorePath) -> BrokerException {
         place: Some(Location::missing(path)),
         facts: facts! { path = path, at = 0, why = "a producer snapshot that is gone" },
     })
+}
+
+/// Records the step for a corrupt snapshot, or fails if the release cannot skip it. Kafka 0.11.0.0
+/// skips only a snapshot with a wrong checksum.
+fn handle_corrupt_snapshot(
+    broker: &mut StartupContext<'_>,
+    location: Location,
+    error: SnapshotError,
+) -> StartupResult {
+    let is_fatal = broker.policy.producer_quirks.bad_snapshot_is_fatal
+        && !matches!(error, SnapshotError::Crc { .. });
+    if is_fatal || !broker.is_rule_enabled(&rules::SNAPSHOT_BAD) {
+        let reason = "a producer snapshot that is corrupt";
+        return Err(fatal_exception_at(&location.file, 0, reason));
+    }
+    let facts = corrupt_snapshot_message_args(&location.file, error);
+    broker.record_step_at(&rules::SNAPSHOT_BAD, location, facts);
+    Ok(())
 }
 
 fn corrupt_snapshot_message_args(path: &StorePath, bad: SnapshotError) -> crate::recovery::Facts {

@@ -36,8 +36,10 @@ pub(crate) fn rebuild_producers(
     producers: &mut ProducerState,
     replay: ProducerReplayParams,
 ) -> StartupResult {
-    let is_complete_replay = broker.policy.producer_quirks.replay == ReplaySnapshotPolicy::Complete;
-    if replay.before_segment_recovery && !is_complete_replay {
+    let always_takes_final_snapshot =
+        broker.policy.producer_quirks.replay == ReplaySnapshotPolicy::Complete;
+    // Releases up to 1.1 have a separate procedure for the replay before a segment's recovery.
+    if replay.before_segment_recovery && !always_takes_final_snapshot {
         return replay_producers_up_to_segment(broker, dir, segments, producers, replay);
     }
     let last_offset = replay.last_offset;
@@ -50,20 +52,20 @@ pub(crate) fn rebuild_producers(
         let location = Location::whole(dir, 0);
         broker.record_step_at(&rules::PRODUCERS_ASSUMED_NONE, location, facts());
         for offset in snapshot_offsets(segments, last_offset) {
-            producers.map_end = offset;
+            producers.end_offset = offset;
             producers.take_snapshot(broker)?;
         }
         return Ok(());
     }
 
     broker.log_line(&server_log::PRODUCERS_RELOADED, facts());
-    let was_empty_and_current = producers.is_empty() && producers.map_end >= last_offset;
+    let was_empty_and_current = producers.is_empty() && producers.end_offset >= last_offset;
     producers.truncate_and_reload(broker, replay.log_start, last_offset)?;
-    if last_offset > producers.map_end && !was_empty_and_current {
+    if last_offset > producers.end_offset && !was_empty_and_current {
         replay_segments_after_snapshot(broker, dir, segments, producers, replay)?;
     }
-    producers.map_end = last_offset;
-    if is_complete_replay {
+    producers.end_offset = last_offset;
+    if always_takes_final_snapshot {
         producers.take_snapshot(broker)?;
     }
     broker.log_line(&server_log::PRODUCERS_RECOVERED, facts());
@@ -88,21 +90,21 @@ fn replay_segments_after_snapshot(
 ) -> StartupResult {
     let quirks = broker.policy.producer_quirks;
     let last_offset = replay.last_offset;
-    let snapshot_offsets = snapshot_offsets(segments, last_offset);
+    let due_snapshots = snapshot_offsets(segments, last_offset);
     let snapshots_every_segment = quirks.replay != ReplaySnapshotPolicy::Complete;
-    let ignores_earlier_state = replay.before_segment_recovery && broker.policy.replays_by_segment;
     let final_base_offset = segments
         .range(..=last_offset)
         .next_back()
         .map(|(base_offset, _)| *base_offset);
-    for base_offset in checked_segment_base_offsets(dir, segments, producers.map_end, last_offset)?
+    for base_offset in
+        checked_segment_base_offsets(dir, segments, producers.end_offset, last_offset)?
     {
         let Some(segment) = segments.get_mut(&base_offset) else {
             continue;
         };
-        let start_offset = base_offset.max(producers.map_end).max(replay.log_start);
-        producers.map_end = start_offset;
-        if snapshots_every_segment || snapshot_offsets.contains(&base_offset) {
+        let start_offset = base_offset.max(producers.end_offset).max(replay.log_start);
+        producers.end_offset = start_offset;
+        if snapshots_every_segment || due_snapshots.contains(&base_offset) {
             producers.take_snapshot(broker)?;
         }
         let stops_at_last_offset =
@@ -113,20 +115,14 @@ fn replay_segments_after_snapshot(
         {
             max_position = batch.position;
         }
-        if let Some((start, end)) = segment.byte_range_for_fetch(
+        let fetched = segment.byte_range_for_fetch(
             broker,
             start_offset,
             UNLIMITED_FETCH_BYTES,
             max_position,
-        )? && broker.is_rule_enabled(&rules::PRODUCERS_REPLAYED)
-        {
-            replay_producer_batches(
-                broker,
-                segment,
-                producers,
-                start..end,
-                ignores_earlier_state,
-            )?;
+        )?;
+        if let Some(byte_range) = fetched {
+            replay_producer_batches(broker, segment, producers, byte_range, replay)?;
         }
     }
     Ok(())
@@ -143,47 +139,43 @@ fn replay_producers_up_to_segment(
 ) -> StartupResult {
     let end_offset = replay.last_offset;
     producers.truncate_and_reload(broker, replay.log_start, end_offset)?;
-    let first_segment = segments.range(..=producers.map_end).next_back();
+    let first_segment = segments.range(..=producers.end_offset).next_back();
     if first_segment.is_some_and(|(base_offset, _)| *base_offset > end_offset) {
         let reason = "a log start offset after the segment being recovered";
         return Err(fatal_exception_at(dir, 0, reason));
     }
-    let ignores_earlier_state = broker.policy.replays_by_segment;
-    for base_offset in segment_base_offsets_between(segments, producers.map_end, end_offset) {
+    for base_offset in segment_base_offsets_between(segments, producers.end_offset, end_offset) {
         let Some(segment) = segments.get_mut(&base_offset) else {
             continue;
         };
-        let start_offset = base_offset.max(producers.map_end);
-        let size = segment.size;
-        if let Some((start, end)) =
-            segment.byte_range_for_fetch(broker, start_offset, size, size)?
-            && broker.is_rule_enabled(&rules::PRODUCERS_REPLAYED)
-        {
-            replay_producer_batches(
-                broker,
-                segment,
-                producers,
-                start..end,
-                ignores_earlier_state,
-            )?;
+        let start_offset = base_offset.max(producers.end_offset);
+        let fetched =
+            segment.byte_range_for_fetch(broker, start_offset, segment.size, segment.size)?;
+        if let Some(byte_range) = fetched {
+            replay_producer_batches(broker, segment, producers, byte_range, replay)?;
         }
     }
-    producers.map_end = end_offset;
+    producers.end_offset = end_offset;
+    // Kafka 1.0 and 1.1 take a snapshot at the segment, and 0.11 does not.
     if broker.policy.producer_quirks.replay == ReplaySnapshotPolicy::WithoutLogEnd {
         producers.take_snapshot(broker)?;
     }
     Ok(())
 }
 
-/// Replays a byte range of a segment into the producer state (`loadProducersFromRecords`). If
-/// `ignores_earlier_state` is true, each producer's changes begin from an empty entry.
+/// Replays a byte range of a segment into the producer state (`loadProducersFromRecords`). The
+/// changes are applied only after all batches have been read.
 fn replay_producer_batches(
     broker: &mut StartupContext<'_>,
     segment: &LogSegment,
     producers: &mut ProducerState,
     byte_range: Range<u64>,
-    ignores_earlier_state: bool,
+    replay: ProducerReplayParams,
 ) -> StartupResult {
+    if !broker.is_rule_enabled(&rules::PRODUCERS_REPLAYED) {
+        return Ok(());
+    }
+    let ignores_earlier_state = replay.before_segment_recovery && broker.policy.replays_by_segment;
     let path = segment.path();
     let file = broker.disk.shared(segment.log);
     let Range { start, end } = byte_range;

@@ -3,7 +3,7 @@
 
 pub(crate) mod look_up;
 
-use super::batches::{BatchReader, LocatedBatchHeader, position_after};
+use super::batches::{BatchReader, LocatedBatchHeader};
 use super::epochs::LeaderEpochs;
 use super::index::{LazyIndex, MappedIndexKind, TxnIndex, log_position_of_entry, relative_offset};
 use super::producers::{CompletedTxn, ProducerState};
@@ -44,9 +44,24 @@ pub(crate) struct LogSegment {
     bytes_since_last_index_entry: i64,
     /// The number of index entries that the last rebuild wrote. A second rebuild subtracts this
     /// number from the total of rebuilt entries, so that the segment is counted once.
-    rebuilt: u64,
-    /// The position that the last recovery reached, and the number of records before it.
-    counted: Option<(u64, Option<u64>)>,
+    rebuilt_entries: u64,
+    /// The part of the file that the last recovery validated, in releases from 0.11.
+    validated: Option<ValidatedPrefix>,
+}
+
+/// The valid batches at the start of a segment.
+#[derive(Clone, Copy, Debug)]
+struct ValidatedPrefix {
+    end: u64,
+    /// The number of records, or `None` if counting them would need decompression.
+    records: Option<u64>,
+}
+
+impl ValidatedPrefix {
+    const EMPTY: Self = Self {
+        end: 0,
+        records: Some(0),
+    };
 }
 
 /// The result of recovering a segment.
@@ -123,8 +138,8 @@ impl LogSegment {
             config,
             max_timestamp: None,
             bytes_since_last_index_entry: 0,
-            rebuilt: 0,
-            counted: None,
+            rebuilt_entries: 0,
+            validated: None,
         }
     }
 
@@ -136,8 +151,8 @@ impl LogSegment {
     /// Returns the number of records before `position`, or `None` unless recovery ended exactly
     /// there. Returns `Some(None)` if the records cannot be counted without decompressing them.
     pub fn record_count_before(&self, position: u64) -> Option<Option<u64>> {
-        let counted = self.counted.filter(|(to, _)| *to == position);
-        counted.map(|(_, records)| records)
+        let prefix = self.validated?;
+        (prefix.end == position).then_some(prefix.records)
     }
 
     /// Returns the largest timestamp and its offset, reading them from the time index on first use.
@@ -220,8 +235,7 @@ impl LogSegment {
         let (timestamp, offset) = self.max_timestamp(broker)?;
         let time_index = self.time_index.get(&mut broker.disk)?;
         if broker.is_rule_enabled(&rules::TIME_INDEX_LAST) {
-            let skip_full_check = true;
-            time_index.maybe_append(&mut broker.disk, timestamp, offset, skip_full_check)?;
+            time_index.maybe_append_to_any_slot(&mut broker.disk, timestamp, offset)?;
         }
         time_index.trim(&mut broker.disk)
     }
@@ -241,10 +255,11 @@ impl LogSegment {
             .with_parallel_crc_verification(&*file, 0..file.size())
             .with_max_message_size(self.config.largest_message)
             .with_read_mode(broker.policy.read_mode);
-        self.counted = (!batches.is_legacy()).then_some((0, Some(0)));
+        self.validated = (!batches.is_legacy()).then_some(ValidatedPrefix::EMPTY);
         let mut last_indexed_position = 0;
         let mut totals = ValidBatchTotals::default();
         // An error that breaks the loop is reported after the step for the valid batches before it.
+        // The errors that return directly are never corruption, and end the loading of this log.
         let result = loop {
             let (batch, last_offset) = match self.next_valid_batch(broker, &mut batches, &path) {
                 Ok(Some(valid_batch)) => valid_batch,
@@ -263,7 +278,7 @@ impl LogSegment {
                 }
                 last_indexed_position = batch.position;
             }
-            *valid_bytes = position_after(&batch);
+            *valid_bytes = batch.end();
             totals.add_batch(&batch, last_offset);
             if batch.is_v2() {
                 if let Some(epochs) = &mut epochs {
@@ -344,7 +359,7 @@ impl LogSegment {
     fn append_time_entry(&mut self, broker: &mut StartupContext<'_>) -> StartupResult {
         let (timestamp, offset) = self.max_timestamp(broker)?;
         let index = self.time_index.get(&mut broker.disk)?;
-        index.maybe_append(&mut broker.disk, timestamp, offset, false)
+        index.maybe_append(&mut broker.disk, timestamp, offset)
     }
 
     /// Maps the offset and time indexes, creating any that is missing.
@@ -391,30 +406,32 @@ impl LogSegment {
             from: end,
             ..ValidBatchTotals::default()
         };
-        let totals = std::mem::replace(totals, next_totals);
-        if totals.batches == 0 {
+        let finished = std::mem::replace(totals, next_totals);
+        if finished.batches == 0 {
             return;
         }
-        if let Some((_, earlier_records)) = self.counted {
-            self.counted = Some((end, add_record_counts(earlier_records, totals.records)));
+        if let Some(prefix) = &mut self.validated {
+            prefix.end = end;
+            prefix.records = add_record_counts(prefix.records, finished.records);
         }
         let mut changes = Vec::new();
-        if let Some(segment_start) = broker.map.segment_start_position(&self.path) {
+        if let Some(segment_start) = broker.diagram.segment_start_position(&self.path) {
             changes.push(Change::Verified {
-                from: segment_start.saturating_add(long_of(totals.from)),
+                from: segment_start.saturating_add(long_of(finished.from)),
                 to: segment_start.saturating_add(long_of(end)),
-                messages: totals.records.unwrap_or(totals.batches),
+                // If the records cannot be counted, each batch counts as one.
+                messages: finished.records.unwrap_or(finished.batches),
             });
         }
-        let bytes = end.saturating_sub(totals.from);
+        let bytes = end.saturating_sub(finished.from);
         let facts = facts! {
             path = &self.path,
             bytes = bytes,
-            batches = totals.batches,
-            first = totals.first.unwrap_or(self.base_offset),
-            last = totals.last,
+            batches = finished.batches,
+            first = finished.first.unwrap_or(self.base_offset),
+            last = finished.last,
         };
-        let location = Location::before(&self.path, totals.from, bytes);
+        let location = Location::before(&self.path, finished.from, bytes);
         broker.record_step(&rules::BATCHES_GOOD, Some(location), facts, changes);
         broker.report_bytes_read(bytes);
     }
@@ -437,9 +454,9 @@ impl LogSegment {
         let rebuilt_entries = offset_entries.saturating_add(time_entries);
         let total = &mut broker.counts.index_entries_rebuilt;
         *total = total
-            .saturating_sub(self.rebuilt)
+            .saturating_sub(self.rebuilt_entries)
             .saturating_add(rebuilt_entries);
-        self.rebuilt = rebuilt_entries;
+        self.rebuilt_entries = rebuilt_entries;
 
         let path = &self.offset_index.path;
         let facts = facts! {
@@ -471,7 +488,7 @@ impl LogSegment {
         broker.disk.set_size(self.log, to);
         self.size = to;
         let mut changes = Vec::new();
-        if let Some(file) = broker.map.file_index(&path) {
+        if let Some(file) = broker.diagram.file_index(&path) {
             changes.push(Change::Wrote { file, from, to });
         }
         let bytes = from.saturating_sub(to);
@@ -507,7 +524,7 @@ impl LogSegment {
                 producers.complete_transaction(&txn, &path)?;
             }
         }
-        producers.map_end = batch.last_offset(&path)?.wrapping_add(1);
+        producers.end_offset = batch.last_offset(&path)?.wrapping_add(1);
         Ok(())
     }
 
@@ -542,7 +559,7 @@ impl LogSegment {
     ) -> StartupResult<u64> {
         let first_removed_batch = self.translate_offset(broker, offset)?;
         // Releases up to 1.0 leave the indexes alone if there is no batch to remove.
-        let is_up_to_1_0 = broker.policy.old.is_some()
+        let is_up_to_1_0 = broker.policy.legacy.is_some()
             || broker.policy.indexes == IndexMmapTiming::AtOnceOrRebuilt;
         if first_removed_batch.is_none() && is_up_to_1_0 {
             return Ok(0);
@@ -607,12 +624,13 @@ impl LogSegment {
     ) -> StartupResult<u64> {
         let path = source.path();
         let file = broker.disk.shared(source.log);
-        let mut position = start;
+        let mut source_position = start;
         loop {
-            let mut batches = BatchReader::with_small_buffer(&*file, &path, position, source.size);
+            let mut batches =
+                BatchReader::with_small_buffer(&*file, &path, source_position, source.size);
             let chunk = self.next_chunk_to_append(&mut batches)?;
             if chunk.is_empty() {
-                return Ok(position.saturating_sub(start));
+                return Ok(source_position.saturating_sub(start));
             }
             let chunk_start = self.size;
             let chunk_bytes = total_batch_bytes(&chunk);
@@ -620,13 +638,13 @@ impl LogSegment {
             broker.disk.set_size(self.log, self.size);
             for batch in &chunk {
                 let destination =
-                    chunk_start.saturating_add(batch.position.saturating_sub(position));
+                    chunk_start.saturating_add(batch.position.saturating_sub(source_position));
                 broker
                     .disk
                     .write(self.log, destination, batches.bytes(batch)?)?;
             }
             self.index_appended_batches(broker, &path, &chunk, chunk_start)?;
-            position = position.saturating_add(chunk_bytes);
+            source_position = source_position.saturating_add(chunk_bytes);
         }
     }
 
@@ -692,7 +710,7 @@ impl LogSegment {
     pub fn become_inactive(&mut self, broker: &mut StartupContext<'_>) -> StartupResult {
         let (timestamp, offset) = self.max_timestamp(broker)?;
         let index = self.time_index.get(&mut broker.disk)?;
-        index.maybe_append(&mut broker.disk, timestamp, offset, true)?;
+        index.maybe_append_to_any_slot(&mut broker.disk, timestamp, offset)?;
         index.trim(&mut broker.disk)?;
         self.offset_index
             .get(&mut broker.disk)?
@@ -713,7 +731,7 @@ impl LogSegment {
         }
         if let Some((timestamp, offset)) = self.max_timestamp {
             let index = self.time_index.get(&mut broker.disk)?;
-            let appended = index.maybe_append(&mut broker.disk, timestamp, offset, true);
+            let appended = index.maybe_append_to_any_slot(&mut broker.disk, timestamp, offset);
             if let Err(BrokerException::Read(error)) = appended {
                 return Err(BrokerException::Read(error));
             }

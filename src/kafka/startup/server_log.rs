@@ -355,7 +355,7 @@ fn with_path_placeholder_values(
     let path = StorePath::new(path);
     let dir = path.as_str().split('/').next().unwrap_or_default();
     let partition = || match layout::parse_dir_name(dir, &DirSuffix::ALL) {
-        Some(name) => format!("{}-{}", name.topic, name.partition),
+        Some(name) => name.topic_partition(),
         None => dir.to_owned(),
     };
     let loader = if release < SupportedRelease::R3_0_2 {
@@ -370,11 +370,10 @@ fn with_path_placeholder_values(
             "dir" => Fact::path(dir),
             "name" => Fact::path(path.name()),
             "stem" => Fact::path(path.name().split('.').next().unwrap_or_default()),
-            "base" if !facts.contains_key(placeholder) => {
-                match layout::offset_from_name(path.name()) {
-                    Ok(base_offset) => base_offset.into(),
-                    Err(_) => continue,
-                }
+            // A base offset that the step supplies takes precedence over the file name.
+            "base" if facts.contains_key("base") => continue,
+            "base" if let Ok(base_offset) = layout::offset_from_name(path.name()) => {
+                base_offset.into()
             }
             _ => continue,
         };

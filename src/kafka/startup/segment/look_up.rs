@@ -6,6 +6,7 @@ use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
 use crate::kafka::startup::index::log_position_of_entry;
 use crate::kafka::startup::{StartupContext, StartupResult, fatal_exception_at};
 use crate::store::StorePath;
+use std::ops::Range;
 
 impl LogSegment {
     /// Returns the first batch whose last offset is at or above `offset` (`translateOffset`).
@@ -43,7 +44,7 @@ impl LogSegment {
         batches.base_offset(&batch).map(Some)
     }
 
-    /// Reproduces `read`: returns the byte range `(start, end)` from the batch for `offset`,
+    /// Reproduces `read`: returns the byte range from the batch for `offset`,
     /// limited by `max_size` and `max_position`.
     pub fn byte_range_for_fetch(
         &mut self,
@@ -51,13 +52,13 @@ impl LogSegment {
         offset: i64,
         max_size: u64,
         max_position: u64,
-    ) -> StartupResult<Option<(u64, u64)>> {
+    ) -> StartupResult<Option<Range<u64>>> {
         let Some(batch) = self.translate_offset(broker, offset)? else {
             return Ok(None);
         };
         let start = batch.position;
         if max_size == 0 {
-            return Ok(Some((start, start)));
+            return Ok(Some(start..start));
         }
         let size = max_position.checked_sub(start).ok_or_else(|| {
             fatal_exception_at(
@@ -67,7 +68,7 @@ impl LogSegment {
             )
         })?;
         let end = start.saturating_add(size.min(max_size)).min(self.size);
-        Ok(Some((start, end)))
+        Ok(Some(start..end))
     }
 
     /// Returns the offset after the segment's last batch, scanning from the last index entry
@@ -75,7 +76,8 @@ impl LogSegment {
     pub fn read_next_offset(&mut self, broker: &mut StartupContext<'_>) -> StartupResult<i64> {
         let from = self.offset_index.get(&mut broker.disk)?.last.0;
         let size = self.size;
-        let Some((start, end)) = self.byte_range_for_fetch(broker, from, size, size)? else {
+        let Some(Range { start, end }) = self.byte_range_for_fetch(broker, from, size, size)?
+        else {
             return Ok(self.base_offset);
         };
         let path = self.path();
@@ -106,7 +108,7 @@ pub fn find_batch_for_offset(
         return find_batch_by_base_offset(batches, path, offset);
     }
     if policy.read_mode.stops_at_undersized_message() {
-        let checks_size_first = policy.old.is_some_and(|old| old.checks_size_first);
+        let checks_size_first = policy.legacy.is_some_and(|legacy| legacy.checks_size_first);
         return find_legacy_message_by_offset(batches, path, offset, size, checks_size_first);
     }
     while let Some(batch) = batches.next()? {
