@@ -55,7 +55,8 @@ impl StartupContext<'_> {
         self.record_startup_failure(&rules::COMPACTION_NAME, place, facts! { path = path })
     }
 
-    /// Loads and recovers one compacted queue (`CompactionLog.TopicPartitionLog#init`).
+    /// Loads and recovers one compacted queue (`CompactionLog.TopicPartitionLog#init`). The queue
+    /// is skipped if its directory is missing or a file has the wrong size.
     fn load_compacted_queue(&mut self, key: QueueKey) -> StartupResult {
         // Folder names such as `1` and `01` parse to the same queue id, so the queue may already be
         // loaded.
@@ -85,7 +86,7 @@ impl StartupContext<'_> {
         self.ensure_files_are_paired(&queue, &log, &log_dir)?;
         let facts =
             facts! { queue = Fact::queue(label), files = log.files.len(), end = log.max_offset() };
-        self.record_step(&rules::COMPACTION_LOADED, None, facts, Vec::new());
+        self.record_decision(&rules::COMPACTION_LOADED, None, facts);
         self.compacted.push(CompactedQueue {
             key,
             log,
@@ -124,11 +125,10 @@ impl StartupContext<'_> {
     /// Reports that the broker starts without this compacted queue.
     fn skip_compacted_queue(&mut self, key: &QueueKey, place: Location) {
         let facts = facts! { queue = Fact::queue(key.label()), path = &place.file };
-        self.record_step(
+        self.record_decision(
             &rules::COMPACTION_PASSED,
             Some(place.clone()),
             facts.clone(),
-            Vec::new(),
         );
         let finding = Finding::new(
             ids::COMPACTION_PASSED_BY,
@@ -139,8 +139,9 @@ impl StartupContext<'_> {
         self.observations.findings.push(finding);
     }
 
-    /// Loads the files of one directory (`MappedFileQueue#load`). An empty last file is deleted.
-    /// If another file has the wrong size, reports the queue as skipped and returns `None`.
+    /// Loads the files of one directory (`MappedFileQueue#load`). An empty last file is deleted. If
+    /// another file has the wrong size, reports the queue as skipped and returns `None`. A name
+    /// that is not an offset fails startup.
     fn load_compacted_files(
         &mut self,
         key: &QueueKey,
@@ -157,11 +158,10 @@ impl StartupContext<'_> {
             let location = self.file_location(file);
             if location.length == 0 && entries.last() == Some(entry) {
                 self.disk.delete(file);
-                self.record_step(
+                self.record_decision(
                     &rules::LOG_EMPTY_LAST,
                     Some(location),
                     facts! { path = &path },
-                    Vec::new(),
                 );
             } else if long_of(location.length) != i64::from(file_size) {
                 self.skip_compacted_queue(key, location);
@@ -211,20 +211,9 @@ impl StartupContext<'_> {
     ) -> StartupResult {
         log.rewind_write_position_to(end);
         let removed = log.take_files_after(end);
-        let mut first_loss = removed.first().map(|file| self.file_location(file.file));
-        if let Some(file) = log.file_containing(end) {
-            let position = pos_of(file.wrote.into());
-            let mut window = ReadWindow::for_point_reads(self.disk.reader(file.file));
-            let bytes = window.bytes_at(position, usize_of(FRAME_LEN))?;
-            let next_frame = message::parse_size_and_magic(&mut Cursor::whole(bytes), &mut ());
-            if next_frame.is_ok_and(|frame| MessageVersion::is_message(frame.magic)) {
-                first_loss = Some(Location::before(
-                    &self.disk.path(file.file),
-                    position,
-                    FRAME_LEN,
-                ));
-            }
-        }
+        let first_loss = self
+            .compacted_message_at_end(log, end)?
+            .or_else(|| removed.first().map(|file| self.file_location(file.file)));
         for file in &removed {
             self.disk.delete(file.file);
         }
@@ -235,5 +224,23 @@ impl StartupContext<'_> {
             self.observations.findings.push(finding);
         }
         Ok(())
+    }
+
+    /// Returns the location of the message that starts at `end`, where `log` has just been
+    /// truncated.
+    fn compacted_message_at_end(
+        &self,
+        log: &MappedFileQueue,
+        end: i64,
+    ) -> StartupResult<Option<Location>> {
+        let Some(file) = log.file_containing(end) else {
+            return Ok(None);
+        };
+        let position = pos_of(file.wrote.into());
+        let mut window = ReadWindow::for_point_reads(self.disk.reader(file.file));
+        let bytes = window.bytes_at(position, usize_of(FRAME_LEN))?;
+        let frame = message::parse_size_and_magic(&mut Cursor::whole(bytes), &mut ());
+        let is_message = frame.is_ok_and(|frame| MessageVersion::is_message(frame.magic));
+        Ok(is_message.then(|| Location::before(&self.disk.path(file.file), position, FRAME_LEN)))
     }
 }

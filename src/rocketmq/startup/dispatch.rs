@@ -54,10 +54,10 @@ impl DispatchEffectsSinceLastStep {
         }
     }
 
-    /// Notes that queue number `no` has grown, so that the next trace step reports its new end.
-    /// Called once per queue and step.
-    pub fn queue_changed(&mut self, no: usize) {
-        self.queues.push(no);
+    /// Notes that queue number `queue_index` has grown, so that the next trace step reports its new
+    /// end. Called once per queue and step.
+    pub fn queue_changed(&mut self, queue_index: usize) {
+        self.queues.push(queue_index);
     }
 
     /// Counts one appended queue entry.
@@ -88,7 +88,7 @@ fn lane_growth(lane: usize, from: LaneEnd, to: LaneEnd) -> Change {
 fn last_write_position(files: &MappedFileQueue) -> Option<Change> {
     let file = files.files.last()?;
     Some(Change::Wrote {
-        file: file.on_map,
+        file: file.diagram_index,
         from: 0,
         to: pos_of(i64::from(file.wrote)),
     })
@@ -116,7 +116,7 @@ impl StartupContext<'_> {
         extra_changes: Vec<Change>,
     ) {
         let effects = std::mem::take(&mut self.dispatched);
-        let tally = self.rule_counts(&effects);
+        let rule_counts = self.rule_counts(&effects);
         let mut changes = effects.changes;
         for queue_index in effects.queues {
             if let Some(queue) = self.queues.get_mut(queue_index)
@@ -136,7 +136,7 @@ impl StartupContext<'_> {
         changes.extend(extra_changes);
         let log_lines = self.store_log.take();
         self.recorder
-            .step_with_log(rule, location, facts, changes, tally, log_lines);
+            .step_with_log(rule, location, facts, changes, rule_counts, log_lines);
     }
 
     /// Returns how often dispatch applied each rule, sorted by rule id. The counts of queue entries
@@ -164,13 +164,14 @@ impl StartupContext<'_> {
     }
 
     /// Records what the message at log offsets `from..to` changed, so that recovery can be played
-    /// back message by message. Does nothing unless per-message playback was requested.
+    /// back message by message. Does nothing unless playback was requested and samples this
+    /// message.
     pub(crate) fn record_message_playback_step(&mut self, phase: Phase, from: i64, to: i64) {
         let Some(playback) = &mut self.moments else {
             return;
         };
-        let should_record = playback.read(phase, from, to, self.recorder.steps().len());
-        if !should_record {
+        let is_sampled = playback.read(phase, from, to, self.recorder.steps().len());
+        if !is_sampled {
             return;
         }
         let mut changes = Vec::new();
@@ -193,7 +194,8 @@ impl StartupContext<'_> {
             }
         }
         changes.append(&mut write_positions);
-        playback.record(to, phase == Phase::Scan, changes);
+        let is_verified = phase == Phase::Scan;
+        playback.record(to, is_verified, changes);
     }
 
     /// Prepares the valid message at `position` in a log file for dispatch. The ranges in `request`
@@ -226,35 +228,41 @@ impl StartupContext<'_> {
             self.dispatched
                 .count_rule_application(&rules::DISPATCH_DELIVER_TIME);
         }
-        let belongs_in_queue = match message::transaction(request.sys_flag) {
-            Transaction::None | Transaction::Commit => true,
-            Transaction::Prepared | Transaction::Rollback => {
-                !self.is_rule_enabled(&rules::DISPATCH_TRANSACTION)
-            }
-        };
-        if belongs_in_queue {
-            let queued_before = self.dispatched.queued;
-            self.put_message_position_info_wrapper(record)?;
-            // A delayed message that is queued without a due time is delivered immediately.
-            let is_due_at_once = request.deliver_at.is_none()
-                && record.topic_bytes() == SCHEDULE_TOPIC.as_bytes()
-                && self.dispatched.queued > queued_before
-                && record.properties().has_delay();
-            if is_due_at_once {
-                let offset = request.commit_log_offset;
-                let location = log_location(self, offset, request.msg_size);
-                self.observations.due_at_once.add(offset, || location);
-            }
-        } else {
+        // Consumers must not see a transactional message that is not committed.
+        let is_uncommitted = matches!(
+            message::transaction(request.sys_flag),
+            Transaction::Prepared | Transaction::Rollback
+        );
+        if self.rule_applies(&rules::DISPATCH_TRANSACTION, is_uncommitted) {
             self.dispatched
                 .count_rule_application(&rules::DISPATCH_TRANSACTION);
+        } else {
+            self.dispatch_to_queue(record)?;
         }
         self.build_index(record)
     }
 
-    /// Reproduces `putMessagePositionInfoWrapper`. If the entry cannot be written, the broker
-    /// retries for thirty seconds and then marks all queues as unwritable, so no further message is
-    /// queued.
+    /// Adds a message to its consume queue. Notes a delayed message whose new entry has no due
+    /// time, because the broker delivers it immediately.
+    #[inline]
+    fn dispatch_to_queue(&mut self, record: &DispatchRecord<'_>) -> StartupResult {
+        let request = record.request;
+        let queued_before = self.dispatched.queued;
+        self.put_message_position_info_wrapper(record)?;
+        let is_due_at_once = request.deliver_at.is_none()
+            && record.topic_bytes() == SCHEDULE_TOPIC.as_bytes()
+            && self.dispatched.queued > queued_before
+            && record.properties().has_delay();
+        if is_due_at_once {
+            let offset = request.commit_log_offset;
+            let location = log_location(self, offset, request.msg_size);
+            self.observations.due_at_once.add(offset, || location);
+        }
+        Ok(())
+    }
+
+    /// Writes a message's queue entry to RocksDB, to a queue file or to both
+    /// (`putMessagePositionInfoWrapper`).
     fn put_message_position_info_wrapper(&mut self, record: &DispatchRecord<'_>) -> StartupResult {
         let request = record.request;
         if self.rocksdb.is_some() {
@@ -269,30 +277,31 @@ impl StartupContext<'_> {
         }
         let queue_index = self.find_or_create_record_queue(record);
         let can_write = self.queues_writable || !self.is_rule_enabled(&rules::DISPATCH_NO_FILE);
-        if can_write && self.put_message_position_info(queue_index, record)? {
-            // Only releases before 5.5 (fewer than six checkpoint fields) update
-            // `logicsMsgTimestamp` here. Later ones update it at the next queue flush, a second
-            // after startup.
-            if self.settings.release.policy().checkpoint_longs < FIELDS_WITH_LOGICS_OFFSET {
-                self.checkpoint.logics_msg_timestamp = request.store_timestamp;
-            }
+        if !can_write || !self.put_message_position_info(queue_index, record)? {
+            self.mark_queues_unwritable(queue_index, request.commit_log_offset);
             return Ok(());
         }
-        if self.queues_writable {
-            self.queues_writable = false;
-            self.log_queue_write_failures(queue_index, request.commit_log_offset);
-            let label = self.queues.get(queue_index).map(|queue| queue.key.label());
-            self.record_step(
-                &rules::DISPATCH_NO_FILE,
-                None,
-                facts! { queue = Fact::queue(label.unwrap_or_default()) },
-                Vec::new(),
-            );
-        } else {
-            self.dispatched
-                .count_rule_application(&rules::DISPATCH_NO_FILE);
+        // Only releases before 5.5 (fewer than six checkpoint fields) update
+        // `logicsMsgTimestamp` here. Later ones update it at the next queue flush, a second
+        // after startup.
+        if self.settings.release.policy().checkpoint_longs < FIELDS_WITH_LOGICS_OFFSET {
+            self.checkpoint.logics_msg_timestamp = request.store_timestamp;
         }
         Ok(())
+    }
+
+    /// Handles a queue entry that cannot be written. The broker retries for thirty seconds and then
+    /// marks all queues as unwritable, so later messages are only counted.
+    fn mark_queues_unwritable(&mut self, queue_index: usize, log_offset: i64) {
+        if !self.queues_writable {
+            self.dispatched
+                .count_rule_application(&rules::DISPATCH_NO_FILE);
+            return;
+        }
+        self.queues_writable = false;
+        self.log_queue_write_failures(queue_index, log_offset);
+        let facts = facts! { queue = self.queue_label_fact(queue_index) };
+        self.record_decision(&rules::DISPATCH_NO_FILE, None, facts);
     }
 
     /// Returns the index of a record's queue, which is created if necessary. The topic is decoded
@@ -305,8 +314,8 @@ impl StartupContext<'_> {
     }
 
     /// Prints the log lines for thirty failed attempts to write a queue entry.
-    fn log_queue_write_failures(&mut self, no: usize, offset: i64) {
-        let Some(queue) = self.queues.get(no) else {
+    fn log_queue_write_failures(&mut self, queue_index: usize, offset: i64) {
+        let Some(queue) = self.queues.get(queue_index) else {
             return;
         };
         let (topic, id) = (queue.key.topic.as_str(), queue.key.id);
@@ -322,14 +331,16 @@ impl StartupContext<'_> {
         );
     }
 
-    /// Appends the queue entry for a message (`putMessagePositionInfo`). Returns false if the write
-    /// fails.
+    /// Appends the queue entry for a message, unless the queue already has it
+    /// (`putMessagePositionInfo`). Like the broker, returns false only if a write fails, and true
+    /// for a skipped entry.
     fn put_message_position_info(
         &mut self,
         queue_index: usize,
         record: &DispatchRecord<'_>,
     ) -> StartupResult<bool> {
         let request = record.request;
+        // The broker writes the extension entry even for a message that is already queued.
         let extension_address = if self.settings.consume_queue_ext {
             self.append_extension_entry(queue_index, record)?
         } else {
@@ -358,20 +369,33 @@ impl StartupContext<'_> {
         if !self.ensure_queue_file(queue_index, expected_offset)? {
             return Ok(false);
         }
+        // The broker appends the entry for queue offset 0 without checking where the queue ends.
         if request.queue_offset != 0 {
             self.fill_pre_blank(queue_index, expected_offset)?;
             if !self.accepts_entry_at(queue_index, expected_offset) {
                 return Ok(true);
             }
         }
+        // The tag is hashed only now, because most messages of a scan are already queued.
+        entry.tags_code = extension_address.unwrap_or_else(|| record.tags_code());
+        self.extend_queue(queue_index, entry, new_max)
+    }
+
+    /// Appends a message's entry to a queue and counts it. Returns false if the entry does not fit,
+    /// but advances `maxPhysicOffset` even then.
+    #[inline]
+    fn extend_queue(
+        &mut self,
+        queue_index: usize,
+        entry: Unit,
+        max_physic_offset: i64,
+    ) -> StartupResult<bool> {
         if let Some(queue) = self.queues.get_mut(queue_index) {
             if queue.save_end_before_change(entry.offset) {
                 self.dispatched.queue_changed(queue_index);
             }
-            queue.max_physic_offset = new_max;
+            queue.max_physic_offset = max_physic_offset;
         }
-        // The tag is hashed only now, because most messages of a scan are already queued.
-        entry.tags_code = extension_address.unwrap_or_else(|| record.tags_code());
         if self.is_rule_enabled(&rules::DISPATCH_QUEUED)
             && !self.append_queue_entry(queue_index, entry)?
         {
@@ -409,13 +433,13 @@ impl StartupContext<'_> {
     }
 
     /// Creates a queue file if one is needed (`getLastMappedFile`). A queue's first file is named
-    /// so that it contains byte offset `expected`; any later file follows the last one. Returns
+    /// so that it contains byte offset `entry_offset`; any later file follows the last one. Returns
     /// false if the file cannot be created.
-    fn ensure_queue_file(&mut self, queue_index: usize, expected: i64) -> StartupResult<bool> {
+    fn ensure_queue_file(&mut self, queue_index: usize, entry_offset: i64) -> StartupResult<bool> {
         let Some(queue) = self.queues.get(queue_index) else {
             return Ok(false);
         };
-        let Some(file_start) = queue.files.new_file_for(expected) else {
+        let Some(file_start) = queue.files.new_file_for(entry_offset) else {
             return Ok(true);
         };
         let folder = queue.key.folder();
@@ -453,23 +477,23 @@ impl StartupContext<'_> {
         let name = file_name(start);
         if let Some(file) = self.disk.find(path) {
             self.disk.extend(file, size);
-            let on_map = self.diagram_file_index(path);
+            let diagram_index = self.diagram_file_index(path);
             let rewound = Change::Wrote {
-                file: on_map,
+                file: diagram_index,
                 from: size,
                 to: 0,
             };
-            return (MappedFile::empty(file, on_map, name, start), rewound);
+            return (MappedFile::empty(file, diagram_index, name, start), rewound);
         }
         let file = self.disk.create(path.clone(), size);
-        let on_map = self.map.allocate_file_index();
+        let diagram_index = self.map.allocate_file_index();
         let created = Change::Created {
             path: path.clone(),
             lane,
             start,
             size,
         };
-        (MappedFile::empty(file, on_map, name, start), created)
+        (MappedFile::empty(file, diagram_index, name, start), created)
     }
 
     /// Records a trace step about a queue file. The step includes the pending changes to the
@@ -486,9 +510,9 @@ impl StartupContext<'_> {
         self.record_step(rule, Some(Location::missing(path)), facts, changes);
     }
 
-    /// Pads a queue's first file with blank entries up to byte offset `expected`, where the entry
-    /// of the first message belongs (`fillPreBlank`).
-    fn fill_pre_blank(&mut self, queue_index: usize, expected: i64) -> StartupResult {
+    /// Pads a queue's first file with blank entries up to byte offset `entry_offset`, where the
+    /// entry of the first message belongs (`fillPreBlank`).
+    fn fill_pre_blank(&mut self, queue_index: usize, entry_offset: i64) -> StartupResult {
         let Some(queue) = self.queues.get(queue_index) else {
             return Ok(());
         };
@@ -497,7 +521,7 @@ impl StartupContext<'_> {
         if !self.rule_applies(&rules::DISPATCH_PRE_BLANK, is_new_queue) {
             return Ok(());
         }
-        let padding_len = queue.files.position_of(expected);
+        let padding_len = queue.files.position_of(entry_offset);
         let end_before = queue.end();
         let mut position = 0;
         while position < padding_len {
@@ -505,18 +529,27 @@ impl StartupContext<'_> {
             position = position.saturating_add(UNIT);
         }
 
-        let Some(queue) = self.queues.get_mut(queue_index) else {
-            return Ok(());
+        if let Some(queue) = self.queues.get_mut(queue_index) {
+            queue.min_logic_offset = entry_offset;
+            queue.files.flushed_where = entry_offset;
+        }
+        self.record_pre_blank(queue_index, end_before, padding_len);
+        Ok(())
+    }
+
+    /// Logs and records that a queue, which ended at `end_before`, was padded with `padding_len`
+    /// bytes of blank entries.
+    fn record_pre_blank(&mut self, queue_index: usize, end_before: LaneEnd, padding_len: i32) {
+        let Some(queue) = self.queues.get(queue_index) else {
+            return;
         };
-        queue.min_logic_offset = expected;
-        queue.files.flushed_where = expected;
         let Some(file) = queue.files.files.last() else {
-            return Ok(());
+            return;
         };
         let path = self.disk.path(file.file);
         self.store_log.print(
             &lines::PRE_BLANK,
-            || facts! { path = &path, offset = expected, wrote = file.wrote },
+            || facts! { path = &path, offset = queue.min_logic_offset, wrote = file.wrote },
         );
         let blank_entries = java_div(i64::from(padding_len), i64::from(UNIT)).max(0);
         let facts = facts! { queue = Fact::queue(queue.key.label()), units = blank_entries };
@@ -527,18 +560,17 @@ impl StartupContext<'_> {
             how: LaneMove::Read,
         };
         self.record_queue_file_step(&rules::DISPATCH_PRE_BLANK, &path, facts, change);
-        Ok(())
     }
 
     /// Prints a log line with the expected and actual byte offsets of a queue entry.
     fn print_entry_offset_mismatch(
         &mut self,
         line: &'static BrokerLogStatement,
-        no: usize,
+        queue_index: usize,
         expected: i64,
         current: i64,
     ) {
-        let Some(queue) = self.queues.get(no) else {
+        let Some(queue) = self.queues.get(queue_index) else {
             return;
         };
         self.store_log.print(line, || {
@@ -554,8 +586,8 @@ impl StartupContext<'_> {
 
     /// Reports a queue entry that the broker appends at the queue's end, although its message has a
     /// different queue offset. All later entries of the queue get the wrong queue offset too.
-    fn report_out_of_order(&mut self, no: usize, expected: i64, current: i64) {
-        let Some(queue) = self.queues.get_mut(no) else {
+    fn report_out_of_order(&mut self, queue_index: usize, expected: i64, current: i64) {
+        let Some(queue) = self.queues.get_mut(queue_index) else {
             return;
         };
         if std::mem::replace(&mut queue.reported_out_of_order, true) {
@@ -571,13 +603,13 @@ impl StartupContext<'_> {
             current = java_div(current, unit),
             units = java_div(expected.wrapping_sub(current), unit),
         };
-        self.record_step(&rules::DISPATCH_OUT_OF_ORDER, None, facts, Vec::new());
+        self.record_decision(&rules::DISPATCH_OUT_OF_ORDER, None, facts);
     }
 
     /// Appends an entry to a queue's last file (`MappedFile#appendMessage`). Returns false if the
     /// entry does not fit, which can happen only in a misnamed file.
-    fn append_queue_entry(&mut self, no: usize, unit: Unit) -> StartupResult<bool> {
-        let Some(queue) = self.queues.get_mut(no) else {
+    fn append_queue_entry(&mut self, queue_index: usize, unit: Unit) -> StartupResult<bool> {
+        let Some(queue) = self.queues.get_mut(queue_index) else {
             return Ok(false);
         };
         let size = queue.files.file_size;

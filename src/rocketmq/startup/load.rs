@@ -32,7 +32,7 @@ use std::collections::BTreeMap;
 /// The two kinds of files that a consume queue can have.
 #[derive(Clone, Copy)]
 enum QueueFileKind {
-    Units,
+    Entries,
     Extension,
 }
 
@@ -77,8 +77,8 @@ impl DiagramLookup {
 impl StartupContext<'_> {
     /// Loads and recovers the store (`DefaultMessageStore#load`).
     pub(crate) fn load(&mut self) -> StartupResult {
-        let delay_levels = self.settings.release.policy().delay_levels;
-        if delay_levels == DelayLevelsLoadPhase::BeforeLoad {
+        let delay_levels_phase = self.settings.release.policy().delay_levels;
+        if delay_levels_phase == DelayLevelsLoadPhase::BeforeLoad {
             self.read_delay_levels();
         }
         self.store_log.log_state_reached("LOAD_BEGIN");
@@ -94,10 +94,11 @@ impl StartupContext<'_> {
             self.store_log.print(line, || facts! { offset = offset });
         }
         self.refuse_if_index_failed()?;
-        match delay_levels {
+        match delay_levels_phase {
             // 5.x loads the timer metrics and the delay offsets after the store has loaded.
             DelayLevelsLoadPhase::BeforeLoad => {
                 self.read_timer_metrics()?;
+                // The levels were parsed before the load, so this call only validates them.
                 self.load_delay_service().map(drop)
             }
             DelayLevelsLoadPhase::AfterRecovery => self.load_delay_config_after_recovery(),
@@ -131,42 +132,53 @@ impl StartupContext<'_> {
     /// Loads the commit log files, the queue files and the compacted topics. After a failure the
     /// broker loads nothing more, but still logs the remaining phases unless it has thrown.
     fn load_log_and_queue_files(&mut self) -> StartupResult {
-        let mut result = self.load_commit_log();
-        if result.as_ref().is_err_and(is_file_name_exception) {
-            return result;
+        let log_result = self.load_commit_log();
+        if log_result.as_ref().is_err_and(is_file_name_exception) {
+            return log_result;
         }
-        let has_log = result.is_ok();
-        let log_line = if has_log {
-            &lines::LOG_LOADED
-        } else {
-            &lines::LOG_FAILED
-        };
-        self.store_log.print_without_values(log_line);
-        self.store_log
-            .log_state_transition("LOAD_COMMITLOG_OK", has_log);
+        let is_log_loaded = log_result.is_ok();
+        self.print_commit_log_status(is_log_loaded);
 
-        result = result.and_then(|()| self.load_queues());
-        if result.as_ref().is_err_and(is_file_name_exception) {
-            return result;
+        let queues_result = log_result.and_then(|()| self.load_queues());
+        if queues_result.as_ref().is_err_and(is_file_name_exception) {
+            return queues_result;
         }
+        self.print_queues_status(is_log_loaded, queues_result.is_ok());
+
+        let result = queues_result.and_then(|()| self.load_compacted_topics());
+        self.print_compaction_status(result.is_ok());
+        result
+    }
+
+    fn print_commit_log_status(&mut self, is_loaded: bool) {
         let log = &mut self.store_log;
-        if result.is_ok() {
+        if is_loaded {
+            log.print_without_values(&lines::LOG_LOADED);
+        } else {
+            log.print_without_values(&lines::LOG_FAILED);
+        }
+        log.log_state_transition("LOAD_COMMITLOG_OK", is_loaded);
+    }
+
+    fn print_queues_status(&mut self, is_log_loaded: bool, are_queues_loaded: bool) {
+        let log = &mut self.store_log;
+        if are_queues_loaded {
             log.print_without_values(&lines::QUEUES_LOADED);
         }
-        if has_log {
+        if is_log_loaded {
             log.print_without_values(&lines::BATCH_QUEUES_LOADED);
         }
-        log.log_state_transition("LOAD_CONSUME_QUEUE_OK", result.is_ok());
+        log.log_state_transition("LOAD_CONSUME_QUEUE_OK", are_queues_loaded);
         log.print_without_values(&lines::QUEUE_STORE_REGISTERED);
+    }
 
-        result = result.and_then(|()| self.load_compacted_topics());
+    fn print_compaction_status(&mut self, is_loaded: bool) {
         let log = &mut self.store_log;
-        if result.is_ok() {
+        if is_loaded {
             log.print_without_values(&lines::COMPACTION_LOADED);
             log.print_without_values(&lines::COMPACTION_LOOPS);
         }
-        log.log_state_transition("LOAD_COMPACTION_OK", result.is_ok());
-        result
+        log.log_state_transition("LOAD_COMPACTION_OK", is_loaded);
     }
 
     /// Loads the consume queues from RocksDB, or from their files and the RocksDB copy of those.
@@ -214,8 +226,9 @@ impl StartupContext<'_> {
         self.delays = DelayLevels::parse_until_error(&self.settings.message_delay_level);
     }
 
-    /// Returns true if `abort` is absent, which means a clean shutdown (`isTempFileExist`). A copy
-    /// of a running broker's store includes `abort`.
+    /// Checks for `abort` and records the result as a step (`isTempFileExist`). Returns true if the
+    /// file is absent, which means a clean shutdown. A copy of a running broker's store includes
+    /// `abort`.
     pub(crate) fn last_exit_ok(&mut self) -> bool {
         let path = layout::abort_file();
         let abort_exists = self.store.get(&path).is_some() || self.store.is_dir(&path);
@@ -224,23 +237,22 @@ impl StartupContext<'_> {
             self.store_log
                 .print_without_values(&lines::EXITED_ABNORMALLY);
             let size = self.store.get(&path).map_or(0, |file| file.size());
-            self.record_step(
+            self.record_decision(
                 &rules::ABORT_PRESENT,
                 Some(Location::whole(&path, size)),
                 facts! { path = &path },
-                Vec::new(),
             );
             return false;
         }
+        // Every release has this rule. If a test disables it, no shutdown counts as clean.
         if !self.is_rule_enabled(&rules::ABORT_ABSENT) {
             return false;
         }
         self.store_log.print_without_values(&lines::EXITED_NORMALLY);
-        self.record_step(
+        self.record_decision(
             &rules::ABORT_ABSENT,
             Some(Location::missing(&path)),
             facts! { path = &path },
-            Vec::new(),
         );
         true
     }
@@ -259,29 +271,45 @@ impl StartupContext<'_> {
             wrong_size: &rules::LOG_LENGTH,
             invalid_name: &rules::LOG_NAME,
         };
-        let entries = match self.store.list(&dir) {
-            Some(entries) if self.is_rule_enabled(&rules::LOG_FILES) => entries,
-            _ => Vec::new(),
-        };
+        if self.is_rule_enabled(&rules::LOG_FILES) {
+            self.load_directory(&dir, &checks, &|context, file, path, start_offset| {
+                let diagram_index = context.diagram_file_index(path);
+                context
+                    .log
+                    .add_loaded(file, diagram_index, path.name(), start_offset);
+            })?;
+        }
+        self.report_missing_log_files();
+        let facts = facts! { files = self.log.files.len(), size = checks.expected_size };
+        self.record_decision(&rules::LOG_FILES, None, facts);
+        Ok(())
+    }
+
+    /// Passes each file of `dir` that the broker loads to `add_file`, with its start offset
+    /// (`MappedFileQueue#load`). Returns the number of entries in `dir`, including those that are
+    /// not loaded.
+    fn load_directory(
+        &mut self,
+        dir: &StorePath,
+        checks: &FileChecks,
+        add_file: &dyn Fn(&mut Self, FileNo, &StorePath, i64),
+    ) -> StartupResult<usize> {
+        let entries = self.store.list(dir).unwrap_or_default();
         for (index, entry) in entries.iter().enumerate() {
             let path = dir.join(&entry.name);
             let is_last = index.saturating_add(1) == entries.len();
-            let start_offset = match self.check_file(&path, &entry.name, is_last, &checks)? {
+            let start_offset = match self.check_file(&path, &entry.name, is_last, checks)? {
                 LoadAction::Load { start_offset } => start_offset,
                 LoadAction::Skip => continue,
                 LoadAction::Stop => break,
             };
             if let Some(file) = self.disk.find(&path) {
-                let on_map = self.diagram_file_index(&path);
-                self.log.add_loaded(file, on_map, &entry.name, start_offset);
+                add_file(self, file, &path, start_offset);
                 self.store_log
                     .print(&lines::FILE_LOADED, || facts! { path = &path });
             }
         }
-        self.report_missing_log_files();
-        let facts = facts! { files = self.log.files.len(), size = checks.expected_size };
-        self.record_step(&rules::LOG_FILES, None, facts, Vec::new());
-        Ok(())
+        Ok(entries.len())
     }
 
     /// Checks the size and the name of one entry of a log or queue directory, and decides whether
@@ -298,6 +326,7 @@ impl StartupContext<'_> {
         if self.skip_directory_or_empty_file(path, size, is_last) {
             return Ok(LoadAction::Skip);
         }
+        // At a file of the wrong size, some releases only stop loading. The others fail startup.
         if self.stop_loading_if_wrong_size(checks.rest_ignored, path, size, expected) {
             return Ok(LoadAction::Stop);
         }
@@ -334,11 +363,10 @@ impl StartupContext<'_> {
         is_last: bool,
     ) -> bool {
         if self.rule_applies(&rules::LOG_FOLDER, size.is_none()) {
-            self.record_step(
+            self.record_decision(
                 &rules::LOG_FOLDER,
                 Some(Location::whole(path, 0)),
                 facts! { path = path },
-                Vec::new(),
             );
             return true;
         }
@@ -369,25 +397,26 @@ impl StartupContext<'_> {
         let size = i64::from(self.settings.mapped_file_size_commit_log);
         let dir = layout::commit_log_dir();
         for pair in self.log.files.windows(2) {
-            let [before, after] = pair else { continue };
-            let expected = before.from.wrapping_add(size);
-            if after.from != expected {
-                self.store_log.print(&lines::HOLE, || {
-                    facts! { before = &dir.join(&before.name), path = &dir.join(&after.name) }
-                });
-                // The two commit log files overlap rather than leave a gap. Overlaps are reported
-                // by the store's consistency check, not here.
-                if after.from < expected {
-                    continue;
-                }
-                let path = dir.join(&layout::file_name(expected));
-                self.observations.findings.push(Finding::new(
-                    ids::LOG_HOLE,
-                    Severity::Warning,
-                    Some(Location::missing(&path)),
-                    facts! { path = &path, from = expected, to = after.from },
-                ));
+            let [previous, next] = pair else { continue };
+            let expected = previous.from.wrapping_add(size);
+            if next.from == expected {
+                continue;
             }
+            self.store_log.print(&lines::HOLE, || {
+                facts! { before = &dir.join(&previous.name), path = &dir.join(&next.name) }
+            });
+            // The two commit log files overlap rather than leave a gap. Overlaps are reported
+            // by the store's consistency check, not here.
+            if next.from < expected {
+                continue;
+            }
+            let path = dir.join(&layout::file_name(expected));
+            self.observations.findings.push(Finding::new(
+                ids::LOG_HOLE,
+                Severity::Warning,
+                Some(Location::missing(&path)),
+                facts! { path = &path, from = expected, to = next.from },
+            ));
         }
     }
 
@@ -428,7 +457,7 @@ impl StartupContext<'_> {
             );
             self.observations.findings.push(finding);
         }
-        self.record_step(rule, location, facts, Vec::new());
+        self.record_decision(rule, location, facts);
         true
     }
 
@@ -492,7 +521,7 @@ impl StartupContext<'_> {
             }
         }
         let facts = facts! { queues = self.queues.len(), files = file_count };
-        self.record_step(&rules::QUEUE_FILES, None, facts, Vec::new());
+        self.record_decision(&rules::QUEUE_FILES, None, facts);
         Ok(())
     }
 
@@ -504,11 +533,12 @@ impl StartupContext<'_> {
         if !self.is_rule_enabled(&rules::QUEUE_FOLDER) {
             return Err(self.record_startup_failure(&rules::QUEUE_FOLDER, location, facts));
         }
-        self.record_step(&rules::QUEUE_FOLDER, location, facts, Vec::new());
+        self.record_decision(&rules::QUEUE_FOLDER, location, facts);
         Ok(())
     }
 
-    /// Loads one queue and its extension, and returns the number of entries in its directory.
+    /// Loads one queue and its extension. Returns the number of files in the queue's directory,
+    /// including those that are not loaded.
     fn load_queue(
         &mut self,
         topic: &str,
@@ -521,7 +551,7 @@ impl StartupContext<'_> {
         };
         let lane = diagram.queue_lanes.get(&key.label()).copied();
         let queue_index = self.add_queue(key, lane);
-        let result = self.load_queue_files(queue_index, QueueFileKind::Units, diagram);
+        let result = self.load_queue_files(queue_index, QueueFileKind::Entries, diagram);
         let line = if result.is_ok() {
             &lines::QUEUE_LOADED
         } else {
@@ -548,42 +578,28 @@ impl StartupContext<'_> {
             return Ok(0);
         };
         let dir = match kind {
-            QueueFileKind::Units => queue.key.folder(),
+            QueueFileKind::Entries => queue.key.folder(),
             QueueFileKind::Extension => queue.key.extension_folder(),
         };
         let checks = self.queue_file_checks(kind);
-        let entries = self.store.list(&dir).unwrap_or_default();
-        for (index, entry) in entries.iter().enumerate() {
-            let path = dir.join(&entry.name);
-            let is_last = index.saturating_add(1) == entries.len();
-            let start_offset = match self.check_file(&path, &entry.name, is_last, &checks)? {
-                LoadAction::Load { start_offset } => start_offset,
-                LoadAction::Skip => continue,
-                LoadAction::Stop => break,
-            };
-            let Some(file) = self.disk.find(&path) else {
-                continue;
-            };
+        self.load_directory(&dir, &checks, &|context, file, path, start_offset| {
             let files = match kind {
-                QueueFileKind::Units => self
+                QueueFileKind::Entries => context
                     .queues
                     .get_mut(queue_index)
                     .map(|queue| &mut queue.files),
-                QueueFileKind::Extension => self.queue_extension_files_mut(queue_index),
+                QueueFileKind::Extension => context.queue_extension_files_mut(queue_index),
             };
             if let Some(files) = files {
-                let on_map = diagram.files.get(&path).copied().unwrap_or(OFF_MAP);
-                files.add_loaded(file, on_map, &entry.name, start_offset);
-                self.store_log
-                    .print(&lines::FILE_LOADED, || facts! { path = &path });
+                let diagram_index = diagram.files.get(path).copied().unwrap_or(OFF_MAP);
+                files.add_loaded(file, diagram_index, path.name(), start_offset);
             }
-        }
-        Ok(entries.len())
+        })
     }
 
     fn queue_file_checks(&self, kind: QueueFileKind) -> FileChecks {
         let (expected_size, wrong_size) = match kind {
-            QueueFileKind::Units => (
+            QueueFileKind::Entries => (
                 self.settings.mapped_file_size_consume_queue,
                 &rules::QUEUE_LENGTH,
             ),
@@ -641,11 +657,10 @@ impl StartupContext<'_> {
         }
         self.store_log
             .print(&lines::CHECKPOINT_MISSING, || facts! { file = path });
-        self.record_step(
+        self.record_decision(
             &rules::CHECKPOINT_MISSING,
             Some(Location::missing(path)),
             facts! { path = path },
-            Vec::new(),
         );
     }
 
@@ -655,25 +670,12 @@ impl StartupContext<'_> {
         self.disk.extend(file, checkpoint::FILE_SIZE);
         let mut bytes = [0; checkpoint::FIELDS_WITH_LOGICS_OFFSET * size_of::<i64>()];
         self.disk.reader(file).read_exact_at(0, &mut bytes)?;
+        // Parsing cannot fail, because the buffer holds every field.
         let stored =
             checkpoint::parse_checkpoint(&mut Cursor::whole(&bytes), &mut ()).unwrap_or_default();
         self.observations.checkpoint_before = Some((length, stored));
-        self.checkpoint = Checkpoint {
-            physic_msg_timestamp: stored.physic_msg_timestamp,
-            logics_msg_timestamp: stored.logics_msg_timestamp,
-            index_msg_timestamp: stored.index_msg_timestamp,
-            ..Checkpoint::default()
-        };
         let field_count = self.settings.release.policy().checkpoint_longs;
-        if field_count >= checkpoint::FIELDS_WITH_MASTER_OFFSET {
-            self.checkpoint.master_flushed_offset = stored.master_flushed_offset;
-        }
-        if field_count >= checkpoint::FIELDS_WITH_CONFIRM_OFFSET {
-            self.set_confirm_offset(stored.confirm_phy_offset);
-        }
-        if field_count >= checkpoint::FIELDS_WITH_LOGICS_OFFSET {
-            self.checkpoint.logics_physical_offset = stored.logics_physical_offset;
-        }
+        self.adopt_checkpoint(&stored, field_count);
 
         let changes = self.record_checkpoint_values();
         self.print_checkpoint(path, &stored);
@@ -688,6 +690,25 @@ impl StartupContext<'_> {
         };
         self.record_step(&rules::CHECKPOINT_READ, Some(location), facts, changes);
         Ok(())
+    }
+
+    /// Copies the first `field_count` fields of the stored checkpoint into the broker's memory.
+    fn adopt_checkpoint(&mut self, stored: &Checkpoint, field_count: usize) {
+        self.checkpoint = Checkpoint {
+            physic_msg_timestamp: stored.physic_msg_timestamp,
+            logics_msg_timestamp: stored.logics_msg_timestamp,
+            index_msg_timestamp: stored.index_msg_timestamp,
+            ..Checkpoint::default()
+        };
+        if field_count >= checkpoint::FIELDS_WITH_MASTER_OFFSET {
+            self.checkpoint.master_flushed_offset = stored.master_flushed_offset;
+        }
+        if field_count >= checkpoint::FIELDS_WITH_CONFIRM_OFFSET {
+            self.set_confirm_offset(stored.confirm_phy_offset);
+        }
+        if field_count >= checkpoint::FIELDS_WITH_LOGICS_OFFSET {
+            self.checkpoint.logics_physical_offset = stored.logics_physical_offset;
+        }
     }
 
     fn print_checkpoint(&mut self, path: &StorePath, read: &Checkpoint) {
@@ -768,12 +789,7 @@ impl StartupContext<'_> {
             for level in 0..levels {
                 self.find_or_create_queue(super::record::check_message::SCHEDULE_TOPIC, level);
             }
-            self.record_step(
-                &rules::DELAY_QUEUES,
-                None,
-                facts! { levels = levels },
-                Vec::new(),
-            );
+            self.record_decision(&rules::DELAY_QUEUES, None, facts! { levels = levels });
         }
         Ok(())
     }
@@ -799,18 +815,16 @@ impl StartupContext<'_> {
     fn load_delay_offsets(&mut self) -> StartupResult {
         let fallback_rule =
             self.delay_rule_for_release(&rules::FIRST_DELAY_OFFSETS_BAK, &rules::DELAY_OFFSETS_BAK);
-        let failure_rule =
-            self.delay_rule_for_release(&rules::FIRST_DELAY_OFFSETS, &rules::DELAY_OFFSETS);
         let path = layout::delay_offset_file();
         let error_position = match config::read_text(self.store, &path)? {
             Some(text) if !text.is_empty() => {
-                config_types::parse(layout::DELAY_OFFSETS, &text).err()
+                match config_types::parse(layout::DELAY_OFFSETS, &text) {
+                    Ok(_) => return Ok(()),
+                    Err(position) => position,
+                }
             }
             // A missing or empty file counts as corrupt from its first byte.
-            _ => Some(0),
-        };
-        let Some(error_position) = error_position else {
-            return Ok(());
+            _ => 0,
         };
         if !self.is_rule_enabled(fallback_rule) {
             return Ok(());
@@ -820,22 +834,27 @@ impl StartupContext<'_> {
         let backup = config::read_text(self.store, &backup_path)?;
         if backup.is_some() || self.disk.find(&path).is_some() {
             self.observations.delay_offsets_lost = backup.as_ref().is_none_or(String::is_empty);
-            self.record_step(
+            self.record_decision(
                 fallback_rule,
                 Some(Location::whole(&backup_path, 0)),
                 facts! { path = &path, position = error_position },
-                Vec::new(),
             );
         }
-        if let Some(text) = backup
-            && let Err(position) = config_types::parse(layout::DELAY_OFFSETS, &text)
-            && self.is_rule_enabled(failure_rule)
+        match backup {
+            Some(text) => self.validate_delay_offsets_backup(&backup_path, &text),
+            None => Ok(()),
+        }
+    }
+
+    /// Fails startup if `text`, the content of `delayOffset.json.bak`, is corrupt.
+    fn validate_delay_offsets_backup(&mut self, path: &StorePath, text: &str) -> StartupResult {
+        let rule = self.delay_rule_for_release(&rules::FIRST_DELAY_OFFSETS, &rules::DELAY_OFFSETS);
+        if let Err(position) = config_types::parse(layout::DELAY_OFFSETS, text)
+            && self.is_rule_enabled(rule)
         {
-            return Err(self.record_startup_failure(
-                failure_rule,
-                Some(Location::before(&backup_path, num::u64_of(position), 1)),
-                facts! { path = &backup_path, position = position },
-            ));
+            let location = Location::before(path, num::u64_of(position), 1);
+            let facts = facts! { path = path, position = position };
+            return Err(self.record_startup_failure(rule, Some(location), facts));
         }
         Ok(())
     }

@@ -171,41 +171,44 @@ pub(crate) struct StartupContext<'s> {
 /// startup adds to the diagram.
 pub(crate) struct StoreDiagramBuilder {
     pub(crate) before: StoreMap,
-    pub(crate) lanes: usize,
-    pub(crate) files: usize,
+    next_lane_index: usize,
+    next_file_index: usize,
 }
 
 impl StoreDiagramBuilder {
-    /// Creates the diagram of the store's log, queue and index files before recovery.
+    /// Creates the diagram of the store before recovery. The log, each queue and each index file
+    /// get a lane. Log and queue files whose names are not offsets are left out.
     fn new(store: &Store, layout: &Layout) -> Self {
-        let mut map = StoreMap::with_log("commitlog", -1);
+        let mut map = StoreMap::with_log("commitlog", NO_OFFSET);
+        let mut add_lane = |kind, name, log_start| {
+            let lane = map.lanes.len();
+            map.lanes.push(Lane {
+                kind,
+                name,
+                log_start,
+            });
+            lane
+        };
         let mut queue_lanes: BTreeMap<QueueKey, usize> = BTreeMap::new();
         for (path, role) in layout.files() {
             let size = store.get(path).map_or(0, |file| file.size());
-            let next_lane = map.lanes.len();
             let (lane, start) = match role {
                 FileRole::CommitLog { start: Some(start) } => (LOG_LANE, *start),
                 FileRole::Queue {
                     queue,
                     start: Some(start),
                 } => {
-                    let lane = *queue_lanes.entry(queue.clone()).or_insert(next_lane);
-                    if lane == next_lane {
-                        map.lanes.push(Lane {
-                            kind: LaneKind::Queue,
-                            name: queue.label(),
-                            log_start: queues::consume_queues::first_log_offset(store, path),
-                        });
-                    }
+                    let lane = *queue_lanes.entry(queue.clone()).or_insert_with(|| {
+                        let log_start = queues::consume_queues::first_log_offset(store, path);
+                        add_lane(LaneKind::Queue, queue.label(), log_start)
+                    });
                     (lane, *start)
                 }
                 FileRole::Index => {
-                    map.lanes.push(Lane {
-                        kind: LaneKind::Index,
-                        name: path.name().to_owned(),
-                        log_start: key_index::index_service::begin_phy_offset(store, path),
-                    });
-                    (next_lane, 0)
+                    let log_start = key_index::index_service::begin_phy_offset(store, path);
+                    let lane = add_lane(LaneKind::Index, path.name().to_owned(), log_start);
+                    // An index file has a lane to itself, so it starts at the lane's beginning.
+                    (lane, 0)
                 }
                 _ => continue,
             };
@@ -217,8 +220,8 @@ impl StoreDiagramBuilder {
             });
         }
         Self {
-            lanes: map.lanes.len(),
-            files: map.files.len(),
+            next_lane_index: map.lanes.len(),
+            next_file_index: map.files.len(),
             before: map,
         }
     }
@@ -235,22 +238,24 @@ impl StoreDiagramBuilder {
 
     /// Allocates the index of a newly created file in the diagram of the store.
     pub(crate) fn allocate_file_index(&mut self) -> usize {
-        let no = self.files;
-        self.files = self.files.saturating_add(1);
-        no
+        let index = self.next_file_index;
+        self.next_file_index = self.next_file_index.saturating_add(1);
+        index
     }
 
-    /// Allocates the row of a new queue or index file in the diagram of the store, and returns the
-    /// row's index.
-    pub(crate) fn allocate_row_index(&mut self) -> usize {
-        let no = self.lanes;
-        self.lanes = self.lanes.saturating_add(1);
-        no
+    /// Allocates the index of the lane of a new queue or index file in the diagram of the store.
+    pub(crate) fn allocate_lane_index(&mut self) -> usize {
+        let index = self.next_lane_index;
+        self.next_lane_index = self.next_lane_index.saturating_add(1);
+        index
     }
 }
 
 /// The index of the commit log's row in the diagram of the store.
 pub(crate) const LOG_LANE: usize = 0;
+
+/// The value of a log offset that is not set, both in the broker and in the diagram of the store.
+pub(crate) const NO_OFFSET: i64 = -1;
 
 impl<'s> StartupContext<'s> {
     /// Creates the state for simulating a startup on `store`, including the diagram of the store's
@@ -282,7 +287,7 @@ impl<'s> StartupContext<'s> {
             queues: ConsumeQueues::default(),
             index: IndexService::new(settings),
             checkpoint: Checkpoint::default(),
-            confirm_offset: -1,
+            confirm_offset: NO_OFFSET,
             is_master: false,
             topic_queue_table: BTreeMap::new(),
             delays: DelayLevels::default(),
@@ -376,6 +381,16 @@ impl<'s> StartupContext<'s> {
             .step_with_log(rule, place, facts, changes, Vec::new(), log);
     }
 
+    /// Records a step of the trace that leaves the diagram of the store unchanged.
+    pub(crate) fn record_decision(
+        &mut self,
+        rule: &'static Rule,
+        location: Option<Location>,
+        facts: Facts,
+    ) {
+        self.record_step(rule, location, facts, Vec::new());
+    }
+
     /// Records the step at which the broker refuses to start, and returns the corresponding error.
     pub(crate) fn record_startup_failure(
         &mut self,
@@ -383,7 +398,7 @@ impl<'s> StartupContext<'s> {
         place: Option<Location>,
         facts: Facts,
     ) -> StartupError {
-        self.record_step(rule, place, facts.clone(), Vec::new());
+        self.record_decision(rule, place, facts.clone());
         StartupError::Refused { rule, facts }
     }
 
@@ -394,7 +409,7 @@ impl<'s> StartupContext<'s> {
         place: Option<Location>,
         facts: Facts,
     ) -> StartupError {
-        self.record_step(rule, place, facts.clone(), Vec::new());
+        self.record_decision(rule, place, facts.clone());
         StartupError::Hangs { rule, facts }
     }
 
@@ -481,7 +496,7 @@ impl StartupContext<'_> {
 /// Converts a commit log offset and length into a location in a file.
 pub(crate) fn log_location(broker: &StartupContext<'_>, offset: i64, length: i32) -> Location {
     let length = pos_of(i64::from(length));
-    match broker.log.find(offset, false) {
+    match broker.log.file_containing(offset) {
         Some(file) => Location::before(
             &broker.disk.path(file.file),
             pos_of(offset.wrapping_sub(file.from)),

@@ -92,6 +92,17 @@ pub(crate) struct ScannedFile {
 }
 
 impl ScannedFile {
+    /// Describes a file in which no message has been accepted yet.
+    fn empty(path: StorePath, from: i64) -> Self {
+        Self {
+            path,
+            from,
+            good: 0,
+            messages: 0,
+            blank: false,
+        }
+    }
+
     /// Returns how many of the file's valid bytes are before `log_end`.
     pub fn kept_bytes(&self, log_end: Option<i64>) -> u64 {
         let limit = log_end.map_or(i64::MAX, |end| end.saturating_sub(self.from));
@@ -113,9 +124,9 @@ struct FileScan<'s> {
     file: &'s MappedFile,
     mode: RecoveryMode,
     scanner: LogScanner<'s>,
-    check: RecordCheckOptions<'s>,
+    options: RecordCheckOptions<'s>,
     /// The position of the next record.
-    at: u64,
+    position: u64,
     scanned: ScannedFile,
     run: ScannedMessagesSinceLastStep,
 }
@@ -127,8 +138,13 @@ const BLOCK_BYTES: u64 = 256 << 10;
 
 /// How a file's scan ended.
 enum FileScanEnd {
-    Blank { at: u64 },
-    Bad { at: u64, bad: InvalidRecord },
+    Blank {
+        position: u64,
+    },
+    Bad {
+        position: u64,
+        invalid: InvalidRecord,
+    },
 }
 
 /// Describes an otherwise valid message whose `physicalOffset` field is outside its file.
@@ -181,7 +197,7 @@ impl StartupContext<'_> {
         if self.rule_applies(&rules::NO_LOG_QUEUES_KEPT, mode == RecoveryMode::Normal) {
             let place = Some(Location::missing(&layout::commit_log_dir()));
             let facts = facts! { queues = self.queues.len() };
-            self.record_step(&rules::NO_LOG_QUEUES_KEPT, place, facts, Vec::new());
+            self.record_decision(&rules::NO_LOG_QUEUES_KEPT, place, facts);
         } else if self.is_rule_enabled(&rules::NO_LOG) {
             self.destroy_logics();
         }
@@ -191,19 +207,19 @@ impl StartupContext<'_> {
     }
 
     /// Scans from the start file and returns the offset at which the valid messages end.
-    fn scan_log(&mut self, start: usize, mode: RecoveryMode) -> StartupResult<i64> {
-        self.scan.start = start;
-        self.report_progress(self.log_bytes_before_file(start));
-        let mut file_index = start;
+    fn scan_log(&mut self, start_file_index: usize, mode: RecoveryMode) -> StartupResult<i64> {
+        self.scan.start = start_file_index;
+        self.report_progress(self.log_bytes_before_file(start_file_index));
+        let mut file_index = start_file_index;
         let mut process_offset = 0;
         while let Some(file) = self.log.files.get(file_index).cloned() {
             self.scan.visited.push(file.name.clone());
             let (valid_len, end) = self.scan_file(&file, mode)?;
             process_offset = file.from.wrapping_add(long_of(valid_len));
             let padding_position = match end {
-                FileScanEnd::Blank { at } => at,
-                FileScanEnd::Bad { at, bad } => {
-                    self.end_scan_at_invalid_record(&file, at, &bad, mode)?;
+                FileScanEnd::Blank { position } => position,
+                FileScanEnd::Bad { position, invalid } => {
+                    self.end_scan_at_invalid_record(&file, position, &invalid, mode)?;
                     break;
                 }
             };
@@ -259,7 +275,8 @@ impl StartupContext<'_> {
     ) -> StartupResult<(u64, FileScanEnd)> {
         let log_path = self.disk.path(file.file);
         let Some(content) = self.store.get(&log_path).cloned() else {
-            return Ok((0, FileScanEnd::Blank { at: 0 }));
+            // A file that is not in the input has no messages.
+            return Ok((0, FileScanEnd::Blank { position: 0 }));
         };
         let size = content.size();
         let validator = RecordValidator {
@@ -270,15 +287,9 @@ impl StartupContext<'_> {
             file,
             mode,
             scanner: LogScanner::new(&*content, 0..size),
-            check: validator.options(),
-            at: 0,
-            scanned: ScannedFile {
-                path: log_path,
-                from: file.from,
-                good: 0,
-                messages: 0,
-                blank: false,
-            },
+            options: validator.options(),
+            position: 0,
+            scanned: ScannedFile::empty(log_path, file.from),
             run: ScannedMessagesSinceLastStep::default(),
         };
         let mut reported_bytes = 0u64;
@@ -286,9 +297,9 @@ impl StartupContext<'_> {
             if let Some(end) = self.scan_block(&mut scan)? {
                 break end;
             }
-            if scan.at.saturating_sub(reported_bytes) >= PROGRESS_BYTES {
-                self.report_progress(scan.at.saturating_sub(reported_bytes));
-                reported_bytes = scan.at;
+            if scan.position.saturating_sub(reported_bytes) >= PROGRESS_BYTES {
+                self.report_progress(scan.position.saturating_sub(reported_bytes));
+                reported_bytes = scan.position;
             }
         };
         let valid_len = scan.scanned.good;
@@ -305,25 +316,25 @@ impl StartupContext<'_> {
     #[inline(never)]
     fn scan_block(&mut self, scan: &mut FileScan<'_>) -> StartupResult<Option<FileScanEnd>> {
         let file = scan.file;
-        let block_end = scan.at.saturating_add(BLOCK_BYTES);
-        while scan.at < block_end {
-            let position = scan.at;
+        let block_end = scan.position.saturating_add(BLOCK_BYTES);
+        while scan.position < block_end {
+            let position = scan.position;
             // The broker's copy buffer may have grown for the previous record.
-            scan.check.buffer = self.buffer;
+            scan.options.buffer = self.buffer;
             let (result, texts) = scan
                 .scanner
-                .check_at(position, &scan.check)
+                .check_at(position, &scan.options)
                 .map_err(|error| error.in_file(scan.scanned.path.as_str()))?;
             let request = match result {
                 RecordCheckResult::Message(ref request) => request,
-                RecordCheckResult::Blank => return Ok(Some(FileScanEnd::Blank { at: position })),
-                RecordCheckResult::Bad(bad) => {
-                    return Ok(Some(FileScanEnd::Bad { at: position, bad }));
+                RecordCheckResult::Blank => return Ok(Some(FileScanEnd::Blank { position })),
+                RecordCheckResult::Bad(invalid) => {
+                    return Ok(Some(FileScanEnd::Bad { position, invalid }));
                 }
             };
             if self.has_offset_outside_file(file, request, scan.mode) {
-                let bad = wrong_offset_field(request);
-                return Ok(Some(FileScanEnd::Bad { at: position, bad }));
+                let invalid = wrong_offset_field(request);
+                return Ok(Some(FileScanEnd::Bad { position, invalid }));
             }
             self.scan.last_message = Some(file.from.wrapping_add(long_of(position)));
             scan.scanned.messages = scan.scanned.messages.saturating_add(1);
@@ -332,38 +343,31 @@ impl StartupContext<'_> {
                 texts,
                 log: file.file,
                 at: position,
-                splits_values: scan.check.splits_values,
+                splits_values: scan.options.splits_values,
                 parsed_properties: OnceCell::new(),
             };
+            self.buffer.grow_for(request.msg_size);
+            self.count_format_features(request);
             self.dispatch_scanned_message_if_needed(&record, scan.mode)?;
             self.record_valid_message(file, &mut scan.run, &record);
-            scan.at = position.saturating_add(record_len(request.msg_size));
+            scan.position = position.saturating_add(record_len(request.msg_size));
             // Tests disable the rule `SCAN_ACCEPTED` to see its effect. No message then counts
             // towards the valid length of the file.
             if self.is_rule_enabled(&rules::SCAN_ACCEPTED) {
-                scan.scanned.good = scan.at;
+                scan.scanned.good = scan.position;
             }
         }
         Ok(None)
     }
 
-    /// Accepts a valid message, counts the newer format features that it uses, and dispatches it if
-    /// the recovery mode requires that.
+    /// Dispatches a valid message if the recovery mode requires that: after a clean shutdown only
+    /// past the end of the queues, and after a crash unless it is unconfirmed.
     fn dispatch_scanned_message_if_needed(
         &mut self,
         record: &DispatchRecord<'_>,
         mode: RecoveryMode,
     ) -> StartupResult {
         let request = record.request;
-        self.buffer.grow_for(request.msg_size);
-        if message::has_v6_host(request.sys_flag) {
-            self.dispatched
-                .count_rule_application(&rules::CHECK_V6_HOSTS);
-        }
-        if request.version == message::MessageVersion::V2 {
-            self.dispatched
-                .count_rule_application(&rules::CHECK_TOPIC_OF_TWO_BYTES);
-        }
         match mode {
             RecoveryMode::Normal if self.is_past_queue_end(request) => {
                 self.dispatched
@@ -382,6 +386,19 @@ impl StartupContext<'_> {
             }
         }
         self.dispatch(record)
+    }
+
+    /// Counts the features of a message that old releases cannot read.
+    #[inline]
+    fn count_format_features(&mut self, request: &DispatchRequest) {
+        if message::has_v6_host(request.sys_flag) {
+            self.dispatched
+                .count_rule_application(&rules::CHECK_V6_HOSTS);
+        }
+        if request.version == message::MessageVersion::V2 {
+            self.dispatched
+                .count_rule_application(&rules::CHECK_TOPIC_OF_TWO_BYTES);
+        }
     }
 
     /// Returns true if a message starts after the highest log offset that any queue reaches, so
@@ -578,6 +595,7 @@ impl StartupContext<'_> {
         let max = self.log.max_offset();
         let changes = [
             self.record_tracked_value_change(&MAX_OFFSET, Some(old_max), Some(max)),
+            // The minimum is recorded as unchanged, so that the trace has a value for it.
             self.record_tracked_value_change(&MIN_OFFSET, Some(min), Some(min)),
         ];
         self.dispatched.changes.extend(changes);

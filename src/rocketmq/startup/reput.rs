@@ -154,12 +154,12 @@ impl StartupContext<'_> {
             return Ok(());
         }
         let bytes = self.log.max_offset().saturating_sub(from);
-        let place = self.log.find(from, false).map(|file| {
+        let place = self.log.file_containing(from).map(|file| {
             let at = pos_of(i64::from(self.log.position_of(from)));
             Location::before(&self.disk.path(file.file), at, 4)
         });
         let facts = facts! { offset = from, bytes = bytes };
-        self.record_step(&rules::MASTER_CUTS, place, facts, Vec::new());
+        self.record_decision(&rules::MASTER_CUTS, place, facts);
         self.scan.master_cut = Some(from);
         self.set_confirm_offset(from);
         self.truncate_dirty_logic_files(from)?;
@@ -171,30 +171,28 @@ impl StartupContext<'_> {
     /// Dispatches the messages after the furthest queue entry, and then recovers the table of queue
     /// offsets.
     fn resume_from_furthest_queue(&mut self) -> StartupResult {
-        let from = self.dispatch_resume_offset();
-        self.observations.reput_from = Some(from);
-        self.observations.reput_from_at_start = Some(from);
-        let max = self.log.max_offset();
-        let change = self.record_tracked_value_change(&REPUT_FROM_OFFSET, None, Some(from));
+        let start_offset = self.dispatch_resume_offset();
+        self.observations.reput_from = Some(start_offset);
+        self.observations.reput_from_at_start = Some(start_offset);
+        let log_end = self.log.max_offset();
+        let change = self.record_tracked_value_change(&REPUT_FROM_OFFSET, None, Some(start_offset));
         self.store_log.print(&lines::REPUT_FROM, || {
             facts! {
-                offset = from,
+                offset = start_offset,
                 min = self.log.min_offset(),
-                max = max,
+                max = log_end,
                 confirmed = self.confirm_offset,
             }
         });
-        self.record_step(
-            &rules::REPUT_FROM,
-            None,
-            facts! { offset = from, max = max, behind = max.saturating_sub(from).max(0) },
-            vec![change],
-        );
+        let lag = log_end.saturating_sub(start_offset).max(0);
+        let facts = facts! { offset = start_offset, max = log_end, behind = lag };
+        self.record_step(&rules::REPUT_FROM, None, facts, vec![change]);
         self.store_log
             .set_phase_and_thread("start", "ReputMessageService");
-        self.reput(from)?;
+        self.reput(start_offset)?;
         self.store_log.set_phase_and_thread("start", "main");
-        self.record_caught_up(from, self.observations.reput_from.unwrap_or(from))?;
+        let reached_offset = self.observations.reput_from.unwrap_or(start_offset);
+        self.record_caught_up(start_offset, reached_offset)?;
         self.recover_topic_queue_table()
     }
 
@@ -235,25 +233,25 @@ impl StartupContext<'_> {
                 let facts = facts! { from = offset, confirm = self.confirm_offset };
                 return Err(self.record_startup_hang(&rules::REPUT_DUPLICATION, None, facts));
             }
-            match self.locate_log_data(offset) {
-                Some((file, position)) => {
-                    if run.messages == 0 {
-                        run.from = file.from.wrapping_add(long_of(position));
-                    }
-                    offset = self.dispatch_rest_of_file(&file, position, &mut run)?;
-                    self.observations.reput_from = Some(offset);
+            if let Some((file, position)) = self.locate_log_data(offset) {
+                if run.messages == 0 {
+                    run.from = file.from.wrapping_add(long_of(position));
                 }
-                None if self.is_rule_enabled(&rules::REPUT_NO_DATA) => {
-                    self.record_dispatched_messages_step(&mut run, offset);
-                    let location = self.expected_log_location(offset);
-                    let facts = facts! { offset = offset };
-                    return Err(self.record_startup_hang(&rules::REPUT_NO_DATA, location, facts));
-                }
-                None if self.is_master => {
-                    self.record_dispatched_messages_step(&mut run, offset);
-                    return self.truncate_invalid_messages(offset);
-                }
-                None => offset = self.log.next_file_offset(offset),
+                offset = self.dispatch_rest_of_file(&file, position, &mut run)?;
+                self.observations.reput_from = Some(offset);
+            } else if self.is_rule_enabled(&rules::REPUT_NO_DATA) {
+                // Releases 4.5 to 4.9 wait forever for the missing data.
+                self.record_dispatched_messages_step(&mut run, offset);
+                let location = self.expected_log_location(offset);
+                let facts = facts! { offset = offset };
+                return Err(self.record_startup_hang(&rules::REPUT_NO_DATA, location, facts));
+            } else if self.is_master {
+                // A newly elected master truncates its log at the gap instead.
+                self.record_dispatched_messages_step(&mut run, offset);
+                return self.truncate_invalid_messages(offset);
+            } else {
+                // A test has disabled the wait, so dispatch skips the gap.
+                offset = self.log.next_file_offset(offset);
             }
         }
         self.record_dispatched_messages_step(&mut run, offset);
@@ -290,7 +288,7 @@ impl StartupContext<'_> {
     /// Returns the file and position of a log offset, if data is written there
     /// (`CommitLog#getData`).
     pub(super) fn locate_log_data(&self, offset: i64) -> Option<(MappedFile, u64)> {
-        let file = self.log.find(offset, offset == 0)?;
+        let file = self.log.file_for_read(offset)?;
         let position = self.log.position_of(offset);
         (position >= 0 && position < file.wrote)
             .then(|| (file.clone(), pos_of(i64::from(position))))
@@ -314,19 +312,20 @@ impl StartupContext<'_> {
             return Ok(self.log.next_file_offset(offset));
         };
         let mut scanner = LogScanner::new(&*content, start..written.min(content.size()));
-        let mut unread = long_of(written.saturating_sub(start));
+        let mut unread_bytes = long_of(written.saturating_sub(start));
         let mut position = start;
-        while unread > 0 {
+        while unread_bytes > 0 {
             let (result, texts) =
                 scanner.check_at(position, &self.dispatch_validation_options())?;
             match result {
                 RecordCheckResult::Message(request) => {
                     let record = self.dispatch_record(&request, texts, file.file, position);
                     offset = self.reput_message(&record, offset, run)?;
-                    unread = unread.saturating_sub(request.msg_size.into());
+                    unread_bytes = unread_bytes.saturating_sub(request.msg_size.into());
                     position = position.saturating_add(u64_of(request.read));
                 }
                 RecordCheckResult::Blank => return self.skip_end_padding(offset),
+                // A newly elected master truncates its log here instead of skipping the record.
                 RecordCheckResult::Bad(_) if self.is_master => {
                     self.record_dispatched_messages_step(run, offset);
                     self.truncate_invalid_messages(offset)?;
@@ -336,9 +335,16 @@ impl StartupContext<'_> {
                     self.print_reject(&path, position, &invalid.reject);
                     let parsed_len = u64_of(invalid.stopped_at);
                     let location = Location::before(&path, position, parsed_len);
+                    // Without a positive size, dispatch cannot find the next record.
                     let size = invalid.size.unwrap_or(0);
                     if !self.rule_applies(&rules::REPUT_SKIPPED_ONE, size > 0) {
-                        return self.skip_rest_of_file(location, &invalid, offset, unread, run);
+                        return self.skip_rest_of_file(
+                            location,
+                            &invalid,
+                            offset,
+                            unread_bytes,
+                            run,
+                        );
                     }
                     offset = self.skip_record(location, offset, size, run);
                     position = position.saturating_add(parsed_len);
@@ -390,7 +396,7 @@ impl StartupContext<'_> {
         self.store_log
             .print(&lines::REPUT_LENGTHS, || facts! { offset = offset });
         let facts = facts! { offset = offset, size = size };
-        self.record_step(&rules::REPUT_SKIPPED_ONE, Some(location), facts, Vec::new());
+        self.record_decision(&rules::REPUT_SKIPPED_ONE, Some(location), facts);
         run.from = offset.wrapping_add(i64::from(size));
         run.from
     }
@@ -403,7 +409,7 @@ impl StartupContext<'_> {
         location: Location,
         invalid: &InvalidRecord,
         offset: i64,
-        unread: i64,
+        unread_bytes: i64,
         run: &mut DispatchedMessagesSinceLastStep,
     ) -> StartupResult<i64> {
         self.record_dispatched_messages_step(run, offset);
@@ -419,12 +425,12 @@ impl StartupContext<'_> {
         }
         self.store_log
             .print(&lines::REPUT_SKIPPED, || facts! { offset = offset });
-        self.record_step(
+        self.record_decision(
             &rules::REPUT_SKIPPED_REST,
             Some(location),
-            facts! { offset = offset, bytes = unread, reason = invalid.reject.rule().id },
-            Vec::new(),
+            facts! { offset = offset, bytes = unread_bytes, reason = invalid.reject.rule().id },
         );
+        // If a test disables the skip, dispatch never gets past this record.
         if !self.is_rule_enabled(&rules::REPUT_SKIPPED_REST) {
             return Err(self.record_startup_hang(
                 &rules::REPUT_NO_DATA,
@@ -432,7 +438,7 @@ impl StartupContext<'_> {
                 facts! { offset = offset },
             ));
         }
-        let next_offset = offset.wrapping_add(unread);
+        let next_offset = offset.wrapping_add(unread_bytes);
         run.from = next_offset;
         Ok(next_offset)
     }
@@ -446,6 +452,7 @@ impl StartupContext<'_> {
     ) {
         if run.messages > 0 {
             let bytes = to.saturating_sub(run.from);
+            // A run can span several files, but a location covers only its part of the first.
             let location = self.log.file_containing(run.from).map(|file| {
                 let position = pos_of(i64::from(self.log.position_of(run.from)));
                 let rest_of_file = self.disk.size(file.file).saturating_sub(position);
@@ -483,7 +490,7 @@ impl StartupContext<'_> {
         self.observations.abort_after = true;
         self.store_log.print(line, || facts! { file = &path });
         let facts = facts! { path = &path };
-        self.record_step(&rules::ABORT_MADE, Some(location), facts, Vec::new());
+        self.record_decision(&rules::ABORT_MADE, Some(location), facts);
         if self.is_rule_enabled(&rules::ABORT_BACKED_UP) {
             self.back_up_abort(existing)?;
         }

@@ -6,7 +6,7 @@
 //! backwards from the last file.
 
 use super::common::store_log::{format_timestamp, lines};
-use super::record::check_message::RecordCheckResult;
+use super::record::check_message::{InvalidRecord, RecordCheckResult};
 use super::record::log_scanner::read_and_check;
 use super::recover::RecoveryMode;
 use super::{StartupContext, StartupResult};
@@ -62,11 +62,10 @@ impl StartupContext<'_> {
         let place = self.log.files.first().map(|file| file.file);
         let place = place.map(|file| self.file_location(file));
         let path = place.as_ref().map(|place| place.file.clone());
-        self.record_step(
+        self.record_decision(
             &rules::START_FIRST,
             place,
             facts! { path = path.map_or(Fact::from(""), |path| Fact::from(&path)) },
-            Vec::new(),
         );
     }
 
@@ -88,11 +87,10 @@ impl StartupContext<'_> {
         let unread = self.log_bytes_before_file(start);
         if let Some(file) = self.log.files.get(start) {
             let (place, from) = (self.file_location(file.file), file.from);
-            self.record_step(
+            self.record_decision(
                 &rules::START_THIRD_LAST,
                 Some(place.clone()),
                 facts! { path = &place.file, start = from, files = files, unread = unread },
-                Vec::new(),
             );
         }
         start
@@ -114,11 +112,10 @@ impl StartupContext<'_> {
         let unread = self.log_bytes_before_file(start);
         if let Some(file) = self.log.files.get(start) {
             let (place, from) = (self.file_location(file.file), file.from);
-            self.record_step(
+            self.record_decision(
                 &rules::START_FILE_AT_QUEUES,
                 Some(place.clone()),
                 facts! { path = &place.file, start = from, queues = end, unread = unread },
-                Vec::new(),
             );
         }
         start
@@ -171,12 +168,12 @@ impl StartupContext<'_> {
             files = self.log.files.len().saturating_sub(file_index),
             unread = self.log_bytes_before_file(file_index),
         };
-        self.record_step(&rules::START_LIMIT, Some(location), facts, Vec::new());
+        self.record_decision(&rules::START_LIMIT, Some(location), facts);
     }
 
     /// Returns true if a file's first message is valid and, by its store time or physical offset,
     /// already in the queues (`isMappedFileMatchedRecover`, 5.4). Records the reason as a step. If
-    /// the rule that rejects a file is disabled, the file matches.
+    /// a test has disabled the rule that rejects a file, the file matches.
     fn first_message_is_dispatched(
         &mut self,
         file_index: usize,
@@ -189,10 +186,7 @@ impl StartupContext<'_> {
         let request = match self.validate_first_record(file.file)? {
             RecordCheckResult::Message(request) => request,
             RecordCheckResult::Bad(invalid) => {
-                self.print_reject(&path, 0, &invalid.reject);
-                let location = Location::before(&path, 0, FRAME_LEN);
-                let facts = facts! { path = &path, reason = invalid.reject.rule().id };
-                self.record_step(&rules::START_FIRST_BAD, Some(location), facts, Vec::new());
+                self.record_invalid_first_record(&path, &invalid);
                 return Ok(!self.is_rule_enabled(&rules::START_FIRST_BAD));
             }
             // The file begins with end-of-file padding, so it has no store time and the scan cannot
@@ -206,6 +200,7 @@ impl StartupContext<'_> {
             self.record_missing_store_time(&path, 0);
             return Ok(false);
         }
+        // The diagram's time axis gets a sample from each file that is examined.
         self.map
             .before
             .clock
@@ -216,21 +211,34 @@ impl StartupContext<'_> {
             store_timestamp: request.store_timestamp,
             store_timestamp_at: message::store_timestamp_at(request.sys_flag),
         };
-        if self.needs_earlier_file(&first, mode)?
+        self.try_start_at(file_index, &first, mode)
+    }
+
+    /// Returns true, and records the choice, if nothing requires the scan to start before the file
+    /// that begins with `first`.
+    fn try_start_at(
+        &mut self,
+        file_index: usize,
+        first: &FirstMessage<'_>,
+        mode: RecoveryMode,
+    ) -> StartupResult<bool> {
+        if self.needs_earlier_file(first, mode)?
             || !self.is_rule_enabled(&rules::START_OFFSET_MATCHED)
         {
             return Ok(false);
         }
         self.print_start_file(file_index, mode);
-        let location = Location::before(&path, message::PHYSICAL_OFFSET_AT, LONG_LEN);
-        let facts = facts! { path = &path, offset = first.physical_offset };
-        self.record_step(
-            &rules::START_OFFSET_MATCHED,
-            Some(location),
-            facts,
-            Vec::new(),
-        );
+        let location = Location::before(first.path, message::PHYSICAL_OFFSET_AT, LONG_LEN);
+        let facts = facts! { path = first.path, offset = first.physical_offset };
+        self.record_decision(&rules::START_OFFSET_MATCHED, Some(location), facts);
         Ok(true)
+    }
+
+    fn record_invalid_first_record(&mut self, path: &StorePath, invalid: &InvalidRecord) {
+        self.print_reject(path, 0, &invalid.reject);
+        let location = Location::before(path, 0, FRAME_LEN);
+        let facts = facts! { path = path, reason = invalid.reject.rule().id };
+        self.record_decision(&rules::START_FIRST_BAD, Some(location), facts);
     }
 
     /// Validates the record at the front of a log file, and grows the broker's copy buffer as that
@@ -251,7 +259,7 @@ impl StartupContext<'_> {
     fn record_missing_store_time(&mut self, path: &StorePath, position: u64) {
         let place = Location::before(path, position, 8);
         let facts = facts! { path = path };
-        self.record_step(&rules::START_NO_TIME, Some(place), facts, Vec::new());
+        self.record_decision(&rules::START_NO_TIME, Some(place), facts);
     }
 
     /// Returns true if the queues, their RocksDB copy or the index may lack messages from before
@@ -287,27 +295,24 @@ impl StartupContext<'_> {
         if self.rocksdb.is_some() {
             return self.starts_after_rocksdb_queues(first.path, first.physical_offset);
         }
-        let limit = match mode {
-            RecoveryMode::Normal => self.observations.queues_max,
-            RecoveryMode::Abnormal if self.matches_start_file_by_time() => {
-                let limit = self.checkpoint.min_timestamp();
-                return self.is_stored_after(&rules::START_NEWER, first, limit);
-            }
-            // The checkpoint has no `logicsPhysicalOffset`, so an older release wrote it. The
-            // broker falls back to `logicsMsgTimestamp`, without the three-second margin that older
-            // releases subtract.
-            RecoveryMode::Abnormal if self.checkpoint.logics_physical_offset <= 0 => {
-                let limit = self.checkpoint.logics_msg_timestamp;
-                return self.is_stored_after(&rules::START_LOGICS_NEWER, first, limit);
-            }
-            RecoveryMode::Abnormal => self.checkpoint.logics_physical_offset,
-        };
-        self.starts_after(
-            &rules::START_OFFSET_BEHIND,
-            first.path,
-            first.physical_offset,
-            limit,
-        )
+        let offset_rule = &rules::START_OFFSET_BEHIND;
+        if mode == RecoveryMode::Normal {
+            let limit = self.observations.queues_max;
+            return self.starts_after(offset_rule, first.path, first.physical_offset, limit);
+        }
+        if self.matches_start_file_by_time() {
+            let limit = self.checkpoint.min_timestamp();
+            return self.is_stored_after(&rules::START_NEWER, first, limit);
+        }
+        if self.checkpoint.logics_physical_offset > 0 {
+            let limit = self.checkpoint.logics_physical_offset;
+            return self.starts_after(offset_rule, first.path, first.physical_offset, limit);
+        }
+        // The checkpoint has no `logicsPhysicalOffset`, so an older release wrote it. The broker
+        // falls back to `logicsMsgTimestamp`, without the three-second margin that older releases
+        // subtract.
+        let limit = self.checkpoint.logics_msg_timestamp;
+        self.is_stored_after(&rules::START_LOGICS_NEWER, first, limit)
     }
 
     fn index_needs_earlier_file(&mut self, first: &FirstMessage<'_>, mode: RecoveryMode) -> bool {
@@ -346,7 +351,7 @@ impl StartupContext<'_> {
             let place = Location::before(first.path, first.store_timestamp_at, 8);
             let facts =
                 facts! { path = first.path, storeTimestamp = first.store_timestamp, limit = limit };
-            self.record_step(rule, Some(place), facts, Vec::new());
+            self.record_decision(rule, Some(place), facts);
         }
         is_after
     }
@@ -364,7 +369,7 @@ impl StartupContext<'_> {
         if is_after {
             let place = Location::before(path, message::PHYSICAL_OFFSET_AT, 8);
             let facts = facts! { path = path, offset = offset, limit = limit };
-            self.record_step(rule, Some(place), facts, Vec::new());
+            self.record_decision(rule, Some(place), facts);
         }
         is_after
     }
@@ -387,8 +392,9 @@ impl StartupContext<'_> {
         )
     }
 
-    /// Returns true if a file's first message is old enough that everything before it was flushed
-    /// (`isMappedFileMatchedRecover`, up to 5.3).
+    /// Returns true if everything before a file's first message was flushed
+    /// (`isMappedFileMatchedRecover`, up to 5.3). With RocksDB queues the message's offset decides,
+    /// and otherwise its store time. Records the reason as a step.
     fn first_message_predates_checkpoint(&mut self, file_index: usize) -> StartupResult<bool> {
         let Some(file) = self.log.files.get(file_index).cloned() else {
             return Ok(false);
@@ -402,7 +408,7 @@ impl StartupContext<'_> {
         if self.rule_applies(&rules::START_NO_MAGIC, !is_message) {
             let location = Location::before(&path, message::MAGIC_AT, INT_LEN);
             let facts = facts! { path = &path, found = Fact::content(u32_bits(magic)) };
-            self.record_step(&rules::START_NO_MAGIC, Some(location), facts, Vec::new());
+            self.record_decision(&rules::START_NO_MAGIC, Some(location), facts);
             return Ok(false);
         }
         if self.rocksdb.is_some() {
@@ -415,24 +421,37 @@ impl StartupContext<'_> {
             self.record_missing_store_time(&path, time_position);
             return Ok(false);
         }
+        // The diagram's time axis gets a sample from each file that is examined.
         self.map.before.clock.push((file.from, store_timestamp));
-        let limit = self.start_file_timestamp_limit();
         let location = Location::before(&path, time_position, LONG_LEN);
-        let facts = facts! { path = &path, storeTimestamp = store_timestamp, limit = limit };
+        Ok(self.try_start_at_time(file_index, store_timestamp, location))
+    }
+
+    /// Returns true if the checkpoint covers the store time of a file's first message, which was
+    /// read at `location`. Records the result as a step.
+    fn try_start_at_time(
+        &mut self,
+        file_index: usize,
+        store_timestamp: i64,
+        location: Location,
+    ) -> bool {
+        let limit = self.start_file_timestamp_limit();
+        let facts =
+            facts! { path = &location.file, storeTimestamp = store_timestamp, limit = limit };
         if self.rule_applies(&rules::START_NEWER, store_timestamp > limit) {
-            self.record_step(&rules::START_NEWER, Some(location), facts, Vec::new());
-            return Ok(false);
+            self.record_decision(&rules::START_NEWER, Some(location), facts);
+            return false;
         }
         if !self.is_rule_enabled(&rules::START_MATCHED) {
-            return Ok(false);
+            return false;
         }
         self.store_log.print(
             &lines::OLD_ENOUGH,
             || facts! { time = store_timestamp, shown = format_timestamp(store_timestamp) },
         );
         self.print_start_file(file_index, RecoveryMode::Abnormal);
-        self.record_step(&rules::START_MATCHED, Some(location), facts, Vec::new());
-        Ok(true)
+        self.record_decision(&rules::START_MATCHED, Some(location), facts);
+        true
     }
 
     /// Reads the magic code and `sysFlag` of a log file's first record. Bytes after the end of a
@@ -468,7 +487,7 @@ impl StartupContext<'_> {
         self.print_start_file(file_index, RecoveryMode::Abnormal);
         let location = Location::before(&path, message::PHYSICAL_OFFSET_AT, LONG_LEN);
         let facts = facts! { path = &path, offset = offset };
-        self.record_step(&rules::ROCKSDB_MATCHED, Some(location), facts, Vec::new());
+        self.record_decision(&rules::ROCKSDB_MATCHED, Some(location), facts);
         Ok(self.is_rule_enabled(&rules::ROCKSDB_MATCHED))
     }
 
@@ -486,11 +505,10 @@ impl StartupContext<'_> {
                 checkpoint::INDEX_TIMESTAMP_AT,
                 checkpoint::FIELD_LEN,
             );
-            self.record_step(
+            self.record_decision(
                 &rules::START_INDEX_SAFE,
                 Some(place),
                 facts! { limit = limit },
-                Vec::new(),
             );
         }
         limit

@@ -7,7 +7,8 @@
 use crate::decode::num::{java_div, java_int, java_rem};
 use crate::store::overlay::FileNo;
 
-/// The value of [`MappedFile::on_map`] for a file that is not shown in the diagram of the store.
+/// The value of [`MappedFile::diagram_index`] for a file that is not shown in the diagram of the
+/// store.
 pub const OFF_MAP: usize = usize::MAX;
 
 /// One file of a sequence, with its write and flush positions (`MappedFile`).
@@ -16,7 +17,7 @@ pub struct MappedFile {
     pub file: FileNo,
     /// The file's index among the files in the diagram of the store, or [`OFF_MAP`] if it is not
     /// shown.
-    pub on_map: usize,
+    pub diagram_index: usize,
     pub name: String,
     /// `fileFromOffset`: the start offset, parsed from the file name.
     pub from: i64,
@@ -29,10 +30,10 @@ pub struct MappedFile {
 
 impl MappedFile {
     /// Describes a file to which nothing has been written yet.
-    pub(crate) fn empty(file: FileNo, on_map: usize, name: String, from: i64) -> Self {
+    pub(crate) fn empty(file: FileNo, diagram_index: usize, name: String, from: i64) -> Self {
         Self {
             file,
-            on_map,
+            diagram_index,
             name,
             from,
             wrote: 0,
@@ -78,10 +79,10 @@ impl MappedFileQueue {
 
     /// Adds a file that exists on disk. As in the broker's `load`, its write position starts at the
     /// end of the file.
-    pub fn add_loaded(&mut self, file: FileNo, on_map: usize, name: &str, from: i64) {
+    pub fn add_loaded(&mut self, file: FileNo, diagram_index: usize, name: &str, from: i64) {
         self.files.push(MappedFile {
             file,
-            on_map,
+            diagram_index,
             name: name.to_owned(),
             from,
             wrote: self.file_size,
@@ -155,6 +156,12 @@ impl MappedFileQueue {
     /// Returns the file that contains an offset, if any.
     pub(crate) fn file_containing(&self, offset: i64) -> Option<&MappedFile> {
         self.find(offset, false)
+    }
+
+    /// Returns the file from which the broker reads an offset: the one that contains it or, for
+    /// offset 0 only, the first file.
+    pub(crate) fn file_for_read(&self, offset: i64) -> Option<&MappedFile> {
+        self.find(offset, offset == 0)
     }
 
     /// Returns the file that contains an offset (`findMappedFileByOffset`). If no file does,

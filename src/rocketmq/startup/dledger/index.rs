@@ -28,11 +28,11 @@ fn index_record_offset(number: i64) -> i64 {
 
 impl<'s> DLedgerIndex<'s> {
     /// Creates the index from its loaded files.
-    pub fn new(store: &'s Store, dir: StorePath, row: MappedFileQueue) -> Self {
+    pub fn new(store: &'s Store, dir: StorePath, files: MappedFileQueue) -> Self {
         Self {
             store,
             dir,
-            files: row,
+            files,
             rebuilt_from: None,
             window: None,
         }
@@ -72,21 +72,23 @@ impl<'s> DLedgerIndex<'s> {
             }
             self.rebuilt_from = Some(entry.index);
         }
-        self.create_file_if_needed(disk, 0);
+        self.append_record(disk, entry)
+    }
+
+    /// Appends the index record of a log entry. Returns false if it does not fit into the last
+    /// file.
+    fn append_record(&mut self, disk: &mut Overlay, entry: EntryHeader) -> Result<bool, ReadError> {
+        let first_file_offset = 0;
+        self.create_file_if_needed(disk, first_file_offset);
         let writable = 0..=self.files.file_size.saturating_sub(UNIT);
-        let Some(last_file) = self
-            .files
-            .last_mut()
-            .filter(|last_file| writable.contains(&last_file.wrote))
-        else {
+        let Some(last) = self.files.last_mut() else {
             return Ok(false);
         };
-        disk.write(
-            last_file.file,
-            pos_of(last_file.wrote.into()),
-            &entry.unit(),
-        )?;
-        last_file.wrote = last_file.wrote.saturating_add(UNIT);
+        if !writable.contains(&last.wrote) {
+            return Ok(false);
+        }
+        disk.write(last.file, pos_of(last.wrote.into()), &entry.unit())?;
+        last.wrote = last.wrote.saturating_add(UNIT);
         Ok(true)
     }
 
@@ -118,8 +120,8 @@ impl<'s> DLedgerIndex<'s> {
     pub fn truncate(&mut self, disk: &mut Overlay, number: i64) {
         self.files
             .rewind_write_position_to(index_record_offset(number));
-        for gone in self.files.take_files_after(index_record_offset(number)) {
-            disk.delete(gone.file);
+        for removed in self.files.take_files_after(index_record_offset(number)) {
+            disk.delete(removed.file);
         }
     }
 
@@ -138,7 +140,7 @@ impl<'s> DLedgerIndex<'s> {
     /// Returns the file and position of a log entry's index record (`getData`).
     fn locate_index_record(&self, number: i64) -> Option<(FileNo, u64)> {
         let offset = index_record_offset(number);
-        let file = self.files.find(offset, offset == 0)?;
+        let file = self.files.file_for_read(offset)?;
         let at = self.files.position_of(offset);
         (at >= 0 && at.saturating_add(UNIT) <= file.wrote).then(|| (file.file, pos_of(at.into())))
     }
@@ -151,8 +153,8 @@ impl<'s> DLedgerIndex<'s> {
         let name = layout::file_name(from);
         let file = disk.create(self.dir.join(&name), pos_of(self.files.file_size.into()));
         self.files.add_loaded(file, usize::MAX, &name, from);
-        if let Some(made) = self.files.last_mut() {
-            made.wrote = 0;
+        if let Some(created) = self.files.last_mut() {
+            created.wrote = 0;
         }
     }
 }

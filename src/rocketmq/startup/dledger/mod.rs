@@ -14,7 +14,7 @@ mod queues;
 use super::common::mapped_file_queue::{MappedFile, MappedFileQueue};
 use super::metadata::config;
 use super::recover::{RecoveryMode, ScannedFile};
-use super::{PROCESS_OFFSET, StartupContext, StartupResult};
+use super::{NO_OFFSET, PROCESS_OFFSET, StartupContext, StartupResult};
 use crate::decode::num::{long_of, pos_of};
 use crate::decode::properties::properties;
 use crate::decode::{Cursor, java};
@@ -51,6 +51,8 @@ enum EntryScanEnd {
 
 /// The value of an entry index that refers to no entry.
 const NO_ENTRY: i64 = -1;
+/// The term of a log without entries.
+const NO_TERM: i64 = -1;
 
 impl DLedgerState<'_> {
     /// Validates the header of the next DLedger entry, and returns the name of the first invalid
@@ -119,15 +121,15 @@ impl<'s> StartupContext<'s> {
         let index = self.load_dledger_files(&index_dir, self.settings.dledger_index_file_size)?;
         let facts =
             facts! { path = &folder, files = self.log.files.len(), indexes = index.files.len() };
-        self.record_step(&rules::DLEDGER_FILES, None, facts, Vec::new());
+        self.record_decision(&rules::DLEDGER_FILES, None, facts);
         let mut state = DLedgerState {
             folder,
             index: DLedgerIndex::new(self.store, index_dir, index),
             begin_index: NO_ENTRY,
             end_index: NO_ENTRY,
-            end_term: -1,
+            end_term: NO_TERM,
             committed_index: NO_ENTRY,
-            committed_pos: -1,
+            committed_pos: NO_OFFSET,
         };
         self.scan.start = self.dledger_start_file(&mut state.index)?;
         let end = self.scan_dledger_log(&mut state)?;
@@ -163,6 +165,7 @@ impl<'s> StartupContext<'s> {
                     facts! { path = &path },
                 ));
             }
+            // These conditions can be false only if a test has disabled one of the checks above.
             if has_right_size
                 && let Some(file) = file
                 && let Some(start_offset) = start_offset
@@ -221,7 +224,7 @@ impl<'s> StartupContext<'s> {
             let place = self.file_location(file.file);
             let facts = facts! { path = &place.file, unread = self.log_bytes_before_file(at) };
             if at == 0 || self.rule_applies(&rules::DLEDGER_START, agrees) {
-                self.record_step(&rules::DLEDGER_START, Some(place), facts, Vec::new());
+                self.record_decision(&rules::DLEDGER_START, Some(place), facts);
                 break;
             }
             at = at.saturating_sub(1);
@@ -236,35 +239,38 @@ impl<'s> StartupContext<'s> {
         for file in self.log.files.clone().iter().skip(self.scan.start) {
             let (valid_len, scan_end) = self.scan_dledger_file(state, file)?;
             end_offset = file.from.wrapping_add(long_of(valid_len));
-            let path = self.disk.path(file.file);
-            let mut facts = facts! { path = &path, offset = end_offset };
             match scan_end {
                 EntryScanEnd::Filler => {
                     self.record_end_padding_step(&rules::SCAN_NEXT_FILE, file, valid_len);
                     end_offset = file.from.wrapping_add(i64::from(self.log.file_size));
-                    continue;
                 }
-                EntryScanEnd::Unwritten => {}
-                EntryScanEnd::Bad(field) => {
-                    facts.extend(facts! { field = field });
-                    let rest_of_file = self.disk.size(file.file).saturating_sub(valid_len);
-                    let location = Some(Location::before(
-                        &path,
-                        valid_len,
-                        rest_of_file.min(dledger::BODY_AT),
-                    ));
-                    self.record_step(&rules::DLEDGER_BAD, location, facts.clone(), Vec::new());
+                EntryScanEnd::Unwritten | EntryScanEnd::Bad(_) => {
+                    self.record_dledger_scan_stop(file, valid_len, scan_end);
+                    break;
                 }
             }
-            let location = Some(Location::before(&path, valid_len, 0));
-            self.record_step(&rules::SCAN_END, location, facts, Vec::new());
-            break;
         }
         if let Some(first_rebuilt) = state.index.rebuilt_from {
             let facts = facts! { first = first_rebuilt, last = state.end_index };
-            self.record_step(&rules::DLEDGER_INDEX, None, facts, Vec::new());
+            self.record_decision(&rules::DLEDGER_INDEX, None, facts);
         }
         Ok(end_offset)
+    }
+
+    /// Records that the scan stops at `position` in a data file, and the invalid header there, if
+    /// any.
+    fn record_dledger_scan_stop(&mut self, file: &MappedFile, position: u64, reason: EntryScanEnd) {
+        let path = self.disk.path(file.file);
+        let offset = file.from.wrapping_add(long_of(position));
+        let mut facts = facts! { path = &path, offset = offset };
+        if let EntryScanEnd::Bad(field) = reason {
+            facts.extend(facts! { field = field });
+            let rest_of_file = self.disk.size(file.file).saturating_sub(position);
+            let header = Location::before(&path, position, rest_of_file.min(dledger::BODY_AT));
+            self.record_decision(&rules::DLEDGER_BAD, Some(header), facts.clone());
+        }
+        let log_end = Location::before(&path, position, 0);
+        self.record_decision(&rules::SCAN_END, Some(log_end), facts);
     }
 
     /// Scans one data file and ensures that each valid entry is indexed. Returns the length of the
@@ -332,6 +338,7 @@ impl<'s> StartupContext<'s> {
         if is_zeros || !self.is_rule_enabled(&rules::DLEDGER_ENTRIES) {
             return Err(EntryScanEnd::Unwritten);
         }
+        // Parsing fails only if the file ends within the header.
         let Ok(entry) = dledger::parse_entry_header(&mut Cursor::whole(header), &mut ()) else {
             return Err(EntryScanEnd::Bad("size"));
         };
@@ -339,6 +346,7 @@ impl<'s> StartupContext<'s> {
             Some(field) if self.is_rule_enabled(&rules::DLEDGER_BAD) => {
                 Err(EntryScanEnd::Bad(field))
             }
+            // A test has disabled the rule that stops the scan, so it continues in the next file.
             Some(_) => Err(EntryScanEnd::Filler),
             None => Ok(entry),
         }
@@ -380,19 +388,7 @@ impl<'s> StartupContext<'s> {
                 facts,
             ));
         }
-        if state.end_index != NO_ENTRY
-            && let Some(first_file) = self.log.files.first()
-        {
-            // The log's first entry number comes from the first header of the first file. The
-            // broker trusts that header even if the scan skipped the file.
-            let begin_index = self
-                .first_dledger_entry(first_file)?
-                .map_or(0, |entry| entry.index);
-            // The result is not needed, but startup fails if the index lacks the last entry.
-            self.dledger_entry_end(state, state.end_index)?;
-            state.begin_index = begin_index;
-            state.index.delete_files_before(&mut self.disk, begin_index);
-        }
+        self.recover_begin_index(state)?;
         self.scan.process_offset = Some(end);
         let changes = vec![self.record_tracked_value_change(&PROCESS_OFFSET, None, Some(end))];
         self.record_step_with_changes(
@@ -405,6 +401,24 @@ impl<'s> StartupContext<'s> {
         state
             .index
             .truncate(&mut self.disk, state.end_index.wrapping_add(1));
+        Ok(())
+    }
+
+    /// Sets the number of the log's first entry and deletes the index files before it. The broker
+    /// trusts the first header of the first file, even if the scan skipped that file.
+    fn recover_begin_index(&mut self, state: &mut DLedgerState<'s>) -> StartupResult {
+        if state.end_index == NO_ENTRY {
+            return Ok(());
+        }
+        let Some(first_file) = self.log.files.first() else {
+            return Ok(());
+        };
+        let first_entry = self.first_dledger_entry(first_file)?;
+        let begin_index = first_entry.map_or(0, |entry| entry.index);
+        // The result is not needed, but startup fails if the index lacks the last entry.
+        self.dledger_entry_end(state, state.end_index)?;
+        state.begin_index = begin_index;
+        state.index.delete_files_before(&mut self.disk, begin_index);
         Ok(())
     }
 

@@ -4,7 +4,7 @@
 //! `DLedgerRoleChangeHandler`. It assumes that this node is elected leader and that a majority has
 //! all its entries. A follower, which first aligns its log with the leader's, is not simulated.
 
-use super::NO_ENTRY;
+use super::{DLedgerState, NO_ENTRY};
 use crate::decode::Cursor;
 use crate::decode::num::{long_of, pos_of, u64_of, usize_of};
 use crate::facts;
@@ -36,6 +36,25 @@ enum BodyCheck {
 /// The number of bytes that are read for a message before its size is known.
 const FIRST_READ_BYTES: usize = 4096;
 
+/// Returns the position of the record in the entry at the start of `within`, or `None` at DLedger's
+/// end-of-file padding. A plain commit log record has no entry header.
+#[inline]
+fn find_message_position(
+    window: &mut ReadWindow<'_>,
+    within: &Range<u64>,
+) -> StartupResult<Option<u64>> {
+    let Range { start, end } = *within;
+    let front = window.bytes_at(start, usize_of(message::FRAME_LEN))?;
+    let mut cursor = Cursor::new(front, end.saturating_sub(start));
+    Ok(match message::parse_size_and_magic(&mut cursor, &mut ()) {
+        Ok(frame) if MessageVersion::is_message(frame.magic) => Some(start),
+        Ok(frame) if frame.magic == message::BLANK_MAGIC => Some(start),
+        // DLedger's magic is where a plain record has its size.
+        Ok(frame) if frame.total_size == dledger::FILLER_MAGIC => None,
+        _ => Some(start.saturating_add(BODY_AT).min(end)),
+    })
+}
+
 impl StartupContext<'_> {
     /// Truncates the queues to the recovered DLedger log. After a crash, 5.2 and later first
     /// dispatch the log again.
@@ -44,6 +63,7 @@ impl StartupContext<'_> {
             return self.truncate_queues(self.observations.queues_max, self.log.max_offset());
         }
         // The broker decides by how far the queues reached before it dispatched the log again.
+        // Since 5.5 it takes that offset from the checkpoint.
         let queues_end = if self.is_rule_enabled(&rules::DLEDGER_QUEUES_LEFT) {
             self.checkpoint.logics_physical_offset
         } else {
@@ -52,17 +72,18 @@ impl StartupContext<'_> {
         let log_end = self.redispatch_dledger()?;
         let facts = facts! { offset = log_end, max = self.log.max_offset(), ahead = queues_end };
         if self.rule_applies(&rules::DLEDGER_QUEUES_LEFT, queues_end < log_end) {
-            self.record_step(&rules::DLEDGER_QUEUES_LEFT, None, facts, Vec::new());
+            self.record_decision(&rules::DLEDGER_QUEUES_LEFT, None, facts);
             return Ok(());
         }
+        // Some releases measure the queues again, and truncate only if they still reach the log's
+        // end.
         let truncation = self.settings.release.policy().truncation;
         let measures_again = truncation == TruncationOrder::QueuesMeasuredAgainThenLog;
-        let is_spared = measures_again && self.queues.max_physic_offset() < log_end;
-        if self.rule_applies(
-            &rules::DLEDGER_QUEUES_SHORT,
-            queues_end >= log_end && !is_spared,
-        ) {
-            self.record_step(&rules::DLEDGER_QUEUES_SHORT, None, facts, Vec::new());
+        if measures_again && self.queues.max_physic_offset() < log_end {
+            return Ok(());
+        }
+        if self.rule_applies(&rules::DLEDGER_QUEUES_SHORT, queues_end >= log_end) {
+            self.record_decision(&rules::DLEDGER_QUEUES_SHORT, None, facts);
             self.truncate_dirty_logic_files(log_end)?;
         }
         Ok(())
@@ -150,17 +171,8 @@ impl StartupContext<'_> {
         within: Range<u64>,
         body_check: BodyCheck,
     ) -> StartupResult<(u64, RecordCheckResult)> {
-        let Range { start, end } = within;
-        let front = window.bytes_at(start, usize_of(message::FRAME_LEN))?;
-        let mut cursor = Cursor::new(front, end.saturating_sub(start));
-        let position = match message::parse_size_and_magic(&mut cursor, &mut ()) {
-            Ok(frame) if MessageVersion::is_message(frame.magic) => start,
-            Ok(frame) if frame.magic == message::BLANK_MAGIC => start,
-            // DLedger's magic is where a plain record has its size.
-            Ok(frame) if frame.total_size == dledger::FILLER_MAGIC => {
-                return Ok((start, RecordCheckResult::Blank));
-            }
-            _ => start.saturating_add(BODY_AT).min(end),
+        let Some(position) = find_message_position(window, &within)? else {
+            return Ok((within.start, RecordCheckResult::Blank));
         };
         let read_body = body_check == BodyCheck::Read;
         let check_crc = read_body && self.settings.check_crc_on_recover;
@@ -168,7 +180,7 @@ impl StartupContext<'_> {
         let mut read_len = FIRST_READ_BYTES;
         let result = loop {
             let bytes = window.bytes_at(position, read_len)?;
-            let mut cursor = Cursor::new(bytes, end.saturating_sub(position));
+            let mut cursor = Cursor::new(bytes, within.end.saturating_sub(position));
             match check_message(&mut cursor, options) {
                 Ok(result) => break result,
                 Err(NeedMore(needed)) => read_len = needed,
@@ -229,14 +241,7 @@ impl StartupContext<'_> {
             return Ok(());
         };
         let last_index = state.end_index;
-        let last_committed = state
-            .committed_index
-            .max(state.begin_index.saturating_sub(1));
-        let uncommitted = last_index.saturating_sub(last_committed).max(0);
-        let facts = facts! { entries = uncommitted, last = last_index, term = state.end_term };
-        self.record_step(&rules::DLEDGER_LEADER, None, facts.clone(), Vec::new());
-        let finding = Finding::new(ids::DLEDGER_LEADER, Severity::Info, None, facts);
-        self.observations.findings.push(finding);
+        self.report_election(&state);
         self.update_committed_index(&mut state, last_index)?;
         let is_committed = state.committed_index == last_index;
         self.dledger = Some(state);
@@ -255,6 +260,17 @@ impl StartupContext<'_> {
         let facts = facts! { offset = dispatched_to };
         self.record_step_with_changes(&rules::REPUT_CAUGHT_UP, None, facts, vec![change]);
         self.recover_topic_queue_table()
+    }
+
+    /// Reports the assumed election, with the number of entries that it commits.
+    fn report_election(&mut self, state: &DLedgerState<'_>) {
+        let last_deleted = state.begin_index.saturating_sub(1);
+        let last_committed = state.committed_index.max(last_deleted);
+        let uncommitted = state.end_index.saturating_sub(last_committed).max(0);
+        let facts = facts! { entries = uncommitted, last = state.end_index, term = state.end_term };
+        self.record_decision(&rules::DLEDGER_LEADER, None, facts.clone());
+        let finding = Finding::new(ids::DLEDGER_LEADER, Severity::Info, None, facts);
+        self.observations.findings.push(finding);
     }
 
     fn hang_before_becoming_master(&mut self, reached: i64) -> StartupError {
@@ -302,17 +318,17 @@ impl StartupContext<'_> {
             return Ok(offset);
         };
         let committed_len = self.max_phy_offset().saturating_sub(file.from);
-        let end = pos_of(committed_len.min(file.wrote.into()));
-        let max_offset = self.dledger_dispatch_limit();
+        let committed_end = pos_of(committed_len.min(file.wrote.into()));
+        let dispatch_limit = self.dledger_dispatch_limit();
         let mut window = ReadWindow::scan(&**data);
-        let mut unread = long_of(end.saturating_sub(position));
+        let mut unread_bytes = long_of(committed_end.saturating_sub(position));
         let mut run = DispatchedMessagesSinceLastStep {
             from: offset,
             messages: 0,
         };
-        while unread > 0 && offset < max_offset {
+        while unread_bytes > 0 && offset < dispatch_limit {
             let (message_position, result) =
-                self.check_dledger_entry(&mut window, position..end, BodyCheck::Skip)?;
+                self.check_dledger_entry(&mut window, position..committed_end, BodyCheck::Skip)?;
             let (size, parsed_len) = match &result {
                 RecordCheckResult::Message(request) => (Some(request.msg_size), request.read),
                 RecordCheckResult::Bad(bad) => (bad.size.filter(|size| *size > 0), bad.stopped_at),
@@ -321,23 +337,22 @@ impl StartupContext<'_> {
                     return Ok(self.log.next_file_offset(offset));
                 }
             };
-            // A record of unknown size takes up the rest of the data.
+            let Some(size) = size else {
+                return Ok(self.skip_rest_of_entries(&mut run, offset, unread_bytes));
+            };
             let header_len = long_of(message_position.saturating_sub(position));
-            let entry_len = size.map_or(unread, |size| header_len.saturating_add(size.into()));
+            let entry_len = header_len.saturating_add(size.into());
             let next_offset = offset.saturating_add(entry_len);
-            if size.is_some() && next_offset > max_offset {
+            if next_offset > dispatch_limit {
                 break;
             }
             if let RecordCheckResult::Message(request) = &result {
                 self.dispatch_entry(&mut window, file, message_position, request)?;
                 self.record_message_playback_step(Phase::Reput, offset, next_offset);
                 run.messages = run.messages.saturating_add(1);
-                unread = unread.saturating_sub(entry_len);
+                unread_bytes = unread_bytes.saturating_sub(entry_len);
             } else if self.is_rule_enabled(&rules::DLEDGER_SKIPPED) {
                 self.record_skipped_entry(&mut run, offset, entry_len);
-                if size.is_none() {
-                    return Ok(next_offset);
-                }
             } else {
                 break;
             }
@@ -346,6 +361,22 @@ impl StartupContext<'_> {
         }
         self.record_dispatched_messages_step(&mut run, offset);
         Ok(offset)
+    }
+
+    /// Skips the `unread_bytes` from a record of unknown size at `offset`, and returns the offset
+    /// at which dispatch continues.
+    fn skip_rest_of_entries(
+        &mut self,
+        run: &mut DispatchedMessagesSinceLastStep,
+        offset: i64,
+        unread_bytes: i64,
+    ) -> i64 {
+        if !self.is_rule_enabled(&rules::DLEDGER_SKIPPED) {
+            self.record_dispatched_messages_step(run, offset);
+            return offset;
+        }
+        self.record_skipped_entry(run, offset, unread_bytes);
+        offset.saturating_add(unread_bytes)
     }
 
     /// Returns the offset at which dispatch stops: in 5.x, the end of the committed entries. Older
@@ -367,7 +398,7 @@ impl StartupContext<'_> {
         self.record_dispatched_messages_step(run, offset);
         let location = log_location(self, offset, 0);
         let facts = facts! { offset = offset, bytes = len };
-        self.record_step(&rules::DLEDGER_SKIPPED, Some(location), facts, Vec::new());
+        self.record_decision(&rules::DLEDGER_SKIPPED, Some(location), facts);
         run.from = offset.saturating_add(len);
     }
 }

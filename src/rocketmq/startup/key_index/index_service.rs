@@ -21,9 +21,10 @@ use crate::rocketmq::format::message::{self, Transaction};
 use crate::rocketmq::ids;
 use crate::rocketmq::options::Settings;
 use crate::rocketmq::rules;
+use crate::rocketmq::startup::common::mapped_file_queue::OFF_MAP;
 use crate::rocketmq::startup::common::store_log::lines;
 use crate::rocketmq::startup::record::dispatch_request::KeyCount;
-use crate::rocketmq::startup::{INDEX_MSG_TIMESTAMP, StartupContext, StartupResult};
+use crate::rocketmq::startup::{INDEX_MSG_TIMESTAMP, NO_OFFSET, StartupContext, StartupResult};
 use crate::store::overlay::{FileNo, Overlay};
 use crate::store::{ReadError, Store, StorePath};
 use std::rc::Rc;
@@ -55,6 +56,18 @@ impl IndexFile {
         LaneEnd {
             entries: self.header.entries(),
             log_offset: self.header.end_phy_offset,
+        }
+    }
+
+    /// Remembers the file's end before an entry for `log_offset` is added, so that the next trace
+    /// step can show the growth.
+    #[inline]
+    fn save_end_before_change(&mut self, log_offset: i64) {
+        if self.end_at_last_step.is_none() {
+            self.end_at_last_step = Some(LaneEnd {
+                log_offset,
+                ..self.end()
+            });
         }
     }
 
@@ -165,8 +178,8 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Loads one entry of `index/`. After a crash, a file that is newer than the checkpoint is
-    /// deleted instead.
+    /// Loads one entry of `index/`. A non-numeric name is skipped, and a directory stops the
+    /// loading. After a crash, a file that is newer than the checkpoint is deleted instead.
     fn load_index_file(
         &mut self,
         path: &StorePath,
@@ -178,7 +191,7 @@ impl StartupContext<'_> {
             let location = Location::whole(path, existing.map_or(0, |file| self.disk.size(file)));
             let facts = facts! { path = path, name = Fact::path(name) };
             self.store_log.print(&lines::INDEX_NAME, || facts.clone());
-            self.record_step(&rules::INDEX_NAME, Some(location), facts, Vec::new());
+            self.record_decision(&rules::INDEX_NAME, Some(location), facts);
             return Ok(());
         }
         let Some(file) = existing else {
@@ -207,7 +220,7 @@ impl StartupContext<'_> {
             self.index.stopped_at = Some(path.clone());
             let place = Location::whole(path, 0);
             let facts = facts! { path = path };
-            self.record_step(&rules::INDEX_FOLDER, Some(place), facts, Vec::new());
+            self.record_decision(&rules::INDEX_FOLDER, Some(place), facts);
         }
     }
 
@@ -224,7 +237,7 @@ impl StartupContext<'_> {
         if self.rule_applies(&rules::INDEX_COUNT, header.index_count <= 0) {
             let location = Location::before(path, INDEX_COUNT_AT, INDEX_COUNT_LEN);
             let facts = facts! { path = path, found = header.index_count };
-            self.record_step(&rules::INDEX_COUNT, Some(location), facts, Vec::new());
+            self.record_decision(&rules::INDEX_COUNT, Some(location), facts);
             header.index_count = 1;
         }
         let diagram_index = self.diagram_file_index(path);
@@ -233,7 +246,7 @@ impl StartupContext<'_> {
             file,
             name: name.to_owned(),
             header,
-            lane: diagram_file.map_or(usize::MAX, |file| file.lane),
+            lane: diagram_file.map_or(OFF_MAP, |file| file.lane),
             end_at_last_step: None,
             puts: None,
         })
@@ -307,23 +320,18 @@ impl StartupContext<'_> {
         if pos_of(expected) == actual {
             return;
         }
-        self.observations.findings.push(
-            Finding::new(
-                ids::INDEX_SIZE,
-                Severity::Warning,
-                Some(Location::whole(path, actual)),
-                facts! { path = path, found = actual, expected = expected },
-            )
-            .decisive(),
+        let location = Some(Location::whole(path, actual));
+        let facts = facts! { path = path, found = actual, expected = expected };
+        let finding = Finding::new(
+            ids::INDEX_SIZE,
+            Severity::Warning,
+            location.clone(),
+            facts.clone(),
         );
+        self.observations.findings.push(finding.decisive());
         if self.is_rule_enabled(&rules::INDEX_RESIZED) {
             self.disk.extend(file, pos_of(expected));
-            self.record_step(
-                &rules::INDEX_RESIZED,
-                Some(Location::whole(path, actual)),
-                facts! { path = path, found = actual, expected = expected },
-                Vec::new(),
-            );
+            self.record_decision(&rules::INDEX_RESIZED, location, facts);
         }
     }
 
@@ -351,15 +359,18 @@ impl StartupContext<'_> {
                 .count_rule_application(&rules::INDEX_REPEATED);
             return Ok(());
         }
+        // If nothing was added to this file yet, `put_index_entry` registers the record instead.
         if let Some(file) = self.index.files.get_mut(file_index)
             && let Some(pending) = &mut file.puts
         {
-            pending.begin_record(record, 0);
+            let keys_in_previous_file = 0;
+            pending.begin_record(record, keys_in_previous_file);
         }
         self.index_keys_of_message(file_index, record)
     }
 
-    /// Adds a message's unique id, keys and tag to the index, starting in file `file_index`.
+    /// Adds a message's unique id, keys and (since 5.4) tag to the index, starting in file
+    /// `file_index`. A rolled-back message is not indexed.
     fn index_keys_of_message(
         &mut self,
         mut file_index: usize,
@@ -367,7 +378,10 @@ impl StartupContext<'_> {
     ) -> StartupResult {
         let request = record.request;
         let is_rollback = message::transaction(request.sys_flag) == Transaction::Rollback;
-        let KeyCount { mut keys, has_tag } = record.key_count();
+        let KeyCount {
+            keys: mut key_count,
+            has_tag,
+        } = record.key_count();
         if self.rule_applies(&rules::INDEX_ROLLBACK, is_rollback) {
             self.dispatched
                 .count_rule_application(&rules::INDEX_ROLLBACK);
@@ -375,11 +389,11 @@ impl StartupContext<'_> {
         }
         if self.rule_applies(&rules::INDEX_TAGS, has_tag) {
             self.dispatched.count_rule_application(&rules::INDEX_TAGS);
-            keys = keys.saturating_add(1);
+            key_count = key_count.saturating_add(1);
         }
         // A file can fill up between two keys of one message.
         if self.index.counts_only {
-            for key_number in 0..keys {
+            for key_number in 0..key_count {
                 file_index = self.put_key(file_index, None, record, key_number)?;
             }
         } else {
@@ -413,6 +427,7 @@ impl StartupContext<'_> {
     /// Appends an empty index file, after closing the full one before it.
     fn create_index_file(&mut self) -> StartupResult {
         self.index.new_files = self.index.new_files.saturating_add(1);
+        // The broker names the file after the current time, which cannot be predicted.
         let name = format!("<new-{}>", self.index.new_files);
         let dir = layout::index_dir();
         if self.index.new_files == 1 && !self.store.is_dir(&dir) {
@@ -427,29 +442,7 @@ impl StartupContext<'_> {
         if let Some(previous_header) = previous_header {
             self.close_last_index_file(previous_header.end_timestamp)?;
         }
-        let lane = self.map.allocate_row_index();
-        self.map.allocate_file_index();
-        let changes = vec![
-            Change::NewLane {
-                lane: Lane {
-                    kind: LaneKind::Index,
-                    name: name.clone(),
-                    log_start: -1,
-                },
-            },
-            Change::Created {
-                path: path.clone(),
-                lane,
-                start: 0,
-                size,
-            },
-        ];
-        self.record_step_with_changes(
-            &rules::INDEX_NEW_FILE,
-            Some(Location::missing(&path)),
-            facts! { path = &path },
-            changes,
-        );
+        let lane = self.record_new_index_file(&path, size);
         self.index.files.push(IndexFile {
             file,
             name,
@@ -459,6 +452,33 @@ impl StartupContext<'_> {
             puts: None,
         });
         Ok(())
+    }
+
+    /// Adds a new index file to the diagram of the store, records that as a step, and returns the
+    /// file's lane.
+    fn record_new_index_file(&mut self, path: &StorePath, size: u64) -> usize {
+        let lane = self.map.allocate_lane_index();
+        // The file takes up an index in the diagram, although no later change refers to it.
+        self.map.allocate_file_index();
+        let changes = vec![
+            Change::NewLane {
+                lane: Lane {
+                    kind: LaneKind::Index,
+                    name: path.name().to_owned(),
+                    log_start: NO_OFFSET,
+                },
+            },
+            Change::Created {
+                path: path.clone(),
+                lane,
+                start: 0,
+                size,
+            },
+        ];
+        let location = Some(Location::missing(path));
+        let facts = facts! { path = path };
+        self.record_step_with_changes(&rules::INDEX_NEW_FILE, location, facts, changes);
+        lane
     }
 
     /// Flushes the full index file and advances the checkpoint's index timestamp to that file's
@@ -484,35 +504,35 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Adds a key to index file number `at`, or to a new file if file `at` is full
-    /// (`IndexService#putKey`). Returns the number of the file used. `before` is the number of this
-    /// message's keys that are already indexed.
+    /// Adds a key to index file number `file_index`, or to a new file if file `file_index` is full
+    /// (`IndexService#putKey`). Returns the number of the file used. `key_number` is the number of
+    /// this message's keys that are already indexed.
     fn put_key(
         &mut self,
-        at: usize,
+        file_index: usize,
         key_hash: Option<i32>,
         record: &DispatchRecord<'_>,
-        before: usize,
+        key_number: usize,
     ) -> StartupResult<usize> {
         let full = self
             .index
             .files
-            .get(at)
+            .get(file_index)
             .is_none_or(|file| file.header.index_count >= self.index.entries);
-        let at = if full {
-            self.log_index_file_full(at);
-            self.get_or_create_index_file()?.unwrap_or(at)
+        let file_index = if full {
+            self.log_index_file_full(file_index);
+            self.get_or_create_index_file()?.unwrap_or(file_index)
         } else {
-            at
+            file_index
         };
         if self.is_rule_enabled(&rules::INDEX_PUT) {
-            self.put_index_entry(at, key_hash, record, before)?;
+            self.put_index_entry(file_index, key_hash, record, key_number)?;
         }
-        Ok(at)
+        Ok(file_index)
     }
 
-    fn log_index_file_full(&mut self, at: usize) {
-        let Some(file) = self.index.files.get(at) else {
+    fn log_index_file_full(&mut self, file_index: usize) {
+        let Some(file) = self.index.files.get(file_index) else {
             return;
         };
         let (count, max) = (file.header.index_count, self.index.entries);
@@ -524,8 +544,9 @@ impl StartupContext<'_> {
         );
     }
 
-    /// Appends an index entry and makes it the head of its slot's chain (`IndexFile#putKey`).
-    /// Without a hash the entry is only counted. `key_number` counts the message's earlier keys.
+    /// Accounts for one new entry in an index file's header and slot table (`IndexFile#putKey`).
+    /// The entry's bytes are generated only when the file is read. Without a hash, no slot is
+    /// looked up. `key_number` counts the message's earlier keys.
     fn put_index_entry(
         &mut self,
         file_index: usize,
@@ -543,6 +564,7 @@ impl StartupContext<'_> {
         });
         let slot = key_hash.map(|hash| hash.checked_rem(self.index.slots).unwrap_or(0));
         let slot_state = pending.put(slot, file.header.index_count)?;
+        // The broker treats a slot that refers to no existing entry as free.
         let is_out_of_range =
             slot_state == SlotState::OutOfRange && self.rules.has(&rules::INDEX_SLOT);
         if is_out_of_range {
@@ -556,12 +578,7 @@ impl StartupContext<'_> {
         }
         self.index.rebuilt = self.index.rebuilt.saturating_add(1);
         self.dispatched.count_indexed(file_index);
-        if file.end_at_last_step.is_none() {
-            file.end_at_last_step = Some(LaneEnd {
-                log_offset,
-                ..file.end()
-            });
-        }
+        file.save_end_before_change(log_offset);
         // Some releases count every entry as a newly used slot.
         let counts_every_entry = !self.settings.release.policy().counts_slots;
         let opens_slot = is_out_of_range || slot_state == SlotState::Free || counts_every_entry;
@@ -580,12 +597,12 @@ impl StartupContext<'_> {
 
     /// Writes the in-memory index state to the files, so that a snapshot of the store includes it.
     pub(crate) fn write_index(&mut self) -> StartupResult {
-        (0..self.index.files.len()).try_for_each(|at| self.write_index_file(at))
+        (0..self.index.files.len()).try_for_each(|file_index| self.write_index_file(file_index))
     }
 
-    fn write_index_file(&mut self, at: usize) -> StartupResult {
-        let rebuilt = self.lazily_rebuilt_index_file(at);
-        let Some(IndexFile { file, header, .. }) = self.index.files.get(at) else {
+    fn write_index_file(&mut self, file_index: usize) -> StartupResult {
+        let rebuilt = self.lazily_rebuilt_index_file(file_index);
+        let Some(IndexFile { file, header, .. }) = self.index.files.get(file_index) else {
             return Ok(());
         };
         match rebuilt {
@@ -596,8 +613,8 @@ impl StartupContext<'_> {
     }
 
     /// Returns the lazily generated content of an index file, if this startup added entries to it.
-    pub(crate) fn lazily_rebuilt_index_file(&self, at: usize) -> Option<RebuiltIndexFile> {
-        let index = self.index.files.get(at)?;
+    pub(crate) fn lazily_rebuilt_index_file(&self, file_index: usize) -> Option<RebuiltIndexFile> {
+        let index = self.index.files.get(file_index)?;
         let log = |log| self.store.get(&self.disk.path(log)).cloned();
         Some(RebuiltIndexFile::new(
             index.puts.as_ref()?,
@@ -615,13 +632,13 @@ pub(crate) fn slots_crc(disk: &Overlay, file: FileNo, slots: i32) -> Result<u32,
     let mut hasher = crc32fast::Hasher::new();
     let reader = disk.reader(file);
     let end = HEADER.saturating_add(pos_of(i64::from(slots)).saturating_mul(SLOT));
-    let mut at = HEADER;
-    while at < end {
-        let len = end.saturating_sub(at).min(u64_of(1 << 20));
+    let mut position = HEADER;
+    while position < end {
+        let len = end.saturating_sub(position).min(u64_of(1 << 20));
         let mut bytes = vec![0; usize_of(len)];
-        reader.read_exact_at(at, &mut bytes)?;
+        reader.read_exact_at(position, &mut bytes)?;
         hasher.update(&bytes);
-        at = at.saturating_add(len);
+        position = position.saturating_add(len);
     }
     Ok(hasher.finalize())
 }

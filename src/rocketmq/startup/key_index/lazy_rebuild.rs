@@ -125,7 +125,7 @@ struct IndexedRecordRange {
     to: u64,
     /// How many keys of the first record to skip. Those keys went into the previous index file and
     /// filled it.
-    skip: usize,
+    keys_to_skip: usize,
     entries: u64,
     /// The range of the records' `physicalOffset` fields.
     offsets: RangeInclusive<i64>,
@@ -142,9 +142,9 @@ impl PendingIndexEntries {
         }
     }
 
-    /// Registers the commit log record whose keys are added next. Its first `skip` keys went into
-    /// the previous index file.
-    pub fn begin_record(&mut self, record: &DispatchRecord<'_>, skip: usize) {
+    /// Registers the commit log record whose keys are added next. Its first `keys_to_skip` keys
+    /// went into the previous index file.
+    pub fn begin_record(&mut self, record: &DispatchRecord<'_>, keys_to_skip: usize) {
         let to = record.at.saturating_add(u64_of(record.request.read));
         let offset = record.request.commit_log_offset;
         match self.runs.last_mut() {
@@ -158,7 +158,7 @@ impl PendingIndexEntries {
                 log: record.log,
                 from: record.at,
                 to,
-                skip,
+                keys_to_skip,
                 entries: 0,
                 offsets: offset..=offset,
             }),
@@ -225,23 +225,14 @@ impl SlotTable {
         }
     }
 
-    /// Marks a slot as taken and returns its previous state. `count` is the number of the entry
-    /// that is being added.
-    fn occupy(&mut self, slot: i32, count: i32) -> Result<SlotState, ReadError> {
+    /// Marks a slot as taken and returns its previous state. `entry_number` is the number of the
+    /// entry that is being added.
+    fn occupy(&mut self, slot: i32, entry_number: i32) -> Result<SlotState, ReadError> {
         let index_in_page = slot.checked_rem(SLOTS_PER_PAGE).unwrap_or(0);
         let first_slot = slot.saturating_sub(index_in_page);
         let page_index = to_usize(first_slot.checked_div(SLOTS_PER_PAGE).unwrap_or(0));
-        if self.pages.len() <= page_index {
-            self.pages.resize(page_index.saturating_add(1), None);
-        }
-        if matches!(self.pages.get(page_index), Some(None)) {
-            let numbers = self.read_slots(first_slot, to_usize(SLOTS_PER_PAGE))?;
-            let states = numbers
-                .into_iter()
-                .map(|number| SlotState::classify(number, count));
-            if let Some(page) = self.pages.get_mut(page_index) {
-                *page = Some(states.collect());
-            }
+        if !matches!(self.pages.get(page_index), Some(Some(_))) {
+            self.load_page(page_index, first_slot, entry_number)?;
         }
         let page = self.pages.get_mut(page_index).and_then(Option::as_mut);
         // A slot after the end of a short file counts as free.
@@ -253,9 +244,27 @@ impl SlotTable {
             // The cached state may be outdated: entries added since it was read can have made the
             // slot's entry number valid. Check the slot again.
             let number = self.read_slots(slot, 1)?.first().copied();
-            return Ok(SlotState::classify(number.unwrap_or(0), count));
+            return Ok(SlotState::classify(number.unwrap_or(0), entry_number));
         }
         Ok(previous)
+    }
+
+    /// Reads and classifies the page of slots that begins at `first_slot`.
+    fn load_page(
+        &mut self,
+        page_index: usize,
+        first_slot: i32,
+        entry_number: i32,
+    ) -> Result<(), ReadError> {
+        if self.pages.len() <= page_index {
+            self.pages.resize(page_index.saturating_add(1), None);
+        }
+        let numbers = self.read_slots(first_slot, to_usize(SLOTS_PER_PAGE))?;
+        let classify = |number| SlotState::classify(number, entry_number);
+        if let Some(page) = self.pages.get_mut(page_index) {
+            *page = Some(numbers.into_iter().map(classify).collect());
+        }
+        Ok(())
     }
 
     /// Reads the original values of up to the given number of slots, starting at `first`.
@@ -280,11 +289,32 @@ pub(crate) fn seconds_since_file_start(header: &IndexHeader, store_timestamp: i6
     (seconds, bounded)
 }
 
+/// Returns the `timeDiff` field of a new entry.
+fn stored_time_diff(header: &IndexHeader, store_time: i64, active_rules: ActiveRules<'_>) -> i32 {
+    let (seconds, clamped_seconds) = seconds_since_file_start(header, store_time);
+    if active_rules.has(&rules::INDEX_TIME) {
+        java_int(clamped_seconds)
+    } else {
+        java_int(seconds)
+    }
+}
+
+/// Returns the `prevIndex` field of the new entry `number`: the old value of its slot, or 0 if that
+/// is out of range.
+fn previous_in_chain(old_slot: i32, number: i32, active_rules: ActiveRules<'_>) -> i32 {
+    let is_out_of_range = SlotState::classify(old_slot, number) == SlotState::OutOfRange;
+    if is_out_of_range && active_rules.has(&rules::INDEX_SLOT) {
+        0
+    } else {
+        old_slot
+    }
+}
+
 /// An index file that includes the entries added during startup. It is generated on the first read
 /// beyond its header.
 pub(crate) struct RebuiltIndexFile {
     opened: Rc<dyn ReadAt>,
-    opened_header: IndexHeader,
+    original_header: IndexHeader,
     header: IndexHeader,
     /// The number of hash slots.
     slots: i32,
@@ -306,7 +336,7 @@ impl RebuiltIndexFile {
         let runs = puts.runs.iter();
         Self {
             opened: puts.opened.clone(),
-            opened_header: puts.header,
+            original_header: puts.header,
             header,
             slots,
             runs: runs
@@ -332,7 +362,7 @@ impl RebuiltIndexFile {
             let mut scanner = LogScanner::new(&**log, run.from..log.size());
             let mut position = run.from;
             // Only the first record can have keys that went into the previous index file.
-            let mut keys_to_skip = run.skip;
+            let mut keys_to_skip = run.keys_to_skip;
             let mut entries_left = run.entries;
             while entries_left > 0
                 && let (RecordCheckResult::Message(request), texts) =
@@ -370,33 +400,24 @@ impl RebuiltIndexFile {
             return Ok(self.opened.clone());
         };
         let active_rules = self.validator.options().rules;
-        let mut header = self.opened_header;
+        // This copy supplies each entry's number and time base. The file gets the final header,
+        // which startup has already computed.
+        let mut header = self.original_header;
         let all_offsets = i64::MIN..=i64::MAX;
         self.for_each_added_entry(&all_offsets, &mut |key_hash, phy_offset, time| {
             let slot_position = slot_at(key_hash.checked_rem(self.slots).unwrap_or(0));
             let number = header.index_count;
             let old_slot = disk.exchange(file, slot_position, number.to_be_bytes())?;
-            let mut prev_index = i32::from_be_bytes(old_slot);
-            let is_out_of_range = SlotState::classify(prev_index, number) == SlotState::OutOfRange;
-            if is_out_of_range && active_rules.has(&rules::INDEX_SLOT) {
-                prev_index = 0;
-            }
-            let (seconds, clamped_seconds) = seconds_since_file_start(&header, time);
-            let clamps_time = active_rules.has(&rules::INDEX_TIME);
-            let time_diff = java_int(if clamps_time {
-                clamped_seconds
-            } else {
-                seconds
-            });
             let entry = IndexEntry {
                 key_hash,
                 phy_offset,
-                time_diff,
-                prev_index,
+                time_diff: stored_time_diff(&header, time, active_rules),
+                prev_index: previous_in_chain(i32::from_be_bytes(old_slot), number, active_rules),
             };
             let entry_position = entry_at(self.slots, i64::from(number));
             disk.write(file, entry_position, &entry.to_bytes())?;
-            header.count(phy_offset, time, entry.prev_index == 0);
+            let opens_slot = entry.prev_index == 0;
+            header.count(phy_offset, time, opens_slot);
             Ok(())
         })?;
         disk.write(file, 0, &self.header.to_bytes())?;

@@ -153,7 +153,11 @@ fn load_from_rocksdb(
     release: SupportedRelease,
     name: &'static str,
 ) -> Result<LoadedConfig, ReadError> {
-    let file = load_one(store, release, name)?;
+    let LoadedConfig {
+        taken: json_path,
+        said: json_content,
+        ..
+    } = load_one(store, release, name)?;
     let mut table = match config_in_rocksdb::read_table(store, name)? {
         Ok(table) => table,
         Err(location) => {
@@ -164,16 +168,17 @@ fn load_from_rocksdb(
             });
         }
     };
-    let file_version = file.said.get("dataVersion");
-    let is_file_newer = file_version
-        .is_some_and(|version| config_in_rocksdb::version_counter(version) > table.changes);
+    let database_version = table.changes;
+    let is_file_newer = json_content
+        .get("dataVersion")
+        .is_some_and(|version| config_in_rocksdb::version_counter(version) > database_version);
     let mut source = table.folder;
     if is_file_newer {
-        let file_entries = file.said.get(table.name).and_then(Value::as_object);
+        let file_entries = json_content.get(table.name).and_then(Value::as_object);
         table
             .entries
             .extend(file_entries.cloned().unwrap_or_default());
-        source = file.taken.unwrap_or(source);
+        source = json_path.unwrap_or(source);
     }
     Ok(LoadedConfig {
         taken: Some(source),
@@ -207,6 +212,32 @@ impl LoadedConfig {
             refused: false,
         }
     }
+
+    /// Takes the content of the file at `path`, or notes why that file is unusable.
+    fn load_copy(
+        &mut self,
+        store: &Store,
+        path: &StorePath,
+        release: SupportedRelease,
+    ) -> Result<CopyState, ReadError> {
+        Ok(match parse_file(store, self.name, path, release)? {
+            ConfigParseResult::Parsed(content) => {
+                self.taken = Some(path.clone());
+                self.said = content;
+                CopyState::Loaded
+            }
+            ConfigParseResult::Nothing => {
+                if store.get(path).is_some() {
+                    self.empty.push(path.clone());
+                }
+                CopyState::MissingOrEmpty
+            }
+            ConfigParseResult::Unreadable(location) => {
+                self.unreadable.push(location);
+                CopyState::Corrupt
+            }
+        })
+    }
 }
 
 /// Loads one JSON metadata file, and falls back to its `.bak` copy if it is missing, empty or
@@ -219,32 +250,20 @@ pub fn load_one(
     let path = layout::config_dir().join(name);
     let backup = layout::config_dir().join(&format!("{name}.bak"));
     let mut config = LoadedConfig::without_content(name);
-    match parse_file(store, name, &path, release)? {
-        ConfigParseResult::Parsed(content) => {
-            return Ok(LoadedConfig {
-                taken: Some(path),
-                said: content,
-                ..config
-            });
-        }
-        ConfigParseResult::Nothing if store.get(&path).is_some() => config.empty.push(path.clone()),
-        ConfigParseResult::Nothing => {}
-        ConfigParseResult::Unreadable(location) => config.unreadable.push(location),
+    if config.load_copy(store, &path, release)? == CopyState::Loaded {
+        return Ok(config);
     }
     config.deleted = store.get(&path).is_some() && release.policy().config.deletes_unreadable;
-    match parse_file(store, name, &backup, release)? {
-        ConfigParseResult::Parsed(content) => {
-            config.taken = Some(backup);
-            config.said = content;
-        }
-        ConfigParseResult::Nothing if store.get(&backup).is_some() => config.empty.push(backup),
-        ConfigParseResult::Nothing => {}
-        ConfigParseResult::Unreadable(location) => {
-            config.unreadable.push(location);
-            config.refused = true;
-        }
-    }
+    config.refused = config.load_copy(store, &backup, release)? == CopyState::Corrupt;
     Ok(config)
+}
+
+/// What an attempt to load a metadata file or its backup has found.
+#[derive(PartialEq, Eq)]
+enum CopyState {
+    Loaded,
+    MissingOrEmpty,
+    Corrupt,
 }
 
 /// The result of parsing one copy of a metadata file.

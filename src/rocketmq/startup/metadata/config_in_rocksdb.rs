@@ -52,7 +52,7 @@ const TABLES: [MetadataTableNames; 3] = [
 pub fn has_metadata_database(store: &Store) -> bool {
     let folders = TABLES
         .iter()
-        .map(|spec| spec.folder)
+        .map(|names| names.folder)
         .chain([SHARED_DATABASE]);
     folders
         .into_iter()
@@ -79,17 +79,17 @@ pub struct MetadataTable {
 
 /// Returns the names of the JSON files whose tables can be stored in RocksDB, in load order.
 pub fn files() -> impl Iterator<Item = &'static str> {
-    TABLES.iter().map(|spec| spec.file)
+    TABLES.iter().map(|names| names.file)
 }
 
 /// Reads the RocksDB table that replaces the JSON metadata file `file`. If the database is too
 /// damaged to open, the broker cannot start, and the inner error gives the location of the damage.
 pub fn read_table(store: &Store, file: &str) -> Result<Result<MetadataTable, Location>, ReadError> {
-    let spec = TABLES
+    let names = TABLES
         .iter()
-        .find(|spec| spec.file == file)
+        .find(|names| names.file == file)
         .unwrap_or(&TABLES[0]);
-    match open_and_read_table(store, spec) {
+    match open_and_read_table(store, names) {
         Ok(table) => Ok(Ok(table)),
         Err(DatabaseError::Unread(error)) => Err(error),
         Err(DatabaseError::Damaged { file, .. }) => {
@@ -101,12 +101,12 @@ pub fn read_table(store: &Store, file: &str) -> Result<Result<MetadataTable, Loc
 
 /// Reads a metadata table and its version counter from the shared database if there is one, and
 /// otherwise from the table's own.
-fn open_and_read_table(store: &Store, spec: &MetadataTableNames) -> DatabaseResult<MetadataTable> {
-    let is_shared = has_database(store, SHARED_DATABASE);
-    let folder_name = if is_shared {
-        SHARED_DATABASE
+fn open_and_read_table(store: &Store, names: &MetadataTableNames) -> DatabaseResult<MetadataTable> {
+    let (folder_name, data_family, version_family) = if has_database(store, SHARED_DATABASE) {
+        let version_family = format!("{}Version", names.family);
+        (SHARED_DATABASE, names.family, version_family)
     } else {
-        spec.folder
+        (names.folder, "default", "kvDataVersion".to_owned())
     };
     let folder = layout::config_dir().join(folder_name);
     let options = OpenOptions {
@@ -114,34 +114,35 @@ fn open_and_read_table(store: &Store, spec: &MetadataTableNames) -> DatabaseResu
         replay: WalRecoveryMode::PastDamage,
     };
     let database = Database::open(store, &folder, options)?;
-    let (data_family, version_family) = if is_shared {
-        (spec.family, format!("{}Version", spec.family))
-    } else {
-        ("default", "kvDataVersion".to_owned())
-    };
-    let version = match database.family(&version_family) {
-        Some(family) => family
-            .get(b"kvDataVersionKey")?
-            .and_then(|json| parse_json(&json)),
-        None => None,
-    };
+    let version = read_version_counter(&database, &version_family)?;
     let mut entries = match database.family(data_family) {
         Some(family) => read_entries(family)?,
         None => Map::new(),
     };
     // In RocksDB, each group's offsets are wrapped in an object that the JSON file does not have.
-    if spec.file == layout::CONSUMER_OFFSETS {
+    if names.file == layout::CONSUMER_OFFSETS {
         for value in entries.values_mut() {
-            let offsets = value.get_mut(spec.table);
+            let offsets = value.get_mut(names.table);
             *value = offsets.map_or(Value::Null, Value::take);
         }
     }
     Ok(MetadataTable {
         folder,
-        name: spec.table,
+        name: names.table,
         entries,
-        changes: version.as_ref().map_or(0, version_counter),
+        changes: version,
     })
+}
+
+/// Reads the change counter of a table's data version. It is 0 if the version is missing or is not
+/// valid JSON.
+fn read_version_counter(database: &Database, family_name: &str) -> DatabaseResult<i64> {
+    let Some(family) = database.family(family_name) else {
+        return Ok(0);
+    };
+    let json = family.get(b"kvDataVersionKey")?;
+    let version = json.and_then(|json| parse_json(&json));
+    Ok(version.as_ref().map_or(0, version_counter))
 }
 
 fn read_entries(family: &ColumnFamily) -> DatabaseResult<Map<String, Value>> {

@@ -18,7 +18,9 @@ use crate::rocketmq::rules;
 use crate::rocketmq::startup::common::mapped_file_queue::{MappedFile, MappedFileQueue};
 use crate::rocketmq::startup::common::observations::QueueEntryDigest;
 use crate::rocketmq::startup::common::store_log::lines;
-use crate::rocketmq::startup::{MAX_PHY_OFFSET_OF_CONSUME_QUEUE, StartupContext, StartupResult};
+use crate::rocketmq::startup::{
+    MAX_PHY_OFFSET_OF_CONSUME_QUEUE, NO_OFFSET, StartupContext, StartupResult,
+};
 use crate::sort::StableSort;
 use crate::store::overlay::{FileNo, Overlay};
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
@@ -66,7 +68,9 @@ pub(crate) struct ConsumeQueue {
     /// True once a trace step has reported an out-of-order entry in this queue. Later out-of-order
     /// entries are only counted.
     pub reported_out_of_order: bool,
+    /// The number of entries that recovery has rebuilt.
     pub rebuilt: u64,
+    /// The number of entries that recovery has truncated.
     pub cut: u64,
     /// For each queue file that recovery read, a cached summary of its valid entries, so that the
     /// file need not be read again.
@@ -125,7 +129,7 @@ impl ConsumeQueue {
     /// `minLogicOffset`.
     pub fn locate_entry(&self, number: i64) -> Option<(&MappedFile, i32)> {
         let offset = number.wrapping_mul(i64::from(UNIT));
-        let file = self.files.find(offset, false)?;
+        let file = self.files.file_containing(offset)?;
         let position = self.files.position_of(offset);
         (0..file.wrote)
             .contains(&position)
@@ -177,7 +181,7 @@ impl TopicQueues {
             .ok()
             .and_then(|at| self.queues.get_indexed(at))
         {
-            Some((there, no)) if *there == id => Some(*no),
+            Some((there, queue_index)) if *there == id => Some(*queue_index),
             _ => self.queues.get(&id).copied(),
         }
     }
@@ -204,18 +208,20 @@ impl ConsumeQueues {
     }
 
     /// Returns the queue with the given index.
-    pub fn get(&self, no: usize) -> Option<&ConsumeQueue> {
-        self.queues.get(no)
+    pub fn get(&self, queue_index: usize) -> Option<&ConsumeQueue> {
+        self.queues.get(queue_index)
     }
 
     /// Returns the queue with the given index for modification.
-    pub fn get_mut(&mut self, no: usize) -> Option<&mut ConsumeQueue> {
-        self.queues.get_mut(no)
+    pub fn get_mut(&mut self, queue_index: usize) -> Option<&mut ConsumeQueue> {
+        self.queues.get_mut(queue_index)
     }
 
     /// Iterates over the queues, sorted by topic and queue id.
     pub fn iter(&self) -> impl Iterator<Item = &ConsumeQueue> {
-        self.sorted.values().filter_map(|no| self.queues.get(*no))
+        self.sorted
+            .values()
+            .filter_map(|queue_index| self.queues.get(*queue_index))
     }
 
     /// Returns the queue indices in the order in which the broker iterates over its nested hash
@@ -230,11 +236,14 @@ impl ConsumeQueues {
         java::hash_map_order(TOPIC_TABLE_BINS, topics, |(hash, _, _)| *hash)
             .into_iter()
             .flat_map(|(_, _, ids)| {
-                let mut ids: Vec<(i32, usize)> = ids.iter().map(|(id, no)| (*id, *no)).collect();
-                ids.stable_sort_by_key(|(_, no)| *no);
+                let mut ids: Vec<(i32, usize)> = ids
+                    .iter()
+                    .map(|(id, queue_index)| (*id, *queue_index))
+                    .collect();
+                ids.stable_sort_by_key(|(_, queue_index)| *queue_index);
                 java::hash_map_order(QUEUE_TABLE_BINS, ids, |(id, _)| *id)
             })
-            .map(|(_, no)| no)
+            .map(|(_, queue_index)| queue_index)
             .collect()
     }
 
@@ -245,16 +254,16 @@ impl ConsumeQueues {
         let found = match last.filter(|last| last.name.as_bytes() == topic) {
             Some(last) => last,
             None => {
-                let no = *self.by_topic.get(topic)?;
-                self.last_topic.set(no);
-                self.topics.get(no)?
+                let topic_index = *self.by_topic.get(topic)?;
+                self.last_topic.set(topic_index);
+                self.topics.get(topic_index)?
             }
         };
         found.queue_index(id)
     }
 
     fn put(&mut self, queue: ConsumeQueue) -> usize {
-        let no = self.queues.len();
+        let queue_index = self.queues.len();
         let name = &queue.key.topic;
         let topic = *self
             .by_topic
@@ -267,11 +276,11 @@ impl ConsumeQueues {
                 self.topics.len().saturating_sub(1)
             });
         if let Some(topic) = self.topics.get_mut(topic) {
-            topic.queues.insert(queue.key.id, no);
+            topic.queues.insert(queue.key.id, queue_index);
         }
-        self.sorted.insert(queue.key.clone(), no);
+        self.sorted.insert(queue.key.clone(), queue_index);
         self.queues.push(queue);
-        no
+        queue_index
     }
 
     /// Returns the highest `maxPhysicOffset` of all queues, or −1 if there are none
@@ -355,9 +364,9 @@ struct QueueEndScanResult {
     /// The first invalid entry, which is in the last file that was read.
     invalid_entry: Option<InvalidEntry>,
     /// The index of the last file that was read.
-    last: usize,
+    last_file_index: usize,
     /// The number of leading files that were not read.
-    skipped: usize,
+    skipped_files: usize,
     summaries: Vec<(FileNo, QueueEntrySummary)>,
 }
 
@@ -365,17 +374,7 @@ impl StartupContext<'_> {
     /// Registers a queue that was found on disk or is being created, and returns its index. `lane`
     /// is the queue's row in the diagram of the store, if it already has one.
     pub(crate) fn add_queue(&mut self, key: QueueKey, lane: Option<usize>) -> usize {
-        let lane = lane.unwrap_or_else(|| self.map.allocate_row_index());
-        let is_new_lane = lane >= self.map.before.lanes.len();
-        if is_new_lane {
-            self.dispatched.changes.push(Change::NewLane {
-                lane: Lane {
-                    kind: LaneKind::Queue,
-                    name: key.label(),
-                    log_start: -1,
-                },
-            });
-        }
+        let lane = lane.unwrap_or_else(|| self.add_queue_lane(&key));
         let extension_file_size = self.settings.mapped_file_size_consume_queue_ext;
         let extension = self
             .settings
@@ -385,7 +384,7 @@ impl StartupContext<'_> {
             key,
             files: MappedFileQueue::new(self.settings.mapped_file_size_consume_queue),
             extension,
-            max_physic_offset: -1,
+            max_physic_offset: NO_OFFSET,
             min_logic_offset: 0,
             next_in_rocksdb: None,
             lane,
@@ -395,6 +394,23 @@ impl StartupContext<'_> {
             cut: 0,
             summaries: Vec::new(),
         })
+    }
+
+    /// Adds a lane for a queue to the diagram of the store, and returns its index.
+    fn add_queue_lane(&mut self, key: &QueueKey) -> usize {
+        let lane = Lane {
+            kind: LaneKind::Queue,
+            name: key.label(),
+            log_start: NO_OFFSET,
+        };
+        self.dispatched.changes.push(Change::NewLane { lane });
+        self.map.allocate_lane_index()
+    }
+
+    /// Returns a queue's name as a fact for a step or a finding.
+    pub(crate) fn queue_label_fact(&self, queue_index: usize) -> Fact {
+        let label = self.queues.get(queue_index).map(|queue| queue.key.label());
+        Fact::queue(label.unwrap_or_default())
     }
 
     /// Returns the `maxPhysicOffset` of a queue whose last entry is `unit`.
@@ -408,7 +424,7 @@ impl StartupContext<'_> {
     /// Returns the index of a queue, which is created if necessary (`findConsumeQueue`).
     pub(crate) fn find_or_create_queue(&mut self, topic: &str, id: i32) -> usize {
         match self.queues.find(topic.as_bytes(), id) {
-            Some(no) => no,
+            Some(queue_index) => queue_index,
             None => self.add_queue(
                 QueueKey {
                     topic: topic.to_owned(),
@@ -426,8 +442,8 @@ impl StartupContext<'_> {
             None => {
                 let numbers = self.queues.indices_in_broker_order();
                 let mut ahead = self.prefetch_queue_summaries(&numbers);
-                for no in numbers {
-                    self.recover_queue(no, &mut ahead)?;
+                for queue_index in numbers {
+                    self.recover_queue(queue_index, &mut ahead)?;
                 }
                 self.queues.max_physic_offset()
             }
@@ -441,7 +457,9 @@ impl StartupContext<'_> {
     }
 
     fn prefetch_queue_summaries(&self, numbers: &[usize]) -> QueueSummaryPrefetcher {
-        let queues = numbers.iter().filter_map(|no| self.queues.get(*no));
+        let queues = numbers
+            .iter()
+            .filter_map(|queue_index| self.queues.get(*queue_index));
         let files = queues.flat_map(|queue| {
             let read = queue
                 .files
@@ -485,14 +503,18 @@ impl StartupContext<'_> {
         };
         let label = queue.key.label();
         let file_count = queue.files.files.len();
-        let last_scanned = queue.files.files.get(scan.last).map(|file| file.file);
-        if scan.skipped > 0 {
+        let last_scanned = queue
+            .files
+            .files
+            .get(scan.last_file_index)
+            .map(|file| file.file);
+        if scan.skipped_files > 0 {
             let facts = facts! {
                 queue = Fact::queue(label.as_str()),
                 files = file_count,
-                skipped = scan.skipped,
+                skipped = scan.skipped_files,
             };
-            self.record_step(&rules::QUEUE_LAST_THREE, None, facts, Vec::new());
+            self.record_decision(&rules::QUEUE_LAST_THREE, None, facts);
         }
         if let Some(InvalidEntry { position, entry }) = scan.invalid_entry {
             let location = last_scanned
@@ -503,7 +525,7 @@ impl StartupContext<'_> {
                 offset = entry.offset,
                 size = entry.size,
             };
-            self.record_step(&rules::QUEUE_END, location, facts, Vec::new());
+            self.record_decision(&rules::QUEUE_END, location, facts);
         }
     }
 
@@ -529,6 +551,22 @@ impl StartupContext<'_> {
         } else {
             Vec::new()
         };
+        self.record_queue_end(queue_index, changes);
+        for file in later_files {
+            self.log_mapped_file_deletion(&file);
+            self.delete_mapped_file(
+                &file,
+                &rules::QUEUE_FILE_BEHIND,
+                facts! { end = end_offset },
+            );
+        }
+    }
+
+    /// Records where a queue ends after its recovery, together with the `changes` to its files.
+    fn record_queue_end(&mut self, queue_index: usize, mut changes: Vec<Change>) {
+        let Some(queue) = self.queues.get(queue_index) else {
+            return;
+        };
         let end = queue.end();
         changes.push(Change::Lane {
             lane: queue.lane,
@@ -541,17 +579,9 @@ impl StartupContext<'_> {
             entries = end.entries,
             maxPhysicOffset = end.log_offset,
         };
-        let last_file = queue.files.files.last().map(|file| file.file);
-        let location = last_file.map(|file| self.file_location(file));
+        let last_file = queue.files.files.last();
+        let location = last_file.map(|file| self.file_location(file.file));
         self.record_step(&rules::QUEUE_CUT, location, facts, changes);
-        for file in later_files {
-            self.log_mapped_file_deletion(&file);
-            self.delete_mapped_file(
-                &file,
-                &rules::QUEUE_FILE_BEHIND,
-                facts! { end = end_offset },
-            );
-        }
     }
 
     /// Prints the lines that the broker logs while it searches for the end of a queue.
@@ -563,13 +593,13 @@ impl StartupContext<'_> {
             let file = queue.files.files.get(index);
             file.map_or_else(|| StorePath::new(""), |file| self.disk.path(file.file))
         };
-        for index in scan.skipped.saturating_add(1)..=scan.last {
+        for index in scan.skipped_files.saturating_add(1)..=scan.last_file_index {
             self.store_log.print(
                 &lines::QUEUE_NEXT_FILE,
                 || facts! { path = &path_of(index) },
             );
         }
-        let path = path_of(scan.last);
+        let path = path_of(scan.last_file_index);
         let Some(InvalidEntry { entry, .. }) = scan.invalid_entry else {
             self.store_log
                 .print(&lines::QUEUE_LAST_FILE, || facts! { path = &path });
@@ -603,29 +633,31 @@ impl StartupContext<'_> {
         prefetcher: &mut QueueSummaryPrefetcher,
     ) -> StartupResult<QueueEndScanResult> {
         let files = &queue.files.files;
-        let skipped = self.unscanned_queue_file_count(queue);
+        let skipped_files = self.unscanned_queue_file_count(queue);
         let mut scan = QueueEndScanResult {
             process_offset: 0,
             max_physic_offset: None,
             last_address: None,
             invalid_entry: None,
-            last: skipped,
-            skipped,
+            last_file_index: skipped_files,
+            skipped_files,
             summaries: Vec::new(),
         };
-        for (index, file) in files.iter().enumerate().skip(skipped) {
-            scan.last = index;
+        for (index, file) in files.iter().enumerate().skip(skipped_files) {
+            scan.last_file_index = index;
             scan.process_offset = file.from;
             let summary = prefetcher.take(file.file, &self.disk);
-            if !self.scan_queue_file(queue, file, summary, &mut scan)? {
+            let is_full = self.scan_queue_file(queue, file, summary, &mut scan)?;
+            if !is_full {
                 break;
             }
         }
         Ok(scan)
     }
 
-    /// Scans one queue file, skipping the leading entries that `summary` already covers. Returns
-    /// true if the file is full of valid entries.
+    /// Scans one queue file and advances `scan` to the end of its valid entries. The leading
+    /// entries that `summary` covers are not read again. Returns true if the file is full of valid
+    /// entries.
     #[inline(never)]
     fn scan_queue_file(
         &self,
@@ -634,10 +666,14 @@ impl StartupContext<'_> {
         mut summary: QueueEntrySummary,
         scan: &mut QueueEndScanResult,
     ) -> StartupResult<bool> {
-        let scanner = queue.scanner_for(file);
+        let QueueFileScanner {
+            queue: queue_hash,
+            first: first_queue_offset,
+            size: file_size,
+        } = queue.scanner_for(file);
         let mut reader = QueueEntryReader::new(self.disk.reader(file.file));
         reader.at = summary.bytes();
-        while summary.bytes() < scanner.size {
+        while summary.bytes() < file_size {
             let Some(entry) = reader.next()? else {
                 // The file ends within an entry. This cannot happen for a loaded file, because
                 // loading checks its size.
@@ -650,7 +686,7 @@ impl StartupContext<'_> {
                 });
                 break;
             }
-            summary.add(entry, scanner.queue, scanner.first);
+            summary.add(entry, queue_hash, first_queue_offset);
         }
         scan.last_address = summary.last_address.or(scan.last_address);
         if let Some(last) = summary.last {
@@ -682,7 +718,9 @@ impl StartupContext<'_> {
             rule,
             Some(place),
             facts,
-            vec![Change::Deleted { file: file.on_map }],
+            vec![Change::Deleted {
+                file: file.diagram_index,
+            }],
         );
     }
 
@@ -709,7 +747,7 @@ impl StartupContext<'_> {
 /// Describes a move of a file's write position as a change to the diagram of the store.
 pub(crate) fn write_position_change(file: &MappedFile, from: i32, to: i32) -> Change {
     Change::Wrote {
-        file: file.on_map,
+        file: file.diagram_index,
         from: pos_of(i64::from(from)),
         to: pos_of(i64::from(to)),
     }

@@ -12,7 +12,7 @@ use crate::rocketmq::release::QueueEnd;
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::common::mapped_file_queue::MappedFile;
 use crate::rocketmq::startup::common::store_log::lines;
-use crate::rocketmq::startup::{StartupContext, StartupResult};
+use crate::rocketmq::startup::{NO_OFFSET, StartupContext, StartupResult};
 use crate::store::overlay::FileNo;
 
 impl StartupContext<'_> {
@@ -40,10 +40,12 @@ impl StartupContext<'_> {
             return Ok(());
         };
         let after = queue.end();
-        let lost = count_removed_entries(before, after, first_entry);
-        queue.cut = queue.cut.saturating_add(pos_of(lost));
-        let end_changes = queue_end_diagram_changes(queue.lane, before, after, lost, LaneMove::Cut);
+        let removed_entries = count_removed_entries(before, after, first_entry);
+        queue.cut = queue.cut.saturating_add(pos_of(removed_entries));
+        let end_changes =
+            queue_end_diagram_changes(queue.lane, before, after, removed_entries, LaneMove::Cut);
         let Some(stop) = stop else {
+            // No file is left. Each deletion has its own step, and the next step shows the new end.
             self.dispatched.changes.extend(end_changes);
             return Ok(());
         };
@@ -57,7 +59,7 @@ impl StartupContext<'_> {
         let location = Location::before(&self.disk.path(stop.file), stop.position, UNIT_U64);
         let facts = facts! {
             queue = Fact::queue(queue.key.label()),
-            cut = lost,
+            cut = removed_entries,
             entries = after.entries,
             offset = phy_offset,
         };
@@ -72,6 +74,7 @@ impl StartupContext<'_> {
         queue_index: usize,
         phy_offset: i64,
     ) -> StartupResult<Option<TruncationStop>> {
+        // This value of `maxPhysicOffset` remains only if no entry is accepted below.
         let max_offset = match self.settings.release.policy().queue_end {
             QueueEnd::MessageBegins => phy_offset.wrapping_sub(1),
             QueueEnd::MessageEnds => phy_offset,
@@ -104,20 +107,19 @@ impl StartupContext<'_> {
         Ok(None)
     }
 
-    /// Moves the end of a queue to where the scan of its last file stopped.
+    /// Moves the end of a queue to where the scan of its last file stopped, and returns the reason
+    /// for stopping there. Fails if the broker would scan that file forever.
     fn truncate_last_file(
         &mut self,
         queue_index: usize,
         scan: &LastFileScan,
     ) -> StartupResult<Option<TruncationStop>> {
-        let may_hang = self.is_rule_enabled(&rules::LOGIC_ENDLESS);
         let Some(queue) = self.queues.get_mut(queue_index) else {
             return Ok(None);
         };
         if let Some(max) = scan.max_physic_offset {
             queue.max_physic_offset = max;
         }
-        let holds_one_entry = queue.files.file_size <= UNIT;
         let Some(file) = queue.files.last_mut() else {
             return Ok(None);
         };
@@ -125,46 +127,59 @@ impl StartupContext<'_> {
             (file.wrote != scan.wrote).then(|| write_position_change(file, file.wrote, scan.wrote));
         file.wrote = scan.wrote;
         file.flushed = scan.wrote;
+        let file_number = file.file;
         if scan.kept_invalid_first {
             self.dispatched
                 .count_rule_application(&rules::LOGIC_FIRST_KEPT);
         }
-        let (rule, position) = match scan.stopped_by {
+        let (rule, position) = self.truncation_stop_reason(queue_index, scan)?;
+        Ok(Some(TruncationStop {
+            rule,
+            file: file_number,
+            position,
+            change,
+        }))
+    }
+
+    /// Returns the rule that ended the scan of a queue's last file, and the position of the entry
+    /// that it applies to.
+    fn truncation_stop_reason(
+        &mut self,
+        queue_index: usize,
+        scan: &LastFileScan,
+    ) -> StartupResult<(&'static Rule, u64)> {
+        let queue = self.queues.get(queue_index);
+        let holds_one_entry = queue.is_some_and(|queue| queue.files.file_size <= UNIT);
+        Ok(match scan.stopped_by {
             Some((_, position)) if scan.kept_invalid_first => (&rules::LOGIC_FIRST_KEPT, position),
             Some(stop) => stop,
             // If queue files hold only one entry, the broker reads the last file to its end without
             // meeting a stop condition. It then picks the same file again, and loops forever.
-            None if may_hang && holds_one_entry => {
-                let facts = facts! { queue = Fact::queue(queue.key.label()) };
+            None if self.rule_applies(&rules::LOGIC_ENDLESS, holds_one_entry) => {
+                let facts = facts! { queue = self.queue_label_fact(queue_index) };
                 return Err(self.record_startup_hang(&rules::LOGIC_ENDLESS, None, facts));
             }
             // The broker read the entire file without finding an entry to truncate. If the queue's
             // end moved anyway, the cause is the file's first entry, which the broker does not
             // validate.
             None => (&rules::LOGIC_FIRST_KEPT, 0),
-        };
-        Ok(Some(TruncationStop {
-            rule,
-            file: file.file,
-            position,
-            change,
-        }))
+        })
     }
 
-    fn delete_last_file(&mut self, no: usize, rule: &'static Rule, offset: i64) {
-        let Some(queue) = self.queues.get_mut(no) else {
+    fn delete_last_file(&mut self, queue_index: usize, rule: &'static Rule, offset: i64) {
+        let Some(queue) = self.queues.get_mut(queue_index) else {
             return;
         };
         let label = queue.key.label();
-        if let Some(gone) = queue.files.files.pop() {
+        if let Some(removed) = queue.files.files.pop() {
             // The log line shows write and flush positions of 0, because the broker resets them
             // before it reads the file's first entry.
-            let path = self.disk.path(gone.file);
+            let path = self.disk.path(removed.file);
             self.log_file_deletion(&path, 0, 0);
             self.store_log
                 .print(&lines::LOGIC_FILE_DESTROYED, || facts! { path = &path });
             self.delete_mapped_file(
-                &gone,
+                &removed,
                 rule,
                 facts! { queue = Fact::queue(label), offset = offset },
             );
@@ -200,28 +215,40 @@ impl StartupContext<'_> {
                 scan.first_dirty = Some(entry);
                 break;
             }
-            if is_first && !entry.is_valid() {
-                if !self.is_rule_enabled(&rules::LOGIC_FIRST_KEPT) {
-                    scan.stopped_by = Some((&rules::LOGIC_UNIT_BAD, position));
-                    break;
-                }
-                // The broker accepts the first entry without checking its size or the sign of its
-                // offset.
-                scan.kept_invalid_first = true;
-            }
-            if !is_first && self.rule_applies(&rules::LOGIC_UNIT_BAD, !entry.is_valid()) {
-                scan.stopped_by = Some((&rules::LOGIC_UNIT_BAD, position));
+            if let Some(rule) = self.rule_ending_queue_at(entry, position, phy_offset) {
+                scan.stopped_by = Some((rule, position));
                 break;
             }
-            if !is_first && self.rule_applies(&rules::LOGIC_UNIT_DIRTY, is_dirty) {
-                scan.stopped_by = Some((&rules::LOGIC_UNIT_DIRTY, position));
-                break;
+            if is_first {
+                scan.kept_invalid_first = !entry.is_valid();
             }
             scan.sole_entry = is_first.then_some(entry);
             scan.wrote = scan.wrote.saturating_add(UNIT);
             scan.max_physic_offset = Some(self.max_physic_offset_for(entry));
         }
         Ok(scan)
+    }
+
+    /// Returns the rule by which truncation ends a queue at the entry at `position` in its last
+    /// file, or `None` if the entry is kept.
+    #[inline]
+    fn rule_ending_queue_at(
+        &self,
+        entry: Unit,
+        position: u64,
+        phy_offset: i64,
+    ) -> Option<&'static Rule> {
+        if position == 0 {
+            // The broker accepts the first entry without checking its size or the sign of its
+            // offset.
+            let is_kept = entry.is_valid() || self.is_rule_enabled(&rules::LOGIC_FIRST_KEPT);
+            return (!is_kept).then_some(&rules::LOGIC_UNIT_BAD);
+        }
+        if self.rule_applies(&rules::LOGIC_UNIT_BAD, !entry.is_valid()) {
+            return Some(&rules::LOGIC_UNIT_BAD);
+        }
+        self.rule_applies(&rules::LOGIC_UNIT_DIRTY, entry.offset >= phy_offset)
+            .then_some(&rules::LOGIC_UNIT_DIRTY)
     }
 
     /// Deletes all consume queues because there is no commit log (`destroyLogics`).
@@ -233,30 +260,7 @@ impl StartupContext<'_> {
         self.destroy_rocksdb_copy();
         let mut changes = Vec::new();
         for queue_index in self.queues.indices_in_broker_order() {
-            let Some(queue) = self.queues.get_mut(queue_index) else {
-                continue;
-            };
-            let before = queue.end();
-            let lost = count_removed_entries(before, LaneEnd::EMPTY, queue.first_in_files());
-            queue.max_physic_offset = -1;
-            queue.min_logic_offset = 0;
-            queue.files.flushed_where = 0;
-            let files = std::mem::take(&mut queue.files.files);
-            queue.cut = queue.cut.saturating_add(pos_of(lost));
-            let lane = queue.lane;
-            for file in files {
-                self.log_mapped_file_deletion(&file);
-                changes.push(Change::Deleted { file: file.on_map });
-                self.disk.delete(file.file);
-            }
-            self.destroy_extension(queue_index);
-            changes.extend(queue_end_diagram_changes(
-                lane,
-                before,
-                LaneEnd::EMPTY,
-                lost,
-                LaneMove::Destroyed,
-            ));
+            self.destroy_queue(queue_index, &mut changes);
         }
         self.record_step(
             &rules::NO_LOG,
@@ -264,6 +268,37 @@ impl StartupContext<'_> {
             facts! { queues = self.queues.len() },
             changes,
         );
+    }
+
+    /// Deletes a queue's files and extension files, resets its offsets, and adds the effects on the
+    /// diagram of the store to `changes`.
+    fn destroy_queue(&mut self, queue_index: usize, changes: &mut Vec<Change>) {
+        let Some(queue) = self.queues.get_mut(queue_index) else {
+            return;
+        };
+        let before = queue.end();
+        let removed_entries = count_removed_entries(before, LaneEnd::EMPTY, queue.first_in_files());
+        queue.max_physic_offset = NO_OFFSET;
+        queue.min_logic_offset = 0;
+        queue.files.flushed_where = 0;
+        let files = std::mem::take(&mut queue.files.files);
+        queue.cut = queue.cut.saturating_add(pos_of(removed_entries));
+        let lane = queue.lane;
+        for file in files {
+            self.log_mapped_file_deletion(&file);
+            changes.push(Change::Deleted {
+                file: file.diagram_index,
+            });
+            self.disk.delete(file.file);
+        }
+        self.destroy_extension(queue_index);
+        changes.extend(queue_end_diagram_changes(
+            lane,
+            before,
+            LaneEnd::EMPTY,
+            removed_entries,
+            LaneMove::Destroyed,
+        ));
     }
 }
 
@@ -280,14 +315,14 @@ fn queue_end_diagram_changes(
     lane: usize,
     from: LaneEnd,
     to: LaneEnd,
-    lost: i64,
+    removed_entries: i64,
     how: LaneMove,
 ) -> impl Iterator<Item = Change> {
     let cut = LaneEnd {
-        entries: from.entries.saturating_sub(lost),
+        entries: from.entries.saturating_sub(removed_entries),
         ..to
     };
-    let cut = if lost > 0 { cut } else { from };
+    let cut = if removed_entries > 0 { cut } else { from };
     [(from, cut, how), (cut, to, LaneMove::Read)]
         .into_iter()
         .filter(|(from, to, _)| from != to)

@@ -17,7 +17,7 @@ use crate::rocketmq::ids;
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::common::mapped_file_queue::{MappedFile, MappedFileQueue, OFF_MAP};
 use crate::rocketmq::startup::key_index::lazy_rebuild::DispatchRecord;
-use crate::rocketmq::startup::{StartupContext, StartupError, StartupResult};
+use crate::rocketmq::startup::{StartupContext, StartupResult};
 use crate::store::ReadWindow;
 
 /// The space reserved in every file for the end-of-file marker (`END_BLANK_DATA_LENGTH`).
@@ -31,18 +31,16 @@ const HEADER_READ_BYTES: usize = 64;
 const MAX_APPEND_ATTEMPTS: usize = 3;
 
 impl StartupContext<'_> {
-    fn queue_extension_files(&self, no: usize) -> Option<&MappedFileQueue> {
-        Some(&self.queues.get(no)?.extension.as_ref()?.files)
+    fn queue_extension_files(&self, queue_index: usize) -> Option<&MappedFileQueue> {
+        Some(&self.queues.get(queue_index)?.extension.as_ref()?.files)
     }
 
     /// Returns a queue's extension files for modification, if extensions are enabled.
-    pub(crate) fn queue_extension_files_mut(&mut self, no: usize) -> Option<&mut MappedFileQueue> {
-        Some(&mut self.queues.get_mut(no)?.extension.as_mut()?.files)
-    }
-
-    fn queue_label_argument(&self, no: usize) -> Fact {
-        let label = self.queues.get(no).map(|queue| queue.key.label());
-        Fact::queue(label.unwrap_or_default())
+    pub(crate) fn queue_extension_files_mut(
+        &mut self,
+        queue_index: usize,
+    ) -> Option<&mut MappedFileQueue> {
+        Some(&mut self.queues.get_mut(queue_index)?.extension.as_mut()?.files)
     }
 
     /// Recovers a queue's extension (`recover`, then `truncateByMaxAddress`). `last_address` is the
@@ -91,11 +89,12 @@ impl StartupContext<'_> {
             }
             (unit, next) = (next, next.saturating_add(pos_of(size.into())));
         }
-        self.fail_on_extension_overrun(file, unit)
-            .map_or(Ok(long_of(unit)), Err)
+        self.fail_on_extension_overrun(file, unit)?;
+        Ok(long_of(unit))
     }
 
-    /// Returns the end of the extension entry at `offset`, if there is one (`get`).
+    /// Returns the end of the extension entry at `offset`, if there is one (`get`). An entry that
+    /// extends past the written data fails startup.
     fn extension_entry_end(
         &mut self,
         queue_index: usize,
@@ -104,7 +103,7 @@ impl StartupContext<'_> {
         let Some(files) = self.queue_extension_files(queue_index) else {
             return Ok(None);
         };
-        let Some(file) = files.find(offset, offset == 0).cloned() else {
+        let Some(file) = files.file_for_read(offset).cloned() else {
             return Ok(None);
         };
         let position = files.position_of(offset);
@@ -117,82 +116,86 @@ impl StartupContext<'_> {
         let mut window = ReadWindow::with_block(&*content, HEADER_READ_BYTES);
         let mut cursor = Cursor::whole(window.bytes_at(position, queue_ext::HEADER)?);
         match queue_ext::parse_extension_entry(&mut cursor, &mut ()) {
+            // Such a size marks unwritten space or the end of the file.
             Ok(entry) if entry.size < 1 => Ok(None),
             Ok(entry) if entry.bytes_read() <= remaining => {
                 Ok(Some(offset.wrapping_add(entry.size.into())))
             }
-            _ => self
-                .fail_on_extension_overrun(&file, position)
-                .map_or(Ok(None), Err),
+            _ => {
+                self.fail_on_extension_overrun(&file, position)?;
+                Ok(None)
+            }
         }
     }
 
     /// Fails startup for an extension entry that extends past the available data. Java's
     /// `ByteBuffer` throws, which makes `load()` fail.
-    fn fail_on_extension_overrun(&mut self, file: &MappedFile, at: u64) -> Option<StartupError> {
+    fn fail_on_extension_overrun(&mut self, file: &MappedFile, position: u64) -> StartupResult {
+        if !self.is_rule_enabled(&rules::EXTENSION_OVERRUN) {
+            return Ok(());
+        }
         let path = self.disk.path(file.file);
-        let place = Location::before(&path, at, 2);
-        let facts = facts! { path = &path, position = at };
-        self.is_rule_enabled(&rules::EXTENSION_OVERRUN)
-            .then(|| self.record_startup_failure(&rules::EXTENSION_OVERRUN, Some(place), facts))
+        let place = Location::before(&path, position, 2);
+        let facts = facts! { path = &path, position = position };
+        Err(self.record_startup_failure(&rules::EXTENSION_OVERRUN, Some(place), facts))
     }
 
     /// Truncates a queue's extension at `end` (`truncateDirtyFiles`).
-    fn truncate_extension(&mut self, no: usize, rule: &'static Rule, end: i64) {
+    fn truncate_extension(&mut self, queue_index: usize, rule: &'static Rule, end: i64) {
         let is_enabled = self.is_rule_enabled(rule);
-        let Some(extension_files) = self.queue_extension_files_mut(no).filter(|_| is_enabled)
+        let Some(extension_files) = self
+            .queue_extension_files_mut(queue_index)
+            .filter(|_| is_enabled)
         else {
             return;
         };
         extension_files.rewind_write_position_to(end);
-        let gone = extension_files.take_files_after(end);
+        let removed = extension_files.take_files_after(end);
         let last = extension_files.files.last().map(|file| file.file);
-        let facts = facts! { queue = self.queue_label_argument(no), end = end, files = gone.len() };
-        self.delete_extension_files(&gone);
-        self.record_step(
-            rule,
-            last.map(|file| self.file_location(file)),
-            facts,
-            Vec::new(),
-        );
+        let facts =
+            facts! { queue = self.queue_label_fact(queue_index), end = end, files = removed.len() };
+        self.delete_extension_files(&removed);
+        self.record_decision(rule, last.map(|file| self.file_location(file)), facts);
     }
 
     /// Deletes the extension files that end before the address of the queue's first readable entry
     /// (`truncateByMinAddress`). A file that ends exactly there is kept.
-    pub(crate) fn drop_extension_before(&mut self, no: usize, tags_code: i64) {
+    pub(crate) fn drop_extension_before(&mut self, queue_index: usize, tags_code: i64) {
         let first = queue_ext::extension_offset_from_tags_code(tags_code)
             .filter(|_| self.is_rule_enabled(&rules::EXTENSION_FRONT));
-        let (Some(extension_files), Some(first)) = (self.queue_extension_files_mut(no), first)
+        let (Some(extension_files), Some(first)) =
+            (self.queue_extension_files_mut(queue_index), first)
         else {
             return;
         };
         let size = i64::from(extension_files.file_size);
         let is_before = |file: &mut MappedFile| file.from.wrapping_add(size) < first;
-        let gone: Vec<_> = extension_files.files.extract_if(.., is_before).collect();
-        if let Some(place) = gone.first().map(|file| self.file_location(file.file)) {
-            self.delete_extension_files(&gone);
-            let facts = facts! { queue = self.queue_label_argument(no), files = gone.len() };
-            self.record_step(&rules::EXTENSION_FRONT, Some(place), facts, Vec::new());
+        let removed: Vec<_> = extension_files.files.extract_if(.., is_before).collect();
+        if let Some(place) = removed.first().map(|file| self.file_location(file.file)) {
+            self.delete_extension_files(&removed);
+            let facts =
+                facts! { queue = self.queue_label_fact(queue_index), files = removed.len() };
+            self.record_decision(&rules::EXTENSION_FRONT, Some(place), facts);
         }
     }
 
     /// Deletes all extension files of a queue (`destroy`).
-    pub(crate) fn destroy_extension(&mut self, no: usize) {
-        let extension_files = self.queue_extension_files_mut(no);
-        let gone =
+    pub(crate) fn destroy_extension(&mut self, queue_index: usize) {
+        let extension_files = self.queue_extension_files_mut(queue_index);
+        let removed =
             extension_files.map(|extension_files| std::mem::take(&mut extension_files.files));
-        self.delete_extension_files(&gone.unwrap_or_default());
+        self.delete_extension_files(&removed.unwrap_or_default());
     }
 
-    fn delete_extension_files(&mut self, gone: &[MappedFile]) {
-        for file in gone {
+    fn delete_extension_files(&mut self, removed: &[MappedFile]) {
+        for file in removed {
             self.log_mapped_file_deletion(file);
             self.disk.delete(file.file);
         }
     }
 
-    /// Appends a queue extension entry for a message and returns the entry's address (`put`). The
-    /// broker appends one even if the message is already in its consume queue.
+    /// Appends a queue extension entry for a message (`put`), in a new file if the last one is
+    /// full. Returns the entry's address, or `None` if it cannot be written.
     #[inline(never)]
     pub(crate) fn append_extension_entry(
         &mut self,

@@ -14,14 +14,20 @@ use crate::rocketmq::rules;
 use crate::rocketmq::startup::common::mapped_file_queue::MappedFile;
 use crate::rocketmq::startup::common::store_log::lines::{self, BrokerLogStatement};
 use crate::rocketmq::startup::record::check_message::{RecordCheckResult, check_message};
-use crate::rocketmq::startup::{StartupContext, StartupResult};
-use crate::store::{ReadError, StorePath};
+use crate::rocketmq::startup::{NO_OFFSET, StartupContext, StartupResult};
+use crate::store::ReadError;
 
 /// A record that ends within the written data of its commit log file.
 struct CompleteRecord {
     file: MappedFile,
     position: i64,
     size: i64,
+}
+
+impl CompleteRecord {
+    fn offset(&self) -> i64 {
+        self.file.from.wrapping_add(self.position)
+    }
 }
 
 /// Returns the facts of a step that moves a queue's minimum to byte offset `min_logic_offset`.
@@ -57,10 +63,7 @@ impl StartupContext<'_> {
                 );
             }
         }
-        let reserves_before_role =
-            self.settings.waits_for_role() && self.settings.release.policy().counts_waiting;
-        let reserves_offsets = self.settings.duplication_enable || reserves_before_role;
-        if self.rule_applies(&rules::UNCONFIRMED_COUNTED, reserves_offsets) {
+        if self.reserves_unconfirmed_offsets() {
             self.reserve_unconfirmed_queue_offsets()?;
         }
         self.record_step_with_dispatch(
@@ -69,6 +72,15 @@ impl StartupContext<'_> {
             facts! { queues = self.queues.len() },
         );
         Ok(())
+    }
+
+    /// Returns true if the messages after `confirmOffset` keep their queue offsets, although they
+    /// are not dispatched yet.
+    fn reserves_unconfirmed_offsets(&self) -> bool {
+        let reserves_before_role =
+            self.settings.waits_for_role() && self.settings.release.policy().counts_waiting;
+        let reserves_offsets = self.settings.duplication_enable || reserves_before_role;
+        self.rule_applies(&rules::UNCONFIRMED_COUNTED, reserves_offsets)
     }
 
     /// Sets a queue's minimum offset to its first entry whose message is still in the commit log
@@ -83,15 +95,9 @@ impl StartupContext<'_> {
         let label = queue.key.label();
         let Some((position, entry)) = self.scan_for_unexpired_entry(first_file, min_phy_offset)?
         else {
-            if first_file.wrote <= 0 {
-                return Ok(());
-            }
-            if self.is_rule_enabled(&rules::MIN_OFFSET_NONE) {
-                let facts = facts! { queue = Fact::queue(label) };
-                self.record_step(&rules::MIN_OFFSET_NONE, None, facts, Vec::new());
-            } else {
+            if first_file.wrote > 0 {
                 let file_end = first_file.from.wrapping_add(first_file.wrote.into());
-                self.set_min_logic_offset(queue_index, file_end);
+                self.handle_expired_first_file(queue_index, file_end);
             }
             return Ok(());
         };
@@ -100,17 +106,23 @@ impl StartupContext<'_> {
         self.print_min_offset(&lines::MIN_OFFSET, queue_index, min);
         self.set_min_logic_offset(queue_index, min);
         if has_moved {
-            self.record_step(
-                &rules::MIN_OFFSET,
-                None,
-                min_offset_facts(label, min),
-                Vec::new(),
-            );
+            self.record_decision(&rules::MIN_OFFSET, None, min_offset_facts(label, min));
         } else {
             self.dispatched.count_rule_application(&rules::MIN_OFFSET);
         }
         self.drop_extension_before(queue_index, entry.tags_code);
         Ok(())
+    }
+
+    /// Records that the broker leaves a queue's minimum offset unchanged, although every entry of
+    /// its first file has expired. If a test disables that rule, the minimum moves to `file_end`.
+    fn handle_expired_first_file(&mut self, queue_index: usize, file_end: i64) {
+        if self.is_rule_enabled(&rules::MIN_OFFSET_NONE) {
+            let facts = facts! { queue = self.queue_label_fact(queue_index) };
+            self.record_decision(&rules::MIN_OFFSET_NONE, None, facts);
+        } else {
+            self.set_min_logic_offset(queue_index, file_end);
+        }
     }
 
     /// Reads a queue file from its start, and returns the first entry whose message is still in the
@@ -156,19 +168,19 @@ impl StartupContext<'_> {
         // Up to 5.5.0, the broker also skips the correction for an empty queue, whose minimum
         // offset equals its maximum.
         let corrects_empty_queue = self.is_rule_enabled(&rules::MIN_OFFSET_EMPTY);
-        let is_invalid = min > max || (min == max && !corrects_empty_queue);
-        let Some(last_file) = queue.files.files.last().cloned() else {
-            if corrects_empty_queue {
-                self.print_min_offset(&lines::QUEUE_EMPTY, queue_index, min);
-            } else if is_invalid {
-                self.print_min_offset(&lines::QUEUE_NOT_VALID, queue_index, min);
-            }
-            return self.reset_queue_without_files(queue_index);
-        };
-        if is_invalid {
+        if corrects_empty_queue && queue.files.files.is_empty() {
+            self.print_min_offset(&lines::QUEUE_EMPTY, queue_index, min);
+            self.reset_queue_without_files(queue_index);
+            return Ok(());
+        }
+        if min > max || (min == max && !corrects_empty_queue) {
             self.print_min_offset(&lines::QUEUE_NOT_VALID, queue_index, min);
             return Ok(());
         }
+        let Some(last_file) = queue.files.files.last().cloned() else {
+            return Ok(());
+        };
+        // Up to 5.4, the broker throws if the last file has no entry.
         let last_entry = self.read_queue_entry_ending_at(&last_file, last_file.wrote)?;
         if self.rule_applies(&rules::MIN_OFFSET_EMPTY_FILE, last_entry.is_none()) {
             let location = self.file_location(last_file.file);
@@ -184,7 +196,7 @@ impl StartupContext<'_> {
             self.set_min_logic_offset(queue_index, max);
             self.print_min_offset(&lines::MIN_OFFSET_PASSED, queue_index, max);
             let facts = min_offset_facts(label, max);
-            self.record_step(&rules::MIN_OFFSET_PASSED, None, facts, Vec::new());
+            self.record_decision(&rules::MIN_OFFSET_PASSED, None, facts);
             return Ok(());
         }
         self.advance_min_offset_in_first_file(queue_index, min_phy_offset)
@@ -225,6 +237,20 @@ impl StartupContext<'_> {
         let Some(position) = self.find_first_unexpired_entry(&file, start, min_phy_offset)? else {
             return Ok(());
         };
+        self.move_min_offset_to_entry(queue_index, &file, position)
+    }
+
+    /// Makes the entry at `position` in `file` the first readable one of its queue, and deletes the
+    /// extension files before it.
+    fn move_min_offset_to_entry(
+        &mut self,
+        queue_index: usize,
+        file: &MappedFile,
+        position: i64,
+    ) -> StartupResult {
+        let Some(queue) = self.queues.get(queue_index) else {
+            return Ok(());
+        };
         if !self.is_rule_enabled(&rules::MIN_OFFSET_HALVES) {
             return Ok(());
         }
@@ -233,15 +259,20 @@ impl StartupContext<'_> {
         self.set_min_logic_offset(queue_index, min);
         self.print_min_offset(&lines::MIN_OFFSET, queue_index, min);
         let location = Location::before(&self.disk.path(file.file), pos_of(position), UNIT_U64);
-        self.record_step(&rules::MIN_OFFSET_HALVES, Some(location), facts, Vec::new());
-        if let Some(entry) = self.read_queue_entry_at(&file, position)? {
+        self.record_decision(&rules::MIN_OFFSET_HALVES, Some(location), facts);
+        if let Some(entry) = self.read_queue_entry_at(file, position)? {
             self.drop_extension_before(queue_index, entry.tags_code);
         }
         Ok(())
     }
 
-    fn print_min_offset(&mut self, line: &'static BrokerLogStatement, no: usize, min: i64) {
-        let Some(queue) = self.queues.get(no) else {
+    fn print_min_offset(
+        &mut self,
+        line: &'static BrokerLogStatement,
+        queue_index: usize,
+        min: i64,
+    ) {
+        let Some(queue) = self.queues.get(queue_index) else {
             return;
         };
         self.store_log.print(line, || {
@@ -254,16 +285,13 @@ impl StartupContext<'_> {
     }
 
     /// Resets a queue that has lost all its files to offset 0 (since 5.5.1).
-    fn reset_queue_without_files(&mut self, no: usize) -> StartupResult {
-        if !self.is_rule_enabled(&rules::MIN_OFFSET_EMPTY) {
-            return Ok(());
-        }
+    fn reset_queue_without_files(&mut self, queue_index: usize) {
         self.dispatched
             .count_rule_application(&rules::MIN_OFFSET_EMPTY);
-        if let Some(queue) = self.queues.get_mut(no) {
+        if let Some(queue) = self.queues.get_mut(queue_index) {
             let before = queue.end();
             queue.min_logic_offset = 0;
-            queue.max_physic_offset = -1;
+            queue.max_physic_offset = NO_OFFSET;
             let after = queue.end();
             if before != after {
                 self.dispatched.changes.push(Change::Lane {
@@ -274,7 +302,6 @@ impl StartupContext<'_> {
                 });
             }
         }
-        Ok(())
     }
 
     /// Returns the position of the first entry at or after `start` whose message is still in the
@@ -343,66 +370,67 @@ impl StartupContext<'_> {
     /// Reserves the queue offsets of the messages from `confirmOffset` onwards, which are not in
     /// any queue yet (`compensateForHA`).
     fn reserve_unconfirmed_queue_offsets(&mut self) -> StartupResult {
-        // A confirm offset of -1 has never been set.
-        let mut offset = if self.confirm_offset == -1 {
-            0
-        } else {
-            self.confirm_offset
+        let mut offset = match self.confirm_offset {
+            NO_OFFSET => 0,
+            confirm_offset => confirm_offset,
         };
         self.store_log
             .print(&lines::UNCONFIRMED_FROM, || facts! { offset = offset });
         let mut message_count = 0u64;
         while let Some(record) = self.locate_complete_record(offset)? {
-            let record_offset = record.file.from.wrapping_add(record.position);
-            if record_offset > offset {
-                offset = record_offset;
+            // A read at offset 0 returns the first file, even if that starts later.
+            if record.offset() > offset {
+                offset = record.offset();
                 continue;
             }
-            let path = self.disk.path(record.file.file);
-            let position = pos_of(record.position);
-            let mut bytes = vec![0; usize_of(pos_of(record.size))];
-            self.disk
-                .reader(record.file.file)
-                .read_exact_at(position, &mut bytes)?;
+            let bytes = self.read_complete_record(&record)?;
             let frame = message::parse_size_and_magic(&mut Cursor::whole(&bytes), &mut ());
-            match frame.map_or(0, |frame| frame.magic) {
-                message::BLANK_MAGIC if record.size > 0 => {
-                    offset = offset.wrapping_add(record.size)
-                }
-                message::MESSAGE_MAGIC => {
-                    let Some(next_offset) =
-                        self.reserve_queue_offset(&path, position, offset, &bytes)
-                    else {
-                        break;
-                    };
-                    offset = next_offset;
-                    message_count = message_count.saturating_add(1);
-                }
-                // `compensateForHA` accepts only the magic code of a version 1 message, so even a
-                // valid version 2 message fails startup.
-                magic if self.is_rule_enabled(&rules::UNCONFIRMED_MAGIC) => {
-                    return Err(self.record_startup_failure(
-                        &rules::UNCONFIRMED_MAGIC,
-                        Some(Location::before(&path, position, message::FRAME_LEN)),
-                        facts! { path = &path, offset = record_offset, found = u32_bits(magic) },
-                    ));
-                }
-                _ => break,
+            let magic = frame.map_or(0, |frame| frame.magic);
+            if magic == message::BLANK_MAGIC && record.size > 0 {
+                offset = offset.wrapping_add(record.size);
+                continue;
             }
+            if magic != message::MESSAGE_MAGIC {
+                self.fail_on_unconfirmed_magic(&record, magic)?;
+                break;
+            }
+            let Some(next_offset) = self.reserve_queue_offset(&record, offset, &bytes) else {
+                break;
+            };
+            offset = next_offset;
+            message_count = message_count.saturating_add(1);
         }
         if message_count > 0 {
             let facts = facts! { messages = message_count, offset = self.confirm_offset };
-            self.record_step(&rules::UNCONFIRMED_COUNTED, None, facts, Vec::new());
+            self.record_decision(&rules::UNCONFIRMED_COUNTED, None, facts);
         }
         Ok(())
+    }
+
+    fn read_complete_record(&self, record: &CompleteRecord) -> Result<Vec<u8>, ReadError> {
+        let mut bytes = vec![0; usize_of(pos_of(record.size))];
+        let reader = self.disk.reader(record.file.file);
+        reader.read_exact_at(pos_of(record.position), &mut bytes)?;
+        Ok(bytes)
+    }
+
+    /// Fails startup because of an unconfirmed record's magic code. `compensateForHA` accepts only
+    /// that of a version 1 message, so it rejects even a valid version 2 message.
+    fn fail_on_unconfirmed_magic(&mut self, record: &CompleteRecord, magic: i32) -> StartupResult {
+        if !self.is_rule_enabled(&rules::UNCONFIRMED_MAGIC) {
+            return Ok(());
+        }
+        let path = self.disk.path(record.file.file);
+        let location = Location::before(&path, pos_of(record.position), message::FRAME_LEN);
+        let facts = facts! { path = &path, offset = record.offset(), found = u32_bits(magic) };
+        Err(self.record_startup_failure(&rules::UNCONFIRMED_MAGIC, Some(location), facts))
     }
 
     /// Reserves the queue offset of the message in `bytes`, which is at log offset `offset`.
     /// Returns the offset of the next record, or `None` if the message is invalid.
     fn reserve_queue_offset(
         &mut self,
-        path: &StorePath,
-        position: u64,
+        record: &CompleteRecord,
         offset: i64,
         bytes: &[u8],
     ) -> Option<i64> {
@@ -411,7 +439,8 @@ impl StartupContext<'_> {
         let request = match check_message(&mut Cursor::whole(bytes), options) {
             Ok(RecordCheckResult::Message(request)) => request,
             Ok(RecordCheckResult::Bad(invalid)) => {
-                self.print_reject(path, position, &invalid.reject);
+                let path = self.disk.path(record.file.file);
+                self.print_reject(&path, pos_of(record.position), &invalid.reject);
                 return None;
             }
             _ => return None,
@@ -430,7 +459,7 @@ impl StartupContext<'_> {
     /// Returns the file, position and size of the record at `offset`, if it ends within the written
     /// data (`selectOneMessageByOffset`).
     fn locate_complete_record(&mut self, offset: i64) -> Result<Option<CompleteRecord>, ReadError> {
-        let Some(file) = self.log.find(offset, offset == 0).cloned() else {
+        let Some(file) = self.log.file_for_read(offset).cloned() else {
             self.store_log.print_not_matched(&self.log, offset);
             return Ok(None);
         };

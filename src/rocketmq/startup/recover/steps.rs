@@ -108,26 +108,27 @@ impl StartupContext<'_> {
     }
 
     /// Records the consecutive valid messages in `run` as one trace step, and restarts `run` at
-    /// file position `to`.
+    /// file position `end_position`.
     pub(super) fn record_scanned_messages_step(
         &mut self,
         file: &MappedFile,
         run: &mut ScannedMessagesSinceLastStep,
-        to: u64,
+        end_position: u64,
     ) {
         if run.messages == 0 {
             return;
         }
         let path = self.disk.path(file.file);
-        let bytes = to.saturating_sub(run.from);
+        let bytes = end_position.saturating_sub(run.from);
         let log_offset = |position: u64| file.from.wrapping_add(long_of(position));
+        // The diagram's time axis gets a sample at the end of each run.
         self.map
             .before
             .clock
-            .push((log_offset(to), run.last_store_timestamp));
+            .push((log_offset(end_position), run.last_store_timestamp));
         let verified = Change::Verified {
             from: log_offset(run.from),
-            to: log_offset(to),
+            to: log_offset(end_position),
             messages: run.messages,
         };
         self.record_step_with_changes(
@@ -137,13 +138,13 @@ impl StartupContext<'_> {
                 messages = run.messages,
                 bytes = bytes,
                 from = log_offset(run.from),
-                to = log_offset(to),
+                to = log_offset(end_position),
                 path = &path,
             },
             vec![verified],
         );
         *run = ScannedMessagesSinceLastStep {
-            from: to,
+            from: end_position,
             ..ScannedMessagesSinceLastStep::default()
         };
     }
@@ -161,10 +162,8 @@ impl StartupContext<'_> {
         let offset = file.from.wrapping_add(long_of(position));
         let location = self.rejected_bytes_location(&path, position, invalid);
         self.warn_if_size_may_exceed_heap(&path, position, offset, invalid.claimed);
-        let mut facts = self.rejection_text_arguments(&path, position, &invalid.reject);
-        facts.insert("offset".into(), offset.into());
-        facts.insert("path".into(), (&path).into());
-        facts.insert("position".into(), position.into());
+        let mut facts = self.rejection_facts(&path, position, &invalid.reject);
+        facts.extend(facts! { offset = offset, path = &path, position = position });
         self.print_reject(&path, position, &invalid.reject);
         if let RejectReason::OffsetField { stored } = invalid.reject {
             self.store_log.print(
@@ -175,10 +174,22 @@ impl StartupContext<'_> {
             self.store_log
                 .print(&lines::HALF_MESSAGE, || facts! { offset = offset });
         }
-        self.record_step(invalid.reject.rule(), Some(location), facts, Vec::new());
-        if !self.is_rule_enabled(&rules::SCAN_END) {
-            return;
+        self.record_decision(invalid.reject.rule(), Some(location), facts);
+        if self.is_rule_enabled(&rules::SCAN_END) {
+            self.record_log_end(file, position, invalid, mode);
         }
+    }
+
+    /// Logs and records that the valid messages end at the invalid record at `position`.
+    fn record_log_end(
+        &mut self,
+        file: &MappedFile,
+        position: u64,
+        invalid: &InvalidRecord,
+        mode: RecoveryMode,
+    ) {
+        let path = self.disk.path(file.file);
+        let offset = file.from.wrapping_add(long_of(position));
         let parser_position = position.saturating_add(u64_of(invalid.stopped_at));
         let line = match mode {
             RecoveryMode::Normal => &lines::END_NORMALLY,
@@ -188,7 +199,7 @@ impl StartupContext<'_> {
             .print(line, || facts! { file = &path, position = parser_position });
         let log_end = Location::before(&path, position, 0);
         let end_facts = facts! { path = &path, offset = offset };
-        self.record_step(&rules::SCAN_END, Some(log_end), end_facts, Vec::new());
+        self.record_decision(&rules::SCAN_END, Some(log_end), end_facts);
     }
 
     /// Adds a warning if a record's size field makes the broker allocate an array that may exceed
@@ -233,14 +244,9 @@ impl StartupContext<'_> {
     }
 
     /// Returns the facts that explain why the record at `position` was rejected.
-    fn rejection_text_arguments(
-        &self,
-        path: &StorePath,
-        position: u64,
-        reject: &RejectReason,
-    ) -> Facts {
+    fn rejection_facts(&self, path: &StorePath, position: u64, reject: &RejectReason) -> Facts {
         let with_queue = |mut facts: Facts| {
-            facts.extend(self.topic_and_queue_arguments(path, position));
+            facts.extend(self.topic_and_queue_facts(path, position));
             facts
         };
         match reject {
@@ -256,7 +262,7 @@ impl StartupContext<'_> {
                 facts! { stored = Fact::content(*stored), computed = Fact::content(*computed) },
             ),
             RejectReason::PropertyCrcMissing | RejectReason::PropertyCrcZero => {
-                self.topic_and_queue_arguments(path, position)
+                self.topic_and_queue_facts(path, position)
             }
             RejectReason::InnerBatch { name, text } => facts! { part = *name, text = text.clone() },
             RejectReason::OffsetField { stored } => facts! { stored = *stored },
@@ -288,7 +294,7 @@ impl StartupContext<'_> {
 
     /// Returns the topic, queue id and queue offset of an invalid record, or placeholders if they
     /// cannot be parsed.
-    pub(crate) fn topic_and_queue_arguments(&self, path: &StorePath, position: u64) -> Facts {
+    pub(crate) fn topic_and_queue_facts(&self, path: &StorePath, position: u64) -> Facts {
         self.parse_topic_and_queue(path, position)
             .unwrap_or_else(|| facts! { topic = "?", queueId = -1, queueOffset = -1i64 })
     }
@@ -318,8 +324,8 @@ impl StartupContext<'_> {
         if self.settings.release.policy().truncation == TruncationOrder::LogThenQueues {
             return;
         }
-        for no in self.queues.indices_in_broker_order() {
-            let Some(queue) = self.queues.get(no) else {
+        for queue_index in self.queues.indices_in_broker_order() {
+            let Some(queue) = self.queues.get(queue_index) else {
                 continue;
             };
             let files = &queue.files;

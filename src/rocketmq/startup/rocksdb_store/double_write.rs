@@ -33,27 +33,44 @@ pub(crate) struct RocksDbQueueCopy {
     pub queues: BTreeMap<QueueKey, CopiedQueue>,
     /// `extraSearchCommitLogFilesForRecovery`: by how many more files the start of the log scan may
     /// move back, so that the RocksDB copy of the queues catches up.
-    files_back: i32,
+    extra_files_left: i32,
 }
 
 /// One queue in the RocksDB copy.
 #[derive(Default)]
 pub(crate) struct CopiedQueue {
-    ends: QueueBounds,
+    bounds: QueueBounds,
     /// The ranges of queue offsets for which the RocksDB copy has entries. The copy is assumed to
     /// have had no gaps when it was loaded.
-    units: Vec<Range<i64>>,
+    offset_ranges: Vec<Range<i64>>,
 }
 
 impl CopiedQueue {
     /// Returns the queue offset that follows the last entry.
     pub fn next_offset(&self) -> i64 {
-        self.ends.next_offset()
+        self.bounds.next_offset()
+    }
+
+    /// Describes a queue that has an entry for every offset up to its last one.
+    fn without_gaps(bounds: QueueBounds) -> Self {
+        Self {
+            bounds,
+            offset_ranges: std::iter::once(0..bounds.next_offset()).collect(),
+        }
+    }
+
+    /// Empties the queue, so that it continues at `next_offset`.
+    fn reset_to(&mut self, next_offset: i64) {
+        self.bounds.max = Some(PhyAndCqOffset {
+            phy: 0,
+            cq: next_offset.wrapping_sub(1),
+        });
+        self.offset_ranges.clear();
     }
 
     /// Counts the queue offsets in `wanted` that have no entry in the copy.
     pub fn count_missing(&self, wanted: Range<i64>) -> i64 {
-        let mut runs = self.units.clone();
+        let mut runs = self.offset_ranges.clone();
         runs.push(wanted.end..wanted.end);
         runs.stable_sort_by_key(|run| run.start);
         let (mut lacking, mut at) = (0i64, wanted.start);
@@ -65,10 +82,10 @@ impl CopiedQueue {
         lacking
     }
 
-    fn add_offset_range(&mut self, units: Range<i64>) {
-        match self.units.last_mut() {
-            Some(run) if run.end == units.start => run.end = units.end,
-            _ => self.units.push(units),
+    fn add_offset_range(&mut self, offsets: Range<i64>) {
+        match self.offset_ranges.last_mut() {
+            Some(run) if run.end == offsets.start => run.end = offsets.end,
+            _ => self.offset_ranges.push(offsets),
         }
     }
 }
@@ -94,53 +111,53 @@ fn difference_finding(
 }
 
 impl StartupContext<'_> {
-    /// Opens the RocksDB copy (`CombineConsumeQueueStore#load`). In 5.3 (`enableRocksdbCQWrite`) a
-    /// failure is only logged.
+    /// Loads the bounds of each queue in the RocksDB copy (`CombineConsumeQueueStore#load`).
     pub(crate) fn load_rocksdb_copy(&mut self) -> StartupResult {
         if !self.rule_applies(&rules::COPY_OPENED, self.settings.simulates_double_write()) {
             return Ok(());
         }
-        let mut open_result = rocksdb_queues::open_database(self.store);
-        if self.is_rule_enabled(&rules::COPY_DAMAGED) {
-            open_result = open_result.and_then(rocksdb_queues::verify_max_offset_readable);
-        }
-        let database = match open_result {
-            Ok(database) => database,
-            Err(DatabaseError::Unread(error)) => return Err(error.into()),
-            Err(DatabaseError::Damaged { file, why }) => {
-                let location = Some(rocksdb_queues::database_file_location(self.store, &file));
-                let facts = facts! { path = &file, reason = why.id() };
-                if self.is_rule_enabled(&rules::COPY_DAMAGED) {
-                    return Err(self.record_startup_failure(&rules::COPY_DAMAGED, location, facts));
-                }
-                let finding = Finding::new(ids::COPY_GIVEN_UP, Severity::Warning, location, facts);
-                self.observations.findings.push(finding);
-                return Ok(());
-            }
+        let Some(database) = self.open_rocksdb_copy()? else {
+            return Ok(());
         };
         let (max_phy_offset, all_bounds) = read_queue_bounds(&database)?;
         let damage_finding =
             rocksdb_queues::damaged_sst_file_finding(self.store, &database, &all_bounds)?;
         self.observations.findings.extend(damage_finding);
         let facts = facts! { queues = all_bounds.len(), offset = max_phy_offset };
-        self.record_step(&rules::COPY_OPENED, None, facts, Vec::new());
-        let queues = all_bounds.into_iter().map(|(key, ends)| {
-            let offset_ranges = std::iter::once(0..ends.next_offset()).collect();
-            (
-                key,
-                CopiedQueue {
-                    ends,
-                    units: offset_ranges,
-                },
-            )
-        });
+        self.record_decision(&rules::COPY_OPENED, None, facts);
+        let queues = all_bounds
+            .into_iter()
+            .map(|(key, bounds)| (key, CopiedQueue::without_gaps(bounds)));
         self.copy = Some(RocksDbQueueCopy {
             database,
             max_phy_offset,
             queues: queues.collect(),
-            files_back: self.settings.double_write.extra_files,
+            extra_files_left: self.settings.double_write.extra_files,
         });
         Ok(())
+    }
+
+    /// Opens the database of the RocksDB copy. Damage fails startup since 5.3.4. Earlier releases
+    /// continue without the copy, which gives a warning and `None`.
+    fn open_rocksdb_copy(&mut self) -> StartupResult<Option<Database>> {
+        let is_required = self.is_rule_enabled(&rules::COPY_DAMAGED);
+        let mut result = rocksdb_queues::open_database(self.store);
+        if is_required {
+            result = result.and_then(rocksdb_queues::verify_max_offset_readable);
+        }
+        let (file, reason) = match result {
+            Ok(database) => return Ok(Some(database)),
+            Err(DatabaseError::Unread(error)) => return Err(error.into()),
+            Err(DatabaseError::Damaged { file, why }) => (file, why),
+        };
+        let location = Some(rocksdb_queues::database_file_location(self.store, &file));
+        let facts = facts! { path = &file, reason = reason.id() };
+        if is_required {
+            return Err(self.record_startup_failure(&rules::COPY_DAMAGED, location, facts));
+        }
+        let finding = Finding::new(ids::COPY_GIVEN_UP, Severity::Warning, location, facts);
+        self.observations.findings.push(finding);
+        Ok(None)
     }
 
     /// Lowers the dispatch offset after a clean shutdown so that the RocksDB copy of the queues
@@ -153,7 +170,7 @@ impl StartupContext<'_> {
         {
             self.observations.dispatch_from = end;
             let facts = facts! { offset = end, limit = files };
-            self.record_step(&rules::COPY_DISPATCH_FROM, None, facts, Vec::new());
+            self.record_decision(&rules::COPY_DISPATCH_FROM, None, facts);
         }
     }
 
@@ -177,20 +194,22 @@ impl StartupContext<'_> {
             message::LONG_LEN,
         ));
         let facts = facts! { path = path, offset = offset, limit = copy.max_phy_offset };
+        // Since 5.5, an empty copy does not move the start of the scan.
         if copy.max_phy_offset <= 0 && self.rules.has(&rules::COPY_EMPTY) {
-            self.record_step(&rules::COPY_EMPTY, location, facts, Vec::new());
+            self.record_decision(&rules::COPY_EMPTY, location, facts);
             return Ok(false);
         }
-        if copy.files_back > 0 || !self.rules.has(&rules::COPY_LEFT_BEHIND) {
-            copy.files_back = copy.files_back.saturating_sub(1);
-            self.record_step(&rules::COPY_BEHIND, location, facts, Vec::new());
+        // Each step back uses up one of the extra files that the settings allow.
+        if copy.extra_files_left > 0 || !self.rules.has(&rules::COPY_LEFT_BEHIND) {
+            copy.extra_files_left = copy.extra_files_left.saturating_sub(1);
+            self.record_decision(&rules::COPY_BEHIND, location, facts);
             return Ok(self.is_rule_enabled(&rules::COPY_BEHIND));
         }
         // The search may go back no further, which fails startup if consumers read from the copy.
         if self.rule_applies(&rules::COPY_TOO_FAR, self.settings.reads_copy()) {
             return Err(self.record_startup_failure(&rules::COPY_TOO_FAR, location, facts));
         }
-        self.record_step(&rules::COPY_LEFT_BEHIND, location, facts, Vec::new());
+        self.record_decision(&rules::COPY_LEFT_BEHIND, location, facts);
         Ok(false)
     }
 
@@ -206,7 +225,7 @@ impl StartupContext<'_> {
         copy.max_phy_offset = phy.wrapping_add(request.msg_size.into()).max(0);
         let (topic, id) = (topic.to_owned(), request.queue_id);
         let queue = copy.queues.entry(QueueKey { topic, id }).or_default();
-        queue.ends.max = Some(PhyAndCqOffset { phy, cq });
+        queue.bounds.max = Some(PhyAndCqOffset { phy, cq });
         queue.add_offset_range(cq..cq.saturating_add(1));
         self.dispatched.count_rule_application(&rules::COPY_PUT);
     }
@@ -224,14 +243,14 @@ impl StartupContext<'_> {
         let log = (self.log.min_offset(), log_end);
         for (key, queue) in &mut copy.queues {
             let unit_at = |number| read_original_queue_entry(&copy.database, key, number);
-            if queue.ends.max.is_some_and(|max| max.phy >= log_end)
-                && let TruncationResult::To(last) = queue.ends.plan_truncation(log, &unit_at)?
+            if queue.bounds.max.is_some_and(|max| max.phy >= log_end)
+                && let TruncationResult::To(last) = queue.bounds.plan_truncation(log, &unit_at)?
             {
-                queue.ends.max = Some(last);
+                queue.bounds.max = Some(last);
             }
         }
         let facts = facts! { from = from, offset = log_end };
-        self.record_step(&rules::COPY_CUT, None, facts, Vec::new());
+        self.record_decision(&rules::COPY_CUT, None, facts);
         Ok(())
     }
 
@@ -243,7 +262,7 @@ impl StartupContext<'_> {
             copy.database = Database::default();
             copy.max_phy_offset = 0;
             for queue in copy.queues.values_mut() {
-                queue.units.clear();
+                queue.offset_ranges.clear();
             }
         }
     }
@@ -267,11 +286,7 @@ impl StartupContext<'_> {
             if copy_end.max(0) == files_end.max(0) {
                 continue;
             }
-            copied.ends.max = Some(PhyAndCqOffset {
-                phy: 0,
-                cq: files_end.wrapping_sub(1),
-            });
-            copied.units.clear();
+            copied.reset_to(files_end);
             let label = Fact::queue(queue.key.label());
             let facts = facts! { queue = label, found = copy_end, expected = files_end };
             // A queue that is simply absent from the copy is no conflict.
@@ -281,7 +296,7 @@ impl StartupContext<'_> {
             resets.push(facts);
         }
         for facts in resets {
-            self.record_step(&rules::COPY_ANEW, None, facts, Vec::new());
+            self.record_decision(&rules::COPY_ANEW, None, facts);
         }
         // A conflict fails startup if consumers read from the RocksDB copy.
         if let Some(facts) = first_conflict

@@ -23,7 +23,7 @@ pub(crate) struct QueueBounds {
 pub(crate) enum TruncationResult {
     To(PhyAndCqOffset),
     /// The queue is left unchanged, because its last entry is also its only one.
-    Stays,
+    Unchanged,
     /// The queue's first entry also points past the end of the log, so the broker throws. Since
     /// 5.3.2 it only logs the error, and the queue keeps entries whose messages are gone.
     Throws,
@@ -33,9 +33,9 @@ pub(crate) enum TruncationResult {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum SearchTarget {
     /// The first entry that points at or after a log offset.
-    From,
+    FirstAtOrAfter,
     /// The last entry that points before a log offset.
-    Before,
+    LastBefore,
 }
 
 impl QueueBounds {
@@ -63,13 +63,17 @@ impl QueueBounds {
             return Ok(min.cq);
         }
         let Some(max) = self.max.filter(|max| max.phy >= log_min) else {
+            // Every message has expired, so the queue is empty and begins at its next offset.
             let cq = self.next_offset();
             return Ok(self.set_min(PhyAndCqOffset { phy: log_min, cq }));
         };
         let old_offset = old_min.map_or(0, |min| min.cq);
-        if let Some(first) =
-            binary_search_in_queue(entry_at, (old_offset, max.cq), log_min, SearchTarget::From)?
-        {
+        if let Some(first) = binary_search_in_queue(
+            entry_at,
+            (old_offset, max.cq),
+            log_min,
+            SearchTarget::FirstAtOrAfter,
+        )? {
             return Ok(self.set_min(first));
         }
         // If the search finds nothing, the maximum is stored but the old minimum is returned.
@@ -83,23 +87,24 @@ impl QueueBounds {
     pub fn plan_truncation(
         &mut self,
         (log_min, log_end): (i64, i64),
-        unit_at: QueueEntryLookup<'_>,
+        entry_at: QueueEntryLookup<'_>,
     ) -> StartupResult<TruncationResult> {
-        let first = self.min_cq_offset(log_min, unit_at)?;
+        let first = self.min_cq_offset(log_min, entry_at)?;
         let is_before = |min: &PhyAndCqOffset| min.cq == first && min.phy <= log_end;
         let Some(min) = self.min_in_memory.filter(is_before) else {
             return Ok(TruncationResult::Throws);
         };
         let last = self.next_offset().wrapping_sub(1);
-        let found = binary_search_in_queue(unit_at, (first, last), log_end, SearchTarget::Before)?;
+        let found =
+            binary_search_in_queue(entry_at, (first, last), log_end, SearchTarget::LastBefore)?;
         let found = found.or((last != first).then_some(min));
-        Ok(found.map_or(TruncationResult::Stays, TruncationResult::To))
+        Ok(found.map_or(TruncationResult::Unchanged, TruncationResult::To))
     }
 }
 
 /// Searches a RocksDB queue for the entry at `log_offset` (`binarySearchInCQ`). Like the
-/// broker, it stops at an exact match. For [`SearchTarget::Before`], the result is then the highest
-/// earlier entry probed so far, which may not be the immediate predecessor.
+/// broker, it stops at an exact match. For [`SearchTarget::LastBefore`], the result is then the
+/// highest earlier entry probed so far, which may not be the immediate predecessor.
 fn binary_search_in_queue(
     entry_at: QueueEntryLookup<'_>,
     (mut low, mut high): (i64, i64),
@@ -110,13 +115,14 @@ fn binary_search_in_queue(
     while high >= low {
         let middle = low.wrapping_add(high.wrapping_sub(low).wrapping_shr(1));
         let Some(entry) = entry_at(middle)? else {
+            // A missing entry is treated as if it came before the target.
             low = middle.wrapping_add(1);
             continue;
         };
         let is_before = entry.offset < log_offset;
         let is_candidate = match target {
-            SearchTarget::Before => is_before,
-            SearchTarget::From => !is_before,
+            SearchTarget::LastBefore => is_before,
+            SearchTarget::FirstAtOrAfter => !is_before,
         };
         if is_candidate {
             best = Some(PhyAndCqOffset {

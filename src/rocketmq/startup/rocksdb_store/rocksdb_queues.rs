@@ -18,7 +18,7 @@ use crate::decode::Cursor;
 use crate::decode::num::{java_div, java_int, long_of, pos_of, u64_of, usize_of};
 use crate::facts;
 use crate::recovery::replay::trace::{Change, LaneMove};
-use crate::recovery::{Fact, Finding, Location, Severity};
+use crate::recovery::{Finding, Location, Severity};
 use crate::rocketmq::format::consume_queue::{self, UNIT, UNIT_U64, Unit};
 use crate::rocketmq::format::layout::{self, QueueKey, file_name};
 use crate::rocketmq::format::rocksdb_queue::{self as format, OffsetRecord, PhyAndCqOffset};
@@ -27,7 +27,7 @@ use crate::rocketmq::options::Settings;
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::common::mapped_file_queue::{MappedFile, OFF_MAP};
 use crate::rocketmq::startup::key_index::lazy_rebuild::DispatchRecord;
-use crate::rocketmq::startup::{StartupContext, StartupResult};
+use crate::rocketmq::startup::{NO_OFFSET, StartupContext, StartupResult};
 use crate::rocksdb::write_ahead::WalRecoveryMode;
 use crate::rocksdb::{Database, DatabaseError, OpenOptions};
 use crate::sort::StableSort;
@@ -68,16 +68,16 @@ impl ReadAt for VirtualQueueFile {
         let Some(family) = self.database.family(format::UNITS) else {
             return Ok(());
         };
-        let first_number = self.from.saturating_add(long_of(offset / UNIT_U64));
-        let first_key = format::unit_key(&self.queue, first_number);
+        let first_queue_offset = self.from.saturating_add(long_of(offset / UNIT_U64));
+        let first_key = format::unit_key(&self.queue, first_queue_offset);
         let Some(mut entries) = damaged_as_missing(family.from(&first_key))? else {
             return Ok(());
         };
         while let Some((key, value)) = damaged_as_missing(entries.next_entry())?.flatten()
-            && let Some((queue, number)) = format::parse_queue_entry_key(&key)
+            && let Some((queue, queue_offset)) = format::parse_queue_entry_key(&key)
             && queue == self.queue
         {
-            let position = pos_of(number.saturating_sub(self.from)).saturating_mul(UNIT_U64);
+            let position = pos_of(queue_offset.saturating_sub(self.from)).saturating_mul(UNIT_U64);
             if position >= end {
                 break;
             }
@@ -159,20 +159,20 @@ impl StartupContext<'_> {
     fn set_last_rocksdb_entry(
         &mut self,
         queue_index: usize,
-        max: Option<PhyAndCqOffset>,
+        last: Option<PhyAndCqOffset>,
         movement: LaneMove,
     ) -> StartupResult<Vec<Change>> {
-        let entry = match max {
-            Some(max) => self.read_rocksdb_queue_entry(queue_index, max.cq)?,
+        let entry = match last {
+            Some(last) => self.read_rocksdb_queue_entry(queue_index, last.cq)?,
             None => None,
         };
         let Some(queue) = self.queues.get_mut(queue_index) else {
             return Ok(Vec::new());
         };
         let from = queue.end();
-        queue.next_in_rocksdb = Some(max.map_or(0, |max| max.cq.wrapping_add(1)));
+        queue.next_in_rocksdb = Some(last.map_or(0, |last| last.cq.wrapping_add(1)));
         // If the entry cannot be read, only the start of its message is known.
-        let message_start = max.map_or(-1, |max| max.phy);
+        let message_start = last.map_or(NO_OFFSET, |last| last.phy);
         queue.max_physic_offset = entry.map_or(message_start, Unit::end);
         let to = queue.end();
         if from == to {
@@ -186,39 +186,45 @@ impl StartupContext<'_> {
         }])
     }
 
-    fn virtual_file_start(&self, number: i64) -> i64 {
+    fn virtual_file_start(&self, queue_offset: i64) -> i64 {
         queue_file_start(
-            number,
+            queue_offset,
             i64::from(self.settings.mapped_file_size_consume_queue),
         )
     }
 
     /// Reads the entry at a queue offset, including entries written during this startup
     /// (`getCQInKV`).
-    fn read_rocksdb_queue_entry(&self, no: usize, number: i64) -> StartupResult<Option<Unit>> {
-        let (Some(rocksdb), Some(queue)) = (&self.rocksdb, self.queues.get(no)) else {
+    fn read_rocksdb_queue_entry(
+        &self,
+        queue_index: usize,
+        queue_offset: i64,
+    ) -> StartupResult<Option<Unit>> {
+        let (Some(rocksdb), Some(queue)) = (&self.rocksdb, self.queues.get(queue_index)) else {
             return Ok(None);
         };
-        let from = self.virtual_file_start(number);
-        let Some(file) = rocksdb.files.get(&(no, from)) else {
-            return read_original_queue_entry(&rocksdb.database, &queue.key, number);
+        let file_start = self.virtual_file_start(queue_offset);
+        let Some(file) = rocksdb.files.get(&(queue_index, file_start)) else {
+            return read_original_queue_entry(&rocksdb.database, &queue.key, queue_offset);
         };
-        let at = number.wrapping_mul(i64::from(UNIT)).wrapping_sub(from);
+        let position = queue_offset
+            .wrapping_mul(i64::from(UNIT))
+            .wrapping_sub(file_start);
         let mut bytes = [0; 20];
         self.disk
             .reader(*file)
-            .read_exact_at(pos_of(at), &mut bytes)?;
+            .read_exact_at(pos_of(position), &mut bytes)?;
         Ok(parse_nonempty_queue_entry(&bytes))
     }
 
     /// Returns the view that presents a RocksDB queue's entries from byte offset `from` as a
     /// consume queue file. Creates the view if necessary.
-    fn virtual_queue_file(&mut self, no: usize, from: i64) -> Option<FileNo> {
+    fn virtual_queue_file(&mut self, queue_index: usize, from: i64) -> Option<FileNo> {
         let size = pos_of(i64::from(self.settings.mapped_file_size_consume_queue));
-        let queue = self.queues.get(no)?.key.clone();
+        let queue = self.queues.get(queue_index)?.key.clone();
         let rocksdb = self.rocksdb.as_mut()?;
         let database = &rocksdb.database;
-        let file = rocksdb.files.entry((no, from)).or_insert_with(|| {
+        let file = rocksdb.files.entry((queue_index, from)).or_insert_with(|| {
             let path = queue.folder().join(&file_name(from));
             let from = java_div(from, i64::from(UNIT));
             let database = database.clone();
@@ -276,15 +282,15 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    fn queue_bounds(&self, no: usize) -> QueueBounds {
+    fn queue_bounds(&self, queue_index: usize) -> QueueBounds {
         let rocksdb = self.rocksdb.as_ref();
-        let ends = rocksdb.and_then(|rocksdb| rocksdb.queues.get(&no));
-        ends.copied().unwrap_or_default()
+        let bounds = rocksdb.and_then(|rocksdb| rocksdb.queues.get(&queue_index));
+        bounds.copied().unwrap_or_default()
     }
 
-    fn set_queue_bounds(&mut self, no: usize, ends: QueueBounds) {
+    fn set_queue_bounds(&mut self, queue_index: usize, bounds: QueueBounds) {
         if let Some(rocksdb) = &mut self.rocksdb {
-            rocksdb.queues.insert(no, ends);
+            rocksdb.queues.insert(queue_index, bounds);
         }
     }
 
@@ -301,13 +307,13 @@ impl StartupContext<'_> {
             return Ok(());
         };
         rocksdb.max_phy_offset = process_offset;
-        let dirty = |(no, ends): (&usize, &QueueBounds)| {
-            let max = ends.max.filter(|max| max.phy >= process_offset);
-            max.map(|max| (*no, max))
+        let dirty = |(queue_index, bounds): (&usize, &QueueBounds)| {
+            let max = bounds.max.filter(|max| max.phy >= process_offset);
+            max.map(|max| (*queue_index, max))
         };
         let dirty: Vec<_> = rocksdb.queues.iter().filter_map(dirty).collect();
-        for (no, max) in dirty {
-            self.correct_max_cq_offset(no, max, process_offset)?;
+        for (queue_index, max) in dirty {
+            self.correct_max_cq_offset(queue_index, max, process_offset)?;
         }
         Ok(())
     }
@@ -321,54 +327,72 @@ impl StartupContext<'_> {
         log_end: i64,
     ) -> StartupResult {
         let mut bounds = self.queue_bounds(queue_index);
-        let read_entry = |number| self.read_rocksdb_queue_entry(queue_index, number);
+        let read_entry = |queue_offset| self.read_rocksdb_queue_entry(queue_index, queue_offset);
         let truncation = bounds.plan_truncation((self.log.min_offset(), log_end), &read_entry)?;
         self.set_queue_bounds(queue_index, bounds);
-        let label = self.queues.get(queue_index).map(|queue| queue.key.label());
-        let queue = Fact::queue(label.unwrap_or_default());
-        let new_last = match truncation {
-            TruncationResult::Stays => return Ok(()),
-            TruncationResult::To(last) => last,
-            TruncationResult::Throws if self.is_rule_enabled(&rules::ROCKSDB_CUT_FAILS) => {
-                let facts = facts! { queue = queue, offset = log_end };
-                return Err(self.record_startup_failure(&rules::ROCKSDB_CUT_FAILS, None, facts));
+        match truncation {
+            TruncationResult::Unchanged => Ok(()),
+            TruncationResult::To(new_last) => {
+                self.truncate_rocksdb_queue(queue_index, old_last, new_last, log_end)
             }
-            TruncationResult::Throws if self.is_rule_enabled(&rules::ROCKSDB_NOT_CUT) => {
-                let entries = old_last.cq.wrapping_add(1);
-                let facts = facts! { queue = queue, offset = log_end, entries = entries };
-                self.record_step(&rules::ROCKSDB_NOT_CUT, None, facts, Vec::new());
-                return Ok(());
+            TruncationResult::Throws => {
+                self.handle_truncation_error(queue_index, old_last, log_end)
             }
-            // Every release has one of the two rules, so this is reached only if the user disables
-            // it.
-            TruncationResult::Throws => bounds.min.unwrap_or(old_last),
-        };
-        if self.is_rule_enabled(&rules::ROCKSDB_CUT) {
-            let truncated = old_last.cq.wrapping_sub(new_last.cq);
-            let changes = self.truncate_rocksdb_queue(queue_index, new_last, pos_of(truncated))?;
-            let entries = new_last.cq.wrapping_add(1);
-            let facts =
-                facts! { queue = queue, cut = truncated, entries = entries, offset = log_end };
-            self.record_step(&rules::ROCKSDB_CUT, None, facts, changes);
         }
-        Ok(())
     }
 
-    /// Makes `last` the last entry of a queue, which thereby loses `truncated` entries. Returns the
-    /// changes to the diagram.
-    fn truncate_rocksdb_queue(
+    /// Handles a queue that cannot be truncated, because even its first entry points after
+    /// `log_end`. Up to 5.3.1 startup fails. Later releases leave the queue unchanged.
+    fn handle_truncation_error(
         &mut self,
         queue_index: usize,
         last: PhyAndCqOffset,
-        truncated: u64,
-    ) -> StartupResult<Vec<Change>> {
+        log_end: i64,
+    ) -> StartupResult {
+        let queue = self.queue_label_fact(queue_index);
+        if self.is_rule_enabled(&rules::ROCKSDB_CUT_FAILS) {
+            let facts = facts! { queue = queue, offset = log_end };
+            return Err(self.record_startup_failure(&rules::ROCKSDB_CUT_FAILS, None, facts));
+        }
+        if self.is_rule_enabled(&rules::ROCKSDB_NOT_CUT) {
+            let entries = last.cq.wrapping_add(1);
+            let facts = facts! { queue = queue, offset = log_end, entries = entries };
+            self.record_decision(&rules::ROCKSDB_NOT_CUT, None, facts);
+            return Ok(());
+        }
+        // A test has disabled the release's rule to see its effect, so the queue is truncated after
+        // all, as far as possible.
+        let first = self.queue_bounds(queue_index).min.unwrap_or(last);
+        self.truncate_rocksdb_queue(queue_index, last, first, log_end)
+    }
+
+    /// Moves a queue's last entry back from `old_last` to `new_last`, and records that as a step.
+    fn truncate_rocksdb_queue(
+        &mut self,
+        queue_index: usize,
+        old_last: PhyAndCqOffset,
+        new_last: PhyAndCqOffset,
+        log_end: i64,
+    ) -> StartupResult {
+        if !self.is_rule_enabled(&rules::ROCKSDB_CUT) {
+            return Ok(());
+        }
+        let removed_entries = old_last.cq.wrapping_sub(new_last.cq);
         if let Some(rocksdb) = &mut self.rocksdb {
-            rocksdb.queues.entry(queue_index).or_default().max = Some(last);
+            rocksdb.queues.entry(queue_index).or_default().max = Some(new_last);
         }
         if let Some(queue) = self.queues.get_mut(queue_index) {
-            queue.cut = queue.cut.saturating_add(truncated);
+            queue.cut = queue.cut.saturating_add(pos_of(removed_entries));
         }
-        self.set_last_rocksdb_entry(queue_index, Some(last), LaneMove::Cut)
+        let changes = self.set_last_rocksdb_entry(queue_index, Some(new_last), LaneMove::Cut)?;
+        let facts = facts! {
+            queue = self.queue_label_fact(queue_index),
+            cut = removed_entries,
+            entries = new_last.cq.wrapping_add(1),
+            offset = log_end,
+        };
+        self.record_step(&rules::ROCKSDB_CUT, None, facts, changes);
+        Ok(())
     }
 
     /// Recreates the queue database because there is no commit log. The broker keeps the old queue
@@ -377,8 +401,8 @@ impl StartupContext<'_> {
         if let Some(rocksdb) = &mut self.rocksdb {
             rocksdb.database = Rc::default();
             rocksdb.max_phy_offset = 0;
-            for ends in rocksdb.queues.values_mut() {
-                (ends.max, ends.min) = (None, None);
+            for bounds in rocksdb.queues.values_mut() {
+                (bounds.max, bounds.min) = (None, None);
             }
         }
     }
@@ -388,7 +412,8 @@ impl StartupContext<'_> {
     pub(crate) fn present_rocksdb_queues_as_files(&mut self) -> StartupResult {
         for queue_index in self.queues.indices_in_broker_order() {
             let mut bounds = self.queue_bounds(queue_index);
-            let read_entry = |number| self.read_rocksdb_queue_entry(queue_index, number);
+            let read_entry =
+                |queue_offset| self.read_rocksdb_queue_entry(queue_index, queue_offset);
             let mut min_offset = bounds.min_cq_offset(self.log.min_offset(), &read_entry)?;
             if !self.is_rule_enabled(&rules::ROCKSDB_MIN) {
                 min_offset = 0;
@@ -444,24 +469,26 @@ impl StartupContext<'_> {
         let (Some(rocksdb), Some(queue)) = (&self.rocksdb, self.queues.get(queue_index)) else {
             return Ok(Vec::new());
         };
-        let first = self.virtual_file_start(min);
-        let last = self.virtual_file_start(next.wrapping_sub(1));
+        let first_start = self.virtual_file_start(min);
+        let last_start = self.virtual_file_start(next.wrapping_sub(1));
         // Dispatch writes to the views only, so the database lacks the entries of this startup.
         let written = rocksdb
             .files
-            .range((queue_index, first)..=(queue_index, last.max(first)));
+            .range((queue_index, first_start)..=(queue_index, last_start.max(first_start)));
         let mut starts: Vec<i64> = written.map(|((_, start), _)| *start).collect();
-        starts.push(last);
+        // The last file is needed even if it is empty, because its write position marks the queue's
+        // end.
+        starts.push(last_start);
         let file_size = i64::from(self.settings.mapped_file_size_consume_queue);
         let first_entry = Some((queue.key.clone(), min));
         visit_first_entry_per_file(
             &rocksdb.database,
             first_entry,
             file_size,
-            &mut |key, number| {
-                let is_in_range = number < next && *key == queue.key;
+            &mut |key, queue_offset| {
+                let is_in_range = queue_offset < next && *key == queue.key;
                 if is_in_range {
-                    starts.push(self.virtual_file_start(number));
+                    starts.push(self.virtual_file_start(queue_offset));
                 }
                 is_in_range
             },
@@ -518,9 +545,9 @@ pub(super) fn damaged_sst_file_finding(
     database: &Database,
     queues: &BTreeMap<QueueKey, QueueBounds>,
 ) -> StartupResult<Option<Finding>> {
-    let last_units = queues
-        .iter()
-        .filter_map(|(queue, ends)| Some((format::UNITS, format::unit_key(queue, ends.max?.cq))));
+    let last_units = queues.iter().filter_map(|(queue, bounds)| {
+        Some((format::UNITS, format::unit_key(queue, bounds.max?.cq)))
+    });
     for (family, key) in last_units.chain([(format::OFFSETS, format::end_key())]) {
         match database.family(family).map(|family| family.get(&key)) {
             Some(Err(DatabaseError::Unread(error))) => return Err(error.into()),
@@ -542,12 +569,12 @@ pub(super) fn damaged_sst_file_finding(
 pub(super) fn read_original_queue_entry(
     database: &Database,
     queue: &QueueKey,
-    number: i64,
+    queue_offset: i64,
 ) -> StartupResult<Option<Unit>> {
     let Some(family) = database.family(format::UNITS) else {
         return Ok(None);
     };
-    let value = damaged_as_missing(family.get(&format::unit_key(queue, number)))?;
+    let value = damaged_as_missing(family.get(&format::unit_key(queue, queue_offset)))?;
     Ok(value
         .flatten()
         .and_then(|value| parse_nonempty_queue_entry(&value)))
@@ -568,38 +595,38 @@ pub(crate) fn database_file_location(store: &Store, file: &StorePath) -> Locatio
 }
 
 /// Visits the first RocksDB entry in each range of queue offsets that would form one consume queue
-/// file of `size` bytes. Starts at the entry `from`, if given, and goes queue by queue until
+/// file of `file_size` bytes. Starts at the entry `from`, if given, and goes queue by queue until
 /// `visit` returns false.
 fn visit_first_entry_per_file(
     database: &Database,
     from: Option<(QueueKey, i64)>,
-    size: i64,
+    file_size: i64,
     visit: &mut dyn FnMut(&QueueKey, i64) -> bool,
 ) -> Result<(), ReadError> {
     let Some(family) = database.family(format::UNITS) else {
         return Ok(());
     };
     let mut seek_key = match from {
-        Some((queue, number)) => format::unit_key(&queue, number),
+        Some((queue, queue_offset)) => format::unit_key(&queue, queue_offset),
         None => Vec::new(),
     };
     while let Some(mut entries) = damaged_as_missing(family.from(&seek_key))?
         && let Some((key, _)) = damaged_as_missing(entries.next_entry())?.flatten()
-        && let Some((queue, number)) = format::parse_queue_entry_key(&key)
+        && let Some((queue, queue_offset)) = format::parse_queue_entry_key(&key)
     {
-        if !visit(&queue, number) {
+        if !visit(&queue, queue_offset) {
             break;
         }
-        let next_file = queue_file_start(number, size).saturating_add(size);
+        let next_file = queue_file_start(queue_offset, file_size).saturating_add(file_size);
         seek_key = format::unit_key(&queue, java_div(next_file, i64::from(UNIT)));
     }
     Ok(())
 }
 
-/// Returns the start offset in bytes of the queue file that would hold entry `number`, for files of
-/// the given size.
-fn queue_file_start(number: i64, size: i64) -> i64 {
-    let offset = number.wrapping_mul(i64::from(UNIT));
+/// Returns the start offset in bytes of the queue file that would hold entry `queue_offset`, for
+/// files of the given size.
+fn queue_file_start(queue_offset: i64, size: i64) -> i64 {
+    let offset = queue_offset.wrapping_mul(i64::from(UNIT));
     offset.wrapping_sub(offset.checked_rem_euclid(size).unwrap_or(0))
 }
 
@@ -615,16 +642,17 @@ pub(crate) fn virtual_queue_files(
     let Some(database) = damaged_as_missing(open_database(store))? else {
         return Ok(files);
     };
-    let (database, size) = (Rc::new(database), settings.mapped_file_size_consume_queue);
-    visit_first_entry_per_file(&database, None, i64::from(size), &mut |queue, number| {
-        let from = queue_file_start(number, i64::from(size));
-        let units = VirtualQueueFile {
+    let database = Rc::new(database);
+    let file_size = i64::from(settings.mapped_file_size_consume_queue);
+    visit_first_entry_per_file(&database, None, file_size, &mut |queue, queue_offset| {
+        let file_start = queue_file_start(queue_offset, file_size);
+        let view = VirtualQueueFile {
             database: database.clone(),
             queue: queue.clone(),
-            from: java_div(from, i64::from(UNIT)),
-            size: pos_of(i64::from(size)),
+            from: java_div(file_start, i64::from(UNIT)),
+            size: pos_of(file_size),
         };
-        files.push((queue.folder().join(&file_name(from)), Rc::new(units)));
+        files.push((queue.folder().join(&file_name(file_start)), Rc::new(view)));
         true
     })?;
     Ok(files)

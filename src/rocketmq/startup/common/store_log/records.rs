@@ -45,7 +45,7 @@ impl StartupContext<'_> {
                 );
             }
             RejectReason::PropertyCrcMissing | RejectReason::PropertyCrcZero => {
-                let queue_facts = self.topic_and_queue_arguments(path, position);
+                let queue_facts = self.topic_and_queue_facts(path, position);
                 self.store_log
                     .print(&lines::PROPERTY_CRC_MISSING, || queue_facts);
             }
@@ -64,6 +64,7 @@ impl StartupContext<'_> {
                     properties = *properties_len,
                 }
             }),
+            // For any other reason, the broker logs only the exception that it catches, if any.
             _ => {
                 if let Some(thrown) = exception_text(reject) {
                     log.print(&lines::CHECK_THREW, || facts! { thrown = thrown });
