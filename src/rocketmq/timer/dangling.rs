@@ -41,11 +41,11 @@ pub(crate) fn dangling_slot_repair(
     if !findings.any(|finding| finding.id == DANGLING_SLOTS) {
         return Ok(None);
     }
-    // The time 0 includes the slots for any startup time.
+    // A later startup would skip old slots. The time 0 makes the repair valid for any startup time.
     let startup_time = 0;
     let TimerFiles {
         mut wheel,
-        mut log,
+        log,
         curr_read_time_ms,
         process_offset,
         ..
@@ -59,10 +59,11 @@ pub(crate) fn dangling_slot_repair(
     if dangling.is_empty() {
         return Ok(None);
     }
+    // Replay the surviving records, so that each slot points to its newest one.
     if let Some(oldest_record) = dangling.iter().map(|(_, slot)| slot.first_pos).min()
         && oldest_record < process_offset
     {
-        recover::revise_slots_from(&mut log, &mut wheel, oldest_record)?;
+        recover::revise_slots_from(&log, &mut wheel, oldest_record)?;
     }
     let mut edits = Vec::new();
     for (time, _) in dangling {

@@ -7,12 +7,14 @@
 //!
 //! Source: `TimerMessageStore#enqueue`, `#doEnqueue`, `#dequeue`.
 
-use super::messages::MessageReader;
+use super::messages::{MessageReader, TIMER_QUEUE};
 use super::recover::TimerStore;
 use crate::decode::num::{java_div, java_int};
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::consume_queue::Unit;
-use crate::rocketmq::format::timer::{LOG_RECORD, MAGIC_DELETE, MAGIC_ROLL, TimerLogRecord};
+use crate::rocketmq::format::timer::{
+    LOG_RECORD, MAGIC_DELETE, MAGIC_ROLL, TimerLogRecord, WheelSlot,
+};
 use crate::rocketmq::options::TimerOptions;
 use crate::rocketmq::startup::TIMER_TOPIC;
 use crate::store::ReadError;
@@ -31,7 +33,7 @@ const MAGIC_DEFAULT: i32 = 1;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TimerEntry {
     /// The time of the wheel slot that holds the message, in Unix milliseconds.
-    pub at: i64,
+    pub slot_time: i64,
     pub unit: Unit,
     pub magic: i32,
 }
@@ -40,7 +42,7 @@ impl TimerEntry {
     /// Creates the entry that a timer log record describes.
     pub fn from_record(record: &TimerLogRecord) -> Self {
         Self {
-            at: record.due(),
+            slot_time: record.due(),
             unit: Unit {
                 offset: record.offset_py,
                 size: record.size_py,
@@ -71,23 +73,24 @@ pub struct ReenqueuedMessages {
     /// the end of its topic's queue.
     pub skipped: i64,
     /// The number of messages that were not read because of [`MAX_MESSAGES_READ`].
-    pub more: i64,
+    pub over_limit: i64,
 }
 
-/// Reads the timer topic from the timer's resume offset and puts each message into the wheel.
+/// Reads up to [`MAX_MESSAGES_READ`] messages of the timer topic from the timer's resume offset,
+/// and puts each into the wheel. Missing and undecodable messages are skipped.
 pub fn enqueue_unread_timer_messages(
     timer: &mut TimerStore,
     running: &RunningBroker<'_>,
     settings: &TimerOptions,
     startup_time: i64,
 ) -> Result<ReenqueuedMessages, ReadError> {
-    let queue = running.offset_range(TIMER_TOPIC, 0);
+    let queue = running.offset_range(TIMER_TOPIC, TIMER_QUEUE);
     let from = timer.curr_queue_offset.max(queue.min_offset);
     let to = queue.max_offset.min(from.saturating_add(MAX_MESSAGES_READ));
     let mut reader = MessageReader::new(running);
     let mut messages = Vec::new();
     for queue_offset in from..to {
-        let Some(unit) = running.unit(TIMER_TOPIC, 0, queue_offset)? else {
+        let Some(unit) = running.unit(TIMER_TOPIC, TIMER_QUEUE, queue_offset)? else {
             continue;
         };
         let Some(message) = reader.read(unit)? else {
@@ -101,14 +104,14 @@ pub fn enqueue_unread_timer_messages(
         let request = TimerRequest {
             unit,
             due,
-            is_cancellation: message.facts.recalls.is_some(),
+            is_cancellation: message.properties.cancelled_key.is_some(),
         };
         messages.push(enqueue(timer, settings, request, startup_time)?);
     }
     Ok(ReenqueuedMessages {
         messages,
         skipped: from.saturating_sub(queue.max_offset).max(0),
-        more: queue.max_offset.saturating_sub(to).max(0),
+        over_limit: queue.max_offset.saturating_sub(to).max(0),
     })
 }
 
@@ -193,6 +196,29 @@ pub struct DequeuedMessages {
 /// over the timer log. A slot with a link that does not point backwards is read separately.
 pub fn dequeue_all(timer: &TimerStore) -> Result<DequeuedMessages, ReadError> {
     let slots = timer.wheel.slots_from(timer.curr_read_time_ms);
+    let (mut messages, irregular_slots) = dequeue_regular_slots(timer, &slots)?;
+    let mut cycle_at = None;
+    for (slot_time, slot) in slots {
+        if !irregular_slots.contains(&slot_time) {
+            continue;
+        }
+        let Some(slot_messages) = dequeue_slot(timer, slot_time, slot.last_pos)? else {
+            // The broker never leaves the cycle, so it drains no later slot.
+            messages.retain(|entry| entry.slot_time < slot_time);
+            cycle_at = Some(slot_time);
+            break;
+        };
+        messages.extend(slot_messages);
+    }
+    Ok(DequeuedMessages { messages, cycle_at })
+}
+
+/// Drains `slots` in one backward pass over the timer log. Returns their messages, and the times of
+/// the slots that were left out because one of their links does not point backwards.
+fn dequeue_regular_slots(
+    timer: &TimerStore,
+    slots: &[(i64, WheelSlot)],
+) -> Result<(Vec<TimerEntry>, BTreeSet<i64>), ReadError> {
     // The heap holds each slot's next unread record, and yields the highest offset first.
     let mut unread: BinaryHeap<(i64, i64)> = slots
         .iter()
@@ -213,27 +239,14 @@ pub fn dequeue_all(timer: &TimerStore) -> Result<DequeuedMessages, ReadError> {
             continue;
         }
         messages.push(TimerEntry {
-            at: slot_time,
+            slot_time,
             ..TimerEntry::from_record(&record)
         });
         unread.push((record.prev_pos, slot_time));
     }
 
-    messages.retain(|entry| !irregular_slots.contains(&entry.at));
-    let mut cycle_at = None;
-    for (slot_time, slot) in slots {
-        if !irregular_slots.contains(&slot_time) {
-            continue;
-        }
-        let Some(slot_messages) = dequeue_slot(timer, slot_time, slot.last_pos)? else {
-            // The broker never leaves the cycle, so it drains no later slot.
-            messages.retain(|entry| entry.at < slot_time);
-            cycle_at = Some(slot_time);
-            break;
-        };
-        messages.extend(slot_messages);
-    }
-    Ok(DequeuedMessages { messages, cycle_at })
+    messages.retain(|entry| !irregular_slots.contains(&entry.slot_time));
+    Ok((messages, irregular_slots))
 }
 
 /// Follows one wheel slot's linked list of timer log records, and returns `None` if the list has a
@@ -265,7 +278,7 @@ fn dequeue_slot(
             break;
         };
         messages.push(TimerEntry {
-            at: slot_time,
+            slot_time,
             ..TimerEntry::from_record(&record)
         });
         link = record.prev_pos;

@@ -7,8 +7,8 @@
 //! may have been delivered. After a crash, that is about the last second of the log.
 
 use super::deliver::{DequeuedMessages, MAX_MESSAGES_READ, ReenqueuedMessages, TimerEntry};
-use super::log::scan_file;
-use super::messages::{MessageReader, TimerProperties};
+use super::log::{ScanMode, scan_file};
+use super::messages::{MessageReader, TIMER_QUEUE, TimerProperties};
 use super::recover::TimerStore;
 use crate::decode::num::{pos_of, usize_of};
 use crate::recovery::Location;
@@ -26,8 +26,8 @@ use std::ops::Range;
 pub struct AffectedMessage {
     pub due: i64,
     pub offset: i64,
-    pub place: Location,
-    pub facts: TimerProperties,
+    pub location: Location,
+    pub properties: TimerProperties,
 }
 
 /// The predicted delivery of all scheduled messages.
@@ -36,7 +36,7 @@ pub struct TimerDeliveryPrediction {
     /// Messages that will never be delivered.
     pub lost: Vec<AffectedMessage>,
     /// Messages that will be delivered again, or more than once.
-    pub twice: Vec<AffectedMessage>,
+    pub delivered_twice: Vec<AffectedMessage>,
     /// Messages that were due before startup and will be delivered right after it.
     pub late: CountAndEarliestDueTime,
     /// Messages that are not due yet.
@@ -63,7 +63,7 @@ pub struct TimerLogContents {
     /// Records of messages that may still be waiting.
     waiting: Vec<TimerEntry>,
     /// Records of messages that cancel others.
-    recalls: Vec<TimerEntry>,
+    cancellations: Vec<TimerEntry>,
     /// The commit log ranges that the timer log covers. Within these ranges, every scheduled
     /// message that had to wait has a timer log record.
     covered: Vec<Range<i64>>,
@@ -77,16 +77,16 @@ pub fn scan_timer_log(timer: &TimerStore, since: i64) -> Result<TimerLogContents
     for file in &timer.log.files.files {
         let is_contiguous = end == Some(file.from);
         let mut range: Option<Range<i64>> = timer_log.covered.pop_if(|_| is_contiguous);
-        scan_file(&timer.log, file, file.wrote, false, |_, record| {
-            let timed = TimerEntry::from_record(record);
-            let message_end = timed.unit.end();
-            let range = range.get_or_insert(timed.unit.offset..message_end);
-            range.start = range.start.min(timed.unit.offset);
+        scan_file(&timer.log, file, ScanMode::Written, |_, record| {
+            let entry = TimerEntry::from_record(record);
+            let message_end = entry.unit.end();
+            let range = range.get_or_insert(entry.unit.offset..message_end);
+            range.start = range.start.min(entry.unit.offset);
             range.end = range.end.max(message_end);
-            if timed.is_cancellation() {
-                timer_log.recalls.push(timed);
-            } else if timed.at >= since {
-                timer_log.waiting.push(timed);
+            if entry.is_cancellation() {
+                timer_log.cancellations.push(entry);
+            } else if entry.slot_time >= since {
+                timer_log.waiting.push(entry);
             }
         })?;
         timer_log.covered.extend(range);
@@ -98,7 +98,7 @@ pub fn scan_timer_log(timer: &TimerStore, since: i64) -> Result<TimerLogContents
 /// A scheduled message that may have been delivered before the restart. Delivery writes a copy to
 /// the commit log, so the log is searched for that copy.
 struct PossiblyDeliveredMessage {
-    doubtful: AffectedMessage,
+    message: AffectedMessage,
     /// The number of times that the timer dequeues the message after startup.
     dequeues: u64,
 }
@@ -113,7 +113,8 @@ pub struct DeliveryTimes {
     pub startup: i64,
 }
 
-/// Predicts the delivery of every scheduled message.
+/// Predicts the delivery of every scheduled message. The messages that the timer dequeues after
+/// startup are classified first, and then those that it never dequeues.
 pub fn predict_message_deliveries(
     original: &Store,
     timer: &TimerStore,
@@ -142,21 +143,31 @@ pub fn predict_message_deliveries(
     for (entry, count) in dequeues.values() {
         predictor.add_dequeued(entry, *count)?;
     }
-    // In the map, a later entry replaces an earlier one. A record of the timer log takes precedence
-    // over an entry that was derived from the message, so it comes later.
-    let scheduled = unrecorded
-        .iter()
-        .rev()
-        .chain(&timer_log.waiting)
-        .chain(&reenqueued.messages);
+    let scheduled = scheduled_entries(&unrecorded, timer_log, reenqueued);
     let never_dequeued: BTreeMap<i64, &TimerEntry> = scheduled
-        .filter(|entry| !entry.is_cancellation() && !dequeues.contains_key(&entry.unit.offset))
         .map(|entry| (entry.unit.offset, entry))
+        .filter(|(offset, _)| !dequeues.contains_key(offset))
         .collect();
     for entry in never_dequeued.values() {
         predictor.add_never_dequeued(entry)?;
     }
     predictor.finish(original, running.memory.log.max_offset())
+}
+
+/// Iterates over the entries of all scheduled messages except cancellations. If a message has
+/// several, the last one is the most reliable: a timer log record follows an entry that was derived
+/// from the message.
+fn scheduled_entries<'e>(
+    unrecorded: &'e [TimerEntry],
+    timer_log: &'e TimerLogContents,
+    reenqueued: &'e ReenqueuedMessages,
+) -> impl Iterator<Item = &'e TimerEntry> {
+    unrecorded
+        .iter()
+        .rev()
+        .chain(&timer_log.waiting)
+        .chain(&reenqueued.messages)
+        .filter(|entry| !entry.is_cancellation())
 }
 
 /// Returns how often the timer dequeues each message, by its commit log offset.
@@ -186,26 +197,26 @@ struct DeliveryPredictor<'r> {
 impl DeliveryPredictor<'_> {
     /// Classifies a message that the timer dequeues from the wheel `count` times after startup.
     fn add_dequeued(&mut self, entry: &TimerEntry, count: u64) -> Result<(), ReadError> {
-        let may_be_delivered_twice = count > 1 || entry.at <= self.times.last_write;
+        let may_be_delivered_twice = count > 1 || entry.slot_time <= self.times.last_write;
         // The message is read only if its properties matter. Otherwise it only has to exist.
         if may_be_delivered_twice || !self.cancelled.is_empty() {
             let Some(message) = self.messages.read(entry.unit)? else {
                 return Ok(());
             };
             let cancelled_keys = self.cancelled.keys_cancelled_in_slot(entry);
-            if message.facts.is_recalled_by(&cancelled_keys) {
+            if message.properties.is_cancelled_by(&cancelled_keys) {
                 return Ok(());
             }
             if may_be_delivered_twice {
-                self.set_aside(entry, message.facts, count);
+                self.set_aside(entry, message.properties, count);
             }
         } else if self.messages.location(entry.unit).is_none() {
             return Ok(());
         }
-        if entry.at >= self.times.startup {
-            self.prediction.waiting.add(entry.at);
-        } else if entry.at > self.times.last_write {
-            self.prediction.late.add(entry.at);
+        if entry.slot_time >= self.times.startup {
+            self.prediction.waiting.add(entry.slot_time);
+        } else if entry.slot_time > self.times.last_write {
+            self.prediction.late.add(entry.slot_time);
         }
         Ok(())
     }
@@ -214,24 +225,24 @@ impl DeliveryPredictor<'_> {
     /// or is lost.
     fn add_never_dequeued(&mut self, entry: &TimerEntry) -> Result<(), ReadError> {
         if let Some(message) = self.messages.read(entry.unit)?
-            && message.facts.recalls.is_none()
-            && !message.facts.is_recalled_by(&self.cancelled.all)
+            && message.properties.cancelled_key.is_none()
+            && !message.properties.is_cancelled_by(&self.cancelled.all)
         {
-            self.set_aside(entry, message.facts, 0);
+            self.set_aside(entry, message.properties, 0);
         }
         Ok(())
     }
 
-    fn set_aside(&mut self, entry: &TimerEntry, facts: TimerProperties, dequeues: u64) {
-        if let Some(place) = self.messages.location(entry.unit) {
-            let doubtful = AffectedMessage {
-                due: entry.at,
+    fn set_aside(&mut self, entry: &TimerEntry, properties: TimerProperties, dequeues: u64) {
+        if let Some(location) = self.messages.location(entry.unit) {
+            let message = AffectedMessage {
+                due: entry.slot_time,
                 offset: entry.unit.offset,
-                place,
-                facts,
+                location,
+                properties,
             };
             self.possibly_delivered
-                .push(PossiblyDeliveredMessage { doubtful, dequeues });
+                .push(PossiblyDeliveredMessage { message, dequeues });
         }
     }
 
@@ -249,12 +260,8 @@ impl DeliveryPredictor<'_> {
             ..
         } = self.times;
         let copies_by_key = find_delivered_copies(original, &self.possibly_delivered, last_write)?;
-        for PossiblyDeliveredMessage {
-            doubtful: message,
-            dequeues,
-        } in self.possibly_delivered
-        {
-            let key = message.facts.uniq_key.as_ref();
+        for PossiblyDeliveredMessage { message, dequeues } in self.possibly_delivered {
+            let key = message.properties.uniq_key.as_ref();
             let copy_offsets = key.and_then(|key| copies_by_key.get(key));
             let first_copy = copy_offsets
                 .into_iter()
@@ -270,7 +277,7 @@ impl DeliveryPredictor<'_> {
             if dequeues == 0 && first_copy.is_none() {
                 self.prediction.lost.push(message);
             } else if dequeues > 1 || (dequeues == 1 && keeps_copy) {
-                self.prediction.twice.push(message);
+                self.prediction.delivered_twice.push(message);
             }
         }
         Ok(self.prediction)
@@ -291,35 +298,44 @@ impl CancelledMessageKeys {
         self.by_slot.is_empty()
     }
 
-    fn keys_cancelled_in_slot(&self, timed: &TimerEntry) -> Cow<'_, BTreeSet<String>> {
-        let of_slot = self.by_slot.get(&timed.at).filter(|_| !timed.needs_roll());
+    fn keys_cancelled_in_slot(&self, entry: &TimerEntry) -> Cow<'_, BTreeSet<String>> {
+        let of_slot = self
+            .by_slot
+            .get(&entry.slot_time)
+            .filter(|_| !entry.needs_roll());
         of_slot.map_or_else(Cow::default, Cow::Borrowed)
     }
 }
 
+/// Reads the cancelling messages, and collects the keys that they name: all of them, and by slot
+/// those that take effect when the timer drains that slot after startup.
 fn collect_cancelled_keys(
     messages: &mut MessageReader<'_>,
     timer_log: &TimerLogContents,
     (reenqueued, dequeued): (&ReenqueuedMessages, &DequeuedMessages),
     unrecorded: &[TimerEntry],
 ) -> Result<CancelledMessageKeys, ReadError> {
-    let mut recalls = CancelledMessageKeys::default();
-    let recorded = timer_log.recalls.iter().chain(&reenqueued.messages);
-    for timed in recorded
+    let mut cancelled = CancelledMessageKeys::default();
+    let recorded = timer_log.cancellations.iter().chain(&reenqueued.messages);
+    for entry in recorded
         .chain(unrecorded)
-        .filter(|timed| timed.is_cancellation())
+        .filter(|entry| entry.is_cancellation())
     {
-        let message = messages.read(timed.unit)?;
-        let key = message.and_then(|message| message.facts.recalls);
-        recalls.all.extend(key);
+        let message = messages.read(entry.unit)?;
+        let key = message.and_then(|message| message.properties.cancelled_key);
+        cancelled.all.extend(key);
     }
     let dequeued = dequeued.messages.iter();
-    for timed in dequeued.filter(|timed| timed.is_cancellation() && !timed.needs_roll()) {
-        let message = messages.read(timed.unit)?;
-        let key = message.and_then(|message| message.facts.recalls);
-        recalls.by_slot.entry(timed.at).or_default().extend(key);
+    for entry in dequeued.filter(|entry| entry.is_cancellation() && !entry.needs_roll()) {
+        let message = messages.read(entry.unit)?;
+        let key = message.and_then(|message| message.properties.cancelled_key);
+        cancelled
+            .by_slot
+            .entry(entry.slot_time)
+            .or_default()
+            .extend(key);
     }
-    Ok(recalls)
+    Ok(cancelled)
 }
 
 /// Finds scheduled messages that the timer has already read from its queue but that have no timer
@@ -336,15 +352,15 @@ fn find_messages_without_timer_record(
     let mut unrecorded = Vec::new();
     let max_messages = usize_of(pos_of(MAX_MESSAGES_READ));
     for queue_offset in gaps.into_iter().flatten().take(max_messages) {
-        if let Some(unit) = running.unit(TIMER_TOPIC, 0, queue_offset)?
+        if let Some(unit) = running.unit(TIMER_TOPIC, TIMER_QUEUE, queue_offset)?
             && let Some(message) = reader.read(unit)?
             && let Some(due) = message.due
             && due >= since
         {
-            let is_cancellation = message.facts.recalls.is_some();
+            let is_cancellation = message.properties.cancelled_key.is_some();
             let magic = if is_cancellation { MAGIC_DELETE } else { 0 };
             unrecorded.push(TimerEntry {
-                at: due,
+                slot_time: due,
                 unit,
                 magic,
             });
@@ -360,11 +376,11 @@ fn uncovered_queue_ranges(
     running: &RunningBroker<'_>,
     timer_log: &TimerLogContents,
 ) -> Result<Vec<Range<i64>>, ReadError> {
-    let queue = running.offset_range(TIMER_TOPIC, 0);
+    let queue = running.offset_range(TIMER_TOPIC, TIMER_QUEUE);
     let read_to = timer.curr_queue_offset.min(queue.max_offset);
     let first_entry_from = |log_offset: i64| {
         running.first_offset_where((queue.min_offset, read_to), |queue_offset| {
-            let entry = running.unit(TIMER_TOPIC, 0, queue_offset)?;
+            let entry = running.unit(TIMER_TOPIC, TIMER_QUEUE, queue_offset)?;
             Ok(entry.is_some_and(|entry| entry.offset >= log_offset))
         })
     };
@@ -379,7 +395,8 @@ fn uncovered_queue_ranges(
 }
 
 /// Searches the commit log for the copies that the timer wrote when it delivered those of the
-/// `candidates` that were due by `last_write`. Returns the copies' offsets by unique key.
+/// `candidates` that were due by `last_write`. Returns the copies' offsets by unique key. A message
+/// without a copy has no entry in the result.
 fn find_delivered_copies(
     original: &Store,
     candidates: &[PossiblyDeliveredMessage],
@@ -387,36 +404,39 @@ fn find_delivered_copies(
 ) -> Result<BTreeMap<String, Vec<i64>>, ReadError> {
     let due_messages: Vec<&AffectedMessage> = candidates
         .iter()
-        .map(|candidate| &candidate.doubtful)
+        .map(|candidate| &candidate.message)
         .filter(|message| message.due <= last_write)
         .collect();
     let Some(scan_start) = first_file_with_copies(original, &due_messages)? else {
         return Ok(BTreeMap::new());
     };
-    let mut copies: BTreeMap<String, Vec<i64>> = due_messages
+    let wanted_keys: BTreeSet<&String> = due_messages
         .iter()
-        .filter_map(|message| message.facts.uniq_key.clone())
-        .map(|key| (key, Vec::new()))
+        .filter_map(|message| message.properties.uniq_key.as_ref())
         .collect();
+    let mut offsets_by_key: BTreeMap<String, Vec<i64>> = BTreeMap::new();
     records::scan_log_from(original, scan_start, RecordDetail::Fields, &mut |item| {
-        let ScanItem::Record(record) = item else {
-            return Ok(());
-        };
-        // Most records are no copies, which this search shows faster than parsing does.
-        if memchr::memmem::find(record.properties, b"TIMER_DEQUEUE_MS\x01").is_none() {
-            return Ok(());
-        }
-        let properties = TimerProperties::parse(record.topic.unwrap_or(&[]), record.properties);
-        let is_delivered_copy = properties.came_out && properties.recalls.is_none();
-        if is_delivered_copy
-            && let Some(key) = &properties.uniq_key
-            && let Some(offsets) = copies.get_mut(key)
+        if let ScanItem::Record(record) = item
+            && let Some(key) = key_of_delivered_copy(record.topic.unwrap_or(&[]), record.properties)
+            && wanted_keys.contains(&key)
         {
-            offsets.push(record.offset);
+            offsets_by_key.entry(key).or_default().push(record.offset);
         }
         Ok(())
     })?;
-    Ok(copies)
+    Ok(offsets_by_key)
+}
+
+/// Returns a record's unique key if the timer wrote the record to deliver a message.
+#[inline]
+fn key_of_delivered_copy(topic: &[u8], raw_properties: &[u8]) -> Option<String> {
+    // Most records are not copies, which this search shows faster than parsing does.
+    memchr::memmem::find(raw_properties, b"TIMER_DEQUEUE_MS\x01")?;
+    let properties = TimerProperties::parse(topic, raw_properties);
+    if !properties.was_dequeued || properties.cancelled_key.is_some() {
+        return None;
+    }
+    properties.uniq_key
 }
 
 /// Returns the log offset before which no file can hold a delivered copy of these messages, or

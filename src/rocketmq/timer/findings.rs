@@ -40,6 +40,11 @@ fn delivery_warning(id: &str, facts: Facts, locations: Vec<Location>, messages: 
     finding
 }
 
+/// Builds a warning about damaged slots of the wheel, for which no messages are counted.
+fn slot_warning(id: &str, facts: Facts, locations: Vec<Location>) -> Finding {
+    delivery_warning(id, facts, locations, 0)
+}
+
 fn wheel_location() -> Location {
     Location::whole(&wheel_file(), 0)
 }
@@ -51,21 +56,25 @@ fn affected_messages_finding(id: &str, messages: &[AffectedMessage]) -> Option<F
     // consumers.
     let user_messages = messages
         .iter()
-        .filter(|message| !topics::is_internal(&message.facts.topic));
+        .filter(|message| !topics::is_internal(&message.properties.topic));
     let mut messages: Vec<&AffectedMessage> = user_messages.collect();
     messages.stable_sort_by_key(|message| (message.due, message.offset));
     let first = messages.first()?;
     let last = messages.last()?;
-    let key = first.facts.keys.as_ref().or(first.facts.uniq_key.as_ref());
+    let key = first
+        .properties
+        .keys
+        .as_ref()
+        .or(first.properties.uniq_key.as_ref());
     let facts = facts! {
         messages = messages.len(),
         first = first.due,
         last = last.due,
-        topic = Fact::topic(&*first.facts.topic),
+        topic = Fact::topic(&*first.properties.topic),
         key = Fact::text(key.cloned().unwrap_or_default()),
     };
     let listed = messages.iter().take(MAX_LISTED_LOCATIONS);
-    let locations = listed.map(|message| message.place.clone()).collect();
+    let locations = listed.map(|message| message.location.clone()).collect();
     let count = u64::try_from(messages.len()).unwrap_or(u64::MAX);
     Some(delivery_warning(id, facts, locations, count))
 }
@@ -89,32 +98,34 @@ pub fn dangling_slots_finding(timer: &TimerStore) -> Option<Finding> {
     let (first, _) = slots.first()?;
     let facts = facts! { slots = slots.len(), time = *first, end = timer.process_offset };
     let place = Location::before(&wheel_file(), timer.wheel.file_offset(*first), SLOT);
-    Some(delivery_warning(DANGLING_SLOTS, facts, vec![place], 0))
+    Some(slot_warning(DANGLING_SLOTS, facts, vec![place]))
 }
 
 /// Builds the findings about the delivery of scheduled messages. `cycle_at` is the time of a slot
-/// whose records form a cycle, and `now` is the startup time, if the user gave one.
+/// whose records form a cycle, and `startup_time` is `None` unless the user gave one.
 pub fn findings(
     timer: &TimerStore,
     prediction: &TimerDeliveryPrediction,
     reenqueued: &ReenqueuedMessages,
     cycle_at: Option<i64>,
-    now: Option<i64>,
+    startup_time: Option<i64>,
 ) -> Vec<Finding> {
     let info = |id, facts| Finding::new(id, Severity::Info, Some(wheel_location()), facts);
     let TimerDeliveryPrediction {
         lost,
-        twice,
+        delivered_twice,
         late,
         waiting,
     } = prediction;
     let mut findings = Vec::new();
     findings.extend(affected_messages_finding(ids::HAZARD_TIMER_LOST, lost));
-    findings.extend(affected_messages_finding(ids::HAZARD_TIMER_TWICE, twice));
+    findings.extend(affected_messages_finding(
+        ids::HAZARD_TIMER_TWICE,
+        delivered_twice,
+    ));
     if let Some(time) = cycle_at {
         let facts = facts! { time = time };
-        let finding = delivery_warning(ids::HAZARD_TIMER_CIRCLE, facts, Vec::new(), 0);
-        findings.push(finding);
+        findings.push(slot_warning(ids::HAZARD_TIMER_CIRCLE, facts, Vec::new()));
     }
     if reenqueued.skipped > 0 {
         let facts = facts! { messages = reenqueued.skipped, offset = timer.curr_queue_offset };
@@ -122,11 +133,12 @@ pub fn findings(
         let finding = delivery_warning(ids::HAZARD_TIMER_PASSED_BY, facts, Vec::new(), skipped);
         findings.push(finding);
     }
-    if reenqueued.more > 0 {
-        let facts = facts! { messages = reenqueued.more, looked = MAX_MESSAGES_READ };
+    if reenqueued.over_limit > 0 {
+        let facts = facts! { messages = reenqueued.over_limit, looked = MAX_MESSAGES_READ };
         findings.push(info(ids::TIMER_MORE, facts));
     }
-    if now.is_some()
+    // Whether a message is late depends on the startup time, so nothing is claimed without one.
+    if startup_time.is_some()
         && let Some(first_due) = late.first
     {
         let facts = facts! { messages = late.messages, first = first_due };

@@ -133,6 +133,7 @@ impl TimerLog {
         if let Some(full_file) = self.files.last_mut() {
             let remaining = file_size.saturating_sub(full_file.wrote);
             if remaining >= MIN_BLANK_LEN {
+                // The padding consists of its size, an unused link and the magic.
                 let mut padding = Vec::new();
                 padding.extend(remaining.to_be_bytes());
                 padding.extend(0i64.to_be_bytes());
@@ -190,29 +191,41 @@ pub enum ScanEnd {
     Bad,
 }
 
-/// Visits the valid records of one file up to position `limit`, and returns where and why the scan
-/// ended. An invalid record ends the scan if `stop_at_invalid` is set, and is skipped otherwise.
+/// How much of a timer log file a scan reads, and how it treats an invalid record.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum ScanMode {
+    /// The end of the data is not known yet, so the scan stops at the first invalid record.
+    FindEnd,
+    /// The scan reads up to the write position and skips invalid records.
+    Written,
+}
+
+/// Visits the valid records of one file with their offsets, and returns where and why the scan
+/// ended.
 pub fn scan_file(
     log: &TimerLog,
     file: &MappedFile,
-    limit: i32,
-    stop_at_invalid: bool,
+    mode: ScanMode,
     mut visit: impl FnMut(i64, &TimerLogRecord),
 ) -> Result<(i64, ScanEnd), ReadError> {
     let mut window = ReadWindow::scan(log.disk.reader(file.file));
-    let limit = pos_of(limit.into());
+    let limit = match mode {
+        ScanMode::FindEnd => pos_of(log.files.file_size.into()),
+        ScanMode::Written => pos_of(file.wrote.into()),
+    };
     let offset_of = |position: u64| file.from.saturating_add(long_of(position));
     let mut position = 0u64;
     while position < limit {
         let bytes = window.bytes_at(position, usize_of(LOG_RECORD))?;
         let mut cursor = Cursor::new(bytes, limit.saturating_sub(position));
+        // The end-of-file padding can be shorter than a record, so it is detected before parsing.
         let mut lookahead = cursor.clone();
         if lookahead.take(MAGIC_AT).and_then(|_| lookahead.i32()) == Ok(BLANK_MAGIC) {
             break;
         }
         match timer::parse_log_record(&mut cursor, &mut ()) {
             Ok(record) if record.is_good() => visit(offset_of(position), &record),
-            Ok(_) if !stop_at_invalid => {}
+            Ok(_) if mode == ScanMode::Written => {}
             _ => return Ok((offset_of(position), ScanEnd::Bad)),
         }
         position = position.saturating_add(LOG_RECORD);

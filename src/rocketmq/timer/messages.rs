@@ -9,6 +9,9 @@ use crate::rocketmq::format::message::{self, MessageVersion};
 use crate::store::ReadError;
 use crate::store::overlay::LastUsedFileReadBuffer;
 
+/// The id of the timer topic's only queue.
+pub const TIMER_QUEUE: i32 = 0;
+
 /// The fields of a message that the timer reads.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ScheduledMessage {
@@ -16,7 +19,7 @@ pub struct ScheduledMessage {
     pub queue_offset: i64,
     /// The due time, from `TIMER_OUT_MS`. The timer gets stuck at a message without one.
     pub due: Option<i64>,
-    pub facts: TimerProperties,
+    pub properties: TimerProperties,
 }
 
 /// The properties that identify a scheduled message and describe its timer state.
@@ -27,10 +30,10 @@ pub struct TimerProperties {
     pub uniq_key: Option<String>,
     pub keys: Option<String>,
     /// `TIMER_DEL_UNIQKEY`: the key of the message that this one cancels.
-    pub recalls: Option<String>,
+    pub cancelled_key: Option<String>,
     /// True if `TIMER_DEQUEUE_MS` is set, which means that the timer wrote this message after
     /// dequeuing it from the wheel.
-    pub came_out: bool,
+    pub was_dequeued: bool,
 }
 
 impl TimerProperties {
@@ -46,19 +49,20 @@ impl TimerProperties {
                 b"REAL_TOPIC" => parsed.topic = text(value),
                 b"UNIQ_KEY" => parsed.uniq_key = Some(text(value)),
                 b"KEYS" => parsed.keys = Some(text(value)),
-                b"TIMER_DEL_UNIQKEY" => parsed.recalls = Some(text(value)),
-                b"TIMER_DEQUEUE_MS" => parsed.came_out = true,
+                b"TIMER_DEL_UNIQKEY" => parsed.cancelled_key = Some(text(value)),
+                b"TIMER_DEQUEUE_MS" => parsed.was_dequeued = true,
                 _ => {}
             }
         }
         parsed
     }
 
-    /// Returns true if one of `recalls` names this message, either by its key or by its topic and
-    /// key.
-    pub fn is_recalled_by(&self, recalls: &std::collections::BTreeSet<String>) -> bool {
+    /// Returns true if one of `cancelled_keys` names this message, either by its key or by its
+    /// topic and key.
+    pub fn is_cancelled_by(&self, cancelled_keys: &std::collections::BTreeSet<String>) -> bool {
         self.uniq_key.as_ref().is_some_and(|key| {
-            recalls.contains(key) || recalls.contains(&format!("{}+{key}", self.topic))
+            cancelled_keys.contains(key)
+                || cancelled_keys.contains(&format!("{}+{key}", self.topic))
         })
     }
 }
@@ -123,6 +127,6 @@ fn decode_message(bytes: &[u8]) -> Option<ScheduledMessage> {
         queue_id: head.queue_id,
         queue_offset: head.queue_offset,
         due: parse_due_time(tail.properties),
-        facts: TimerProperties::parse(tail.topic, tail.properties),
+        properties: TimerProperties::parse(tail.topic, tail.properties),
     })
 }

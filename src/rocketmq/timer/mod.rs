@@ -33,6 +33,7 @@ use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::recovery::Finding;
 use crate::recovery::result::outcome::{Fate, FileFate};
 use crate::store::{ReadError, Store, StorePath};
+use messages::TIMER_QUEUE;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -48,13 +49,13 @@ struct TimerOutcome {
     /// The state of `TimerMessageStore` after its `load()`, as JSON with the broker's field names.
     state: Value,
     /// The write position of each timer log file.
-    ends: BTreeMap<StorePath, u64>,
+    write_positions: BTreeMap<StorePath, u64>,
     /// The commit log offsets of the messages that will never be delivered.
     undelivered: BTreeSet<i64>,
 }
 
 /// Simulates the timer's startup after the store has recovered, and adds the results to the
-/// outcome.
+/// outcome. Does nothing if the broker does not start, or has no timer that can be simulated.
 pub fn simulate_recovery(
     original: &Store,
     recovery: &mut RecoveryResult,
@@ -83,19 +84,24 @@ pub fn simulate_recovery(
         .map_or(0, |(_, time)| *time);
     let timer =
         recover_and_predict_deliveries(original, &running, &settings, last_write, options.at)?;
+    add_to_recovery(recovery, timer);
+    Ok(())
+}
+
+/// Adds the timer's results to the broker's memory, the findings, the files and the state dump.
+fn add_to_recovery(recovery: &mut RecoveryResult, timer: TimerOutcome) {
     let memory = Rc::get_mut(&mut recovery.memory).and_then(|memory| memory.downcast_mut());
     if let Some(BrokerStateAfterStartup { undelivered, .. }) = memory {
         *undelivered = timer.undelivered;
     }
     let outcome = &mut recovery.outcome;
     outcome.findings.extend(timer.findings);
-    record_timer_file_changes(outcome.files_mut(), &timer.ends);
+    record_timer_file_changes(outcome.files_mut(), &timer.write_positions);
     if let Some(state) = &mut outcome.state
         && let Some(Value::Object(members)) = state.get_mut("afterLoad")
     {
         members.insert("timer".to_owned(), timer.state);
     }
-    Ok(())
 }
 
 /// Returns true if the store has timer messages or timer files that the broker can load.
@@ -107,7 +113,7 @@ fn has_recoverable_timer(running: &RunningBroker<'_>) -> bool {
     if wheel_size != 0 && wheel_size != WHEEL_LENGTH {
         return false;
     }
-    let has_messages = running.offset_range(TIMER_TOPIC, 0).max_offset > 0;
+    let has_messages = running.offset_range(TIMER_TOPIC, TIMER_QUEUE).max_offset > 0;
     has_messages || recover::has_timer_files(running.disk)
 }
 
@@ -121,19 +127,15 @@ fn recover_and_predict_deliveries(
 ) -> Result<TimerOutcome, ReadError> {
     // Without a given startup time, assume that the broker restarts at the time of its last write.
     let now = startup_time.unwrap_or(last_write);
-    let queue = running.memory.timer_queue;
-    let mut timer = recover::recover_timer(running.disk, running, queue, settings, now)?;
+    let mut timer = recover::recover_timer(running, settings, now)?;
     let mut outcome = TimerOutcome::default();
     if let Some(path) = &timer.log.stopped_at {
         let file_size = settings.timer.mapped_file_size_timer_log;
-        outcome.findings = vec![findings::wrong_log_size_finding(
-            running.disk,
-            path,
-            file_size,
-        )];
+        let finding = findings::wrong_log_size_finding(running.disk, path, file_size);
+        outcome.findings.push(finding);
         return Ok(outcome);
     }
-    outcome.ends = timer.log.write_positions();
+    outcome.write_positions = timer.log.write_positions();
     outcome.state = state_dump(&timer);
     // The timer's progress is in `config/timercheck`. Without it, every delivered message would
     // seem to be delivered again.
@@ -141,12 +143,7 @@ fn recover_and_predict_deliveries(
         return Ok(outcome);
     }
 
-    let margin_start = last_write.saturating_sub(DELIVERY_MARGIN_MS);
-    let times = fates::DeliveryTimes {
-        delivered_before: timer.curr_read_time_ms.min(margin_start),
-        last_write,
-        startup: now,
-    };
+    let times = delivery_times(&timer, last_write, now);
     // These two look at the timer as recovered, so they must precede enqueuing.
     outcome
         .findings
@@ -166,6 +163,19 @@ fn recover_and_predict_deliveries(
     Ok(outcome)
 }
 
+fn delivery_times(
+    timer: &recover::TimerStore,
+    last_write: i64,
+    startup: i64,
+) -> fates::DeliveryTimes {
+    let margin_start = last_write.saturating_sub(DELIVERY_MARGIN_MS);
+    fates::DeliveryTimes {
+        delivered_before: timer.curr_read_time_ms.min(margin_start),
+        last_write,
+        startup,
+    }
+}
+
 /// Returns the timer's state in the format of the state dumps of real brokers.
 fn state_dump(timer: &recover::TimerStore) -> Value {
     let slots: Vec<Value> = timer
@@ -182,12 +192,12 @@ fn state_dump(timer: &recover::TimerStore) -> Value {
     })
 }
 
-/// Records what recovery does to the timer's files. `ends` holds the write position of each timer
-/// log file.
-fn record_timer_file_changes(files: &mut [FileFate], ends: &BTreeMap<StorePath, u64>) {
+/// Records what recovery does to the timer's files. `write_positions` holds the write position of
+/// each timer log file.
+fn record_timer_file_changes(files: &mut [FileFate], write_positions: &BTreeMap<StorePath, u64>) {
     for file in files {
         if file.role == AuxiliaryStore::TimerLog.id() {
-            file.written = ends.get(&file.path).copied();
+            file.written = write_positions.get(&file.path).copied();
             let is_cut = file.written != file.before;
             file.fate = match file.written {
                 None => Fate::Deleted,

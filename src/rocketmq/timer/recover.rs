@@ -5,8 +5,8 @@
 //! invalid record, and the slots are updated to match. The last record shows how far the timer
 //! topic was read.
 
-use super::log::{ScanEnd, TimerLog, scan_file};
-use super::messages::MessageReader;
+use super::log::{ScanEnd, ScanMode, TimerLog, scan_file};
+use super::messages::{MessageReader, TIMER_QUEUE};
 use super::wheel::TimerWheel;
 use crate::contents::consumer_offsets::LogEnds;
 use crate::decode::Cursor;
@@ -51,12 +51,9 @@ pub struct TimerFiles {
     pub process_offset: i64,
 }
 
-/// Recovers the timer store. `queue` holds the bounds of the timer topic's queue after `load()`, if
-/// it exists.
+/// Recovers the timer's files, and determines the offset at which it resumes reading its topic.
 pub fn recover_timer(
-    disk: &Overlay,
     running: &RunningBroker<'_>,
-    queue: Option<LogEnds>,
     settings: &Settings,
     startup_time: i64,
 ) -> Result<TimerStore, ReadError> {
@@ -66,7 +63,9 @@ pub fn recover_timer(
         checkpoint,
         curr_read_time_ms,
         process_offset,
-    } = recover_files(disk, settings, startup_time)?;
+    } = recover_files(running.disk, settings, startup_time)?;
+    // The timer recovers before dispatch resumes, so it sees its queue as `load()` left it.
+    let queue = running.memory.timer_queue;
     let next_unread = match revise_queue_offset(&log, running, queue, process_offset)? {
         Some(last_read) => last_read.saturating_add(1),
         None => checkpoint.last_timer_queue_offset,
@@ -97,26 +96,20 @@ pub fn recover_files(
     settings: &Settings,
     startup_time: i64,
 ) -> Result<TimerFiles, ReadError> {
-    let options = &settings.timer;
-    let mut wheel = TimerWheel::new(options.precision_ms);
+    let mut wheel = TimerWheel::new(settings.timer.precision_ms);
     if let Some(file) = disk.find(&wheel_file()) {
         wheel.read(disk.reader(file))?;
     }
     let checkpoint = read_checkpoint(disk)?;
-    let mut log = TimerLog::load(disk.clone(), options.mapped_file_size_timer_log);
+    let mut log = TimerLog::load(disk.clone(), settings.timer.mapped_file_size_timer_log);
 
     // The scan starts one file before the position that the checkpoint records as flushed.
-    let file_size = if log.files.files.is_empty() {
-        0
-    } else {
-        i64::from(log.files.file_size)
-    };
     let scan_start = checkpoint
         .last_timer_log_flush_pos
-        .saturating_sub(file_size)
+        .saturating_sub(log.files.file_size.into())
         .max(0);
-    let truncate = true;
-    let process_offset = recover_and_revise(&mut log, &mut wheel, scan_start, truncate)?;
+    let process_offset = recover_and_revise(&log, &mut wheel, scan_start, ScanMode::FindEnd)?;
+    log.truncate(process_offset);
 
     let oldest_slot_time = wheel
         .round_to_tick(startup_time)
@@ -125,7 +118,7 @@ pub fn recover_files(
     // Slots that point past the end of the log are rebuilt from their surviving records.
     let oldest_record = wheel.first_pos_of_dangling_slots(curr_read_time_ms, process_offset);
     if oldest_record < process_offset {
-        revise_slots_from(&mut log, &mut wheel, oldest_record)?;
+        revise_slots_from(&log, &mut wheel, oldest_record)?;
     }
     Ok(TimerFiles {
         wheel,
@@ -152,44 +145,35 @@ pub(crate) fn read_checkpoint(disk: &Overlay) -> Result<TimerCheckpoint, ReadErr
     Ok(timer::parse_checkpoint(&mut Cursor::whole(&bytes), &mut ()).unwrap_or_default())
 }
 
-/// Scans the timer log from the file that contains `begin`, updates the slots and returns the end
-/// of the log. With `truncate`, the log is truncated at the first invalid record; without it,
-/// invalid records are skipped.
-pub fn recover_and_revise(
-    log: &mut TimerLog,
+/// Scans the timer log from the file that contains `begin`, updates the slots and returns the
+/// offset at which the scan ended (`recoverAndRevise`).
+fn recover_and_revise(
+    log: &TimerLog,
     wheel: &mut TimerWheel,
     begin: i64,
-    truncate: bool,
+    mode: ScanMode,
 ) -> Result<i64, ReadError> {
     let files = &log.files.files;
     let first_file = files.iter().rposition(|file| begin >= file.from);
     let mut log_end = 0;
     for file in files.iter().skip(first_file.unwrap_or(0)) {
-        let limit = if truncate {
-            log.files.file_size
-        } else {
-            file.wrote
-        };
         let revise = |offset, record: &timer::TimerLogRecord| wheel.revise(record.due(), offset);
-        let (end_offset, scan_end) = scan_file(log, file, limit, truncate, revise)?;
+        let (end_offset, scan_end) = scan_file(log, file, mode, revise)?;
         log_end = end_offset;
         if scan_end == ScanEnd::Bad {
             break;
         }
-    }
-    if truncate && !files.is_empty() {
-        log.truncate(log_end);
     }
     Ok(log_end)
 }
 
 /// Updates the slots from the valid records in the file that contains `begin` and in later files.
 pub(super) fn revise_slots_from(
-    log: &mut TimerLog,
+    log: &TimerLog,
     wheel: &mut TimerWheel,
     begin: i64,
 ) -> Result<(), ReadError> {
-    recover_and_revise(log, wheel, begin, false)?;
+    recover_and_revise(log, wheel, begin, ScanMode::Written)?;
     Ok(())
 }
 
@@ -203,38 +187,47 @@ fn revise_queue_offset(
 ) -> Result<Option<i64>, ReadError> {
     /// The number of bytes from the start of the `offsetPy` field to the end of a timer log record.
     const POINTER_TO_RECORD_END: i64 = 24;
-    /// The most queue entries that are searched for the message.
-    const MAX_LOOKBACK: i64 = 20_000;
     let pointer_offset = process_offset.saturating_sub(POINTER_TO_RECORD_END);
     let Some((offset, size)) = log.read_message_pointer(pointer_offset)? else {
         return Ok(None);
     };
-    let unit = Unit {
+    let entry = Unit {
         offset,
         size,
         tags_code: 0,
     };
-    let Some(message) = MessageReader::new(running).read(unit)? else {
+    let Some(message) = MessageReader::new(running).read(entry)? else {
         return Ok(None);
     };
-    let stored_offset = message.queue_offset;
-    // The timer topic has only queue 0.
-    if message.queue_id == 0
+    if message.queue_id == TIMER_QUEUE
         && let Some(queue) = queue
+        && let Some(queue_offset) =
+            find_entry_backwards(running, queue, entry, message.queue_offset)?
     {
-        let newest = stored_offset.min(queue.max_offset.saturating_sub(1));
-        let oldest = stored_offset
-            .saturating_sub(MAX_LOOKBACK)
-            .saturating_add(1)
-            .max(0);
-        for queue_offset in (oldest..=newest).rev() {
-            let entry = running.unit(TIMER_TOPIC, 0, queue_offset)?;
-            if entry.is_some_and(|entry| entry.offset == offset && entry.size == size) {
-                return Ok(Some(queue_offset));
-            }
+        return Ok(Some(queue_offset));
+    }
+    Ok(Some(message.queue_offset))
+}
+
+/// Searches the timer's queue backwards from offset `start` for an entry that points to the same
+/// message as `wanted`, and returns its queue offset.
+fn find_entry_backwards(
+    running: &RunningBroker<'_>,
+    queue: LogEnds,
+    wanted: Unit,
+    start: i64,
+) -> Result<Option<i64>, ReadError> {
+    /// The most queue entries that are searched.
+    const MAX_LOOKBACK: i64 = 20_000;
+    let newest = start.min(queue.max_offset.saturating_sub(1));
+    let oldest = start.saturating_sub(MAX_LOOKBACK).saturating_add(1).max(0);
+    for queue_offset in (oldest..=newest).rev() {
+        let entry = running.unit(TIMER_TOPIC, TIMER_QUEUE, queue_offset)?;
+        if entry.is_some_and(|entry| entry.offset == wanted.offset && entry.size == wanted.size) {
+            return Ok(Some(queue_offset));
         }
     }
-    Ok(Some(stored_offset))
+    Ok(None)
 }
 
 /// Returns true if the store has any timer data.
