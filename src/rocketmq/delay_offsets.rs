@@ -48,23 +48,19 @@ pub(super) fn add_wrong_delay_offset_findings(
     }
     let stored_offsets = config::read_delay_queue_offsets(original, release.known)?;
     let suspects = suspect_delay_queues(&running, &recovery.outcome, settings, &stored_offsets)?;
-    let mut correct_offsets: BTreeMap<i32, Option<i64>> = suspects
-        .into_iter()
-        .map(|queue_id| (queue_id, None))
-        .collect();
-    if !correct_offsets.is_empty() {
-        derive_delay_offsets_from_log(original, &mut correct_offsets)?;
-    }
+    let correct_offsets = derive_delay_offsets_from_log(original, &suspects)?;
 
-    let other_queues = stored_offsets
+    // A queue that was not checked against the log can still have an offset past its end.
+    let unchecked_queues = stored_offsets
         .keys()
         .filter(|queue_id| !correct_offsets.contains_key(queue_id));
     let mut findings = Vec::new();
-    for &queue_id in correct_offsets.keys().chain(other_queues) {
+    for &queue_id in correct_offsets.keys().chain(unchecked_queues) {
         let range = running.offset_range(topics::SCHEDULE, queue_id);
         let offsets = DelayQueueOffsets {
             queue_id,
             stored: stored_offsets.get(&queue_id).copied().unwrap_or(0),
+            // A checked queue without a message in the log has nothing left to deliver.
             correct: correct_offsets
                 .get(&queue_id)
                 .map(|offset| offset.unwrap_or(range.max_offset)),
@@ -123,10 +119,10 @@ impl DelayQueueOffsets {
     fn finding(&self, original: &Store, release: &Release) -> Option<Finding> {
         let Self { stored, range, .. } = self;
         let resume_offset = range.max_offset.min(*stored).max(range.min_offset);
+        // Since 4.9.2 the broker corrects an offset that is past the end of its queue.
+        let is_stuck = *stored > range.max_offset && !release.is_since("4.9.2");
         let (id, severity) = match self.correct {
-            _ if *stored > range.max_offset && !release.is_since("4.9.2") => {
-                (ids::DELAY_OFFSET_STUCK, Severity::Warning)
-            }
+            _ if is_stuck => (ids::DELAY_OFFSET_STUCK, Severity::Warning),
             Some(correct) if correct < resume_offset => {
                 (ids::DELAY_OFFSET_AHEAD, Severity::Warning)
             }
@@ -174,31 +170,39 @@ fn is_delay_offset_implausible(
         || due_after_last_write(offset.max(ends.min_offset))?.saturating_add(TOLERANCE_MS) < 0)
 }
 
-/// Derives the correct offset of each delay queue in `correct_offsets` from the log. That is the
-/// offset after the queue's last delivered message, or its first offset if none was delivered. A
-/// queue without a message in the log keeps `None`.
+/// Derives the correct offset of each given delay queue from the log. That is the offset after the
+/// queue's last delivered message, or its first offset if none was delivered. A queue without a
+/// message in the log gets `None`.
 fn derive_delay_offsets_from_log(
     original: &Store,
-    correct_offsets: &mut BTreeMap<i32, Option<i64>>,
-) -> Result<(), ReadError> {
+    queue_ids: &[i32],
+) -> Result<BTreeMap<i32, Option<i64>>, ReadError> {
+    let mut correct_offsets: BTreeMap<i32, Option<i64>> =
+        queue_ids.iter().map(|&id| (id, None)).collect();
+    if correct_offsets.is_empty() {
+        return Ok(correct_offsets);
+    }
+    // These are the queue id and offset of each delayed message whose copy has not been seen, by
+    // key.
     let mut waiting: BTreeMap<Vec<u8>, (i32, i64)> = BTreeMap::new();
     records::scan_log(original, RecordDetail::Fields, &mut |item| {
         let ScanItem::Record(record) = item else {
             return Ok(());
         };
         let key = property_value(record.properties, "UNIQ_KEY");
-        let (queue, offset) = (record.stored.queue_id, record.stored.queue_offset);
+        let (queue_id, offset) = (record.stored.queue_id, record.stored.queue_offset);
         if !record.is_in_topic(topics::SCHEDULE) {
-            if let Some((queue, offset)) = key.and_then(|key| waiting.remove(key)) {
-                let next = correct_offsets.entry(queue).or_default();
+            if let Some((queue_id, offset)) = key.and_then(|key| waiting.remove(key)) {
+                let next = correct_offsets.entry(queue_id).or_default();
                 *next = (*next).max(Some(offset.saturating_add(1)));
             }
-        } else if let Some(next) = correct_offsets.get_mut(&queue) {
+        } else if let Some(next) = correct_offsets.get_mut(&queue_id) {
             next.get_or_insert(offset);
-            waiting.extend(key.map(|key| (key.to_vec(), (queue, offset))));
+            waiting.extend(key.map(|key| (key.to_vec(), (queue_id, offset))));
         }
         Ok(())
-    })
+    })?;
+    Ok(correct_offsets)
 }
 
 /// Returns the repair that writes `delayOffset.json` with the correct offsets, as determined by
@@ -216,6 +220,7 @@ pub(super) fn delay_offset_file_repair(
     if corrections.is_empty() {
         return None;
     }
+    // The store records a failed read, which is reported as a finding of its own.
     let stored_offsets = config::read_delay_queue_offsets(store, release).ok()?;
     // The file is keyed by delay level, which is one more than the queue id.
     let mut offsets_by_level: BTreeMap<i64, i64> = stored_offsets
@@ -223,6 +228,7 @@ pub(super) fn delay_offset_file_repair(
         .map(|(queue_id, offset)| (i64::from(queue_id).saturating_add(1), offset))
         .collect();
     offsets_by_level.extend(corrections);
+    // The text is built by hand, because the broker's format has unquoted numeric keys.
     let entries: Vec<String> = offsets_by_level
         .iter()
         .map(|(level, offset)| format!("{level}:{offset}"))

@@ -89,28 +89,28 @@ impl EarlyDeliveryCounter<'_> {
                 Ok(entry.is_some_and(predicate))
             })
         };
-        let next = stored_offset.max(range.min_offset).min(range.max_offset);
-        // The pending entries in `from..to` are the ones that recovery rebuilt.
-        let to = first_entry_where((next, range.max_offset), &|entry| {
+        let first_pending = stored_offset.max(range.min_offset).min(range.max_offset);
+        // Find the range of pending entries that recovery rebuilt without a due time.
+        let rebuilt_end = first_entry_where((first_pending, range.max_offset), &|entry| {
             entry.offset > *self.rebuilt.end()
         })?;
-        let from = first_entry_where((next, to), &|entry| {
+        let rebuilt_start = first_entry_where((first_pending, rebuilt_end), &|entry| {
             entry.offset >= *self.rebuilt.start() && !has_due_time(entry)
         })?;
 
         // They are delivered at once, or as soon as the pending entry before them is due.
         let due_time_at = |offset| due_time(running, &self.levels, queue_id, offset);
         let mut on_time_until = self.now;
-        if from > next
-            && let Some(previous_due_time) = due_time_at(from.saturating_sub(1))?
+        if rebuilt_start > first_pending
+            && let Some(previous_due_time) = due_time_at(rebuilt_start.saturating_sub(1))?
             && previous_due_time > self.now
         {
             on_time_until = previous_due_time.saturating_add(TOLERANCE_MS);
         }
-        let first_early = running.first_offset_where((from, to), |offset| {
+        let first_early = running.first_offset_where((rebuilt_start, rebuilt_end), |offset| {
             Ok(due_time_at(offset)?.is_some_and(|time| time > on_time_until))
         })?;
-        Ok(pos_of(to.saturating_sub(first_early)))
+        Ok(pos_of(rebuilt_end.saturating_sub(first_early)))
     }
 }
 

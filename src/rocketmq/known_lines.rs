@@ -10,16 +10,19 @@ use crate::recovery::finding::MIXED_OWNERS;
 use crate::recovery::server_log::catalog::Impact::{Context, Fails, Harmless, Harms, Symptom};
 use crate::recovery::server_log::catalog::{KnownLine, LogCatalog, OTHER, UNKNOWN};
 
-const CONF: &[&str] = &["broker.conf"];
-const LOG: &[&str] = &["commitlog", "consumequeue", "checkpoint", "abort"];
+const CONF_FILES: &[&str] = &["broker.conf"];
+const RECOVERY_FILES: &[&str] = &["commitlog", "consumequeue", "checkpoint", "abort"];
 
 /// Returns the catalog with which a RocketMQ log is recognised and its lines are explained.
 pub(super) fn catalog() -> LogCatalog {
+    // The order matters, because the first known line that matches a log entry explains it.
     let groups = [
         host_lines(),
         setting_lines(),
+        file_size_lines(),
         load_lines(),
         record_lines(),
+        log_end_lines(),
         queue_lines(),
         other_lines(),
     ];
@@ -106,32 +109,32 @@ fn host_lines() -> Vec<KnownLine> {
         KnownLine::new(ids::PORT_NONE, Fails)
             .existing_text("finding.port-none")
             .matching(&["port out of range:{port}"])
-            .needs(CONF),
+            .needs(CONF_FILES),
         KnownLine::new(ids::PORT_TWICE, Fails)
             .add_text("port-in-use")
             .matching(&["java.net.BindException: Address already in use"])
-            .needs(CONF),
+            .needs(CONF_FILES),
         KnownLine::new(ids::DISK_WRITE_LIMIT, Harms)
             .add_text("disk-full")
             .matching(&["so mark disk full", "No space left on device"]),
     ]
 }
 
-/// Returns the known lines about settings that the broker rejects.
+/// Returns the known lines about settings and metadata files that the broker rejects.
 fn setting_lines() -> Vec<KnownLine> {
     vec![
         KnownLine::new(recovery::ids::SETTING_ESCAPE, Fails)
             .add_text("setting-escape")
             // Backslashes in a log are read as slashes.
             .matching(&["Malformed /uxxxx encoding"])
-            .needs(CONF),
+            .needs(CONF_FILES),
         KnownLine::new(recovery::ids::SETTING_INVALID, Fails)
             .add_text("setting-invalid")
             .matching(&[
                 "The Name Server Address[{value}] illegal",
                 "ThreadPoolExecutor.<init> && IllegalArgumentException && BrokerController.init",
             ])
-            .needs(CONF),
+            .needs(CONF_FILES),
         KnownLine::new(recovery::ids::SETTING_UNMET, Fails)
             .add_text("setting-unmet")
             .matching(&[
@@ -140,14 +143,14 @@ fn setting_lines() -> Vec<KnownLine> {
                 "NullPointerException && DLedgerConfig.getSelfId",
                 "NullPointerException && MessageStoreConfig.getdLegerSelfId",
             ])
-            .needs(CONF),
+            .needs(CONF_FILES),
         KnownLine::of_rule(&rules::DELAY_LEVELS, Fails)
             .matching(&[
                 "parseDelayLevel exception",
                 "parse message delay level failed",
                 "ScheduleMessageService.parseDelayLevel(",
             ])
-            .needs(CONF),
+            .needs(CONF_FILES),
         KnownLine::new(rules::DELAY_OFFSETS.id, Fails)
             .add_text("json-and-backup")
             .matching(&["load {path} Failed && /delayOffset.json"]),
@@ -168,21 +171,21 @@ fn setting_lines() -> Vec<KnownLine> {
     ]
 }
 
-/// Returns the known lines about files that the store cannot open.
-fn load_lines() -> Vec<KnownLine> {
+/// Returns the known lines about files of the wrong size.
+fn file_size_lines() -> Vec<KnownLine> {
     let wrong_length = |rule, folder| {
         KnownLine::of_rule(rule, Fails)
             .add_text("file-length")
             .simulated(&lines::LENGTH_NOT_MATCHED)
             .and(folder)
-            .needs(CONF)
+            .needs(CONF_FILES)
     };
     let ignored = |rule, folder| {
         KnownLine::of_rule(rule, Harms)
             .add_text("file-length")
             .matching(&["{path} {length} length not matched message store config value, ignore"])
             .and(folder)
-            .needs(CONF)
+            .needs(CONF_FILES)
     };
     vec![
         ignored(&rules::QUEUE_REST_PASSED, "/consumequeue/"),
@@ -200,6 +203,12 @@ fn load_lines() -> Vec<KnownLine> {
             .matching(&["Timer wheel length:{length} != expected:{expected}"])
             .needs(&["timerwheel", "broker.conf"]),
         KnownLine::of_rule(&rules::LOG_EMPTY_LAST, Harmless).simulated(&lines::EMPTY_FILE_DELETED),
+    ]
+}
+
+/// Returns the known lines about misnamed, missing and inconsistent files.
+fn load_lines() -> Vec<KnownLine> {
+    vec![
         KnownLine::of_rule(&rules::INDEX_NAME, Harmless)
             .simulated(&lines::INDEX_NAME)
             .and("/index/")
@@ -212,10 +221,10 @@ fn load_lines() -> Vec<KnownLine> {
             .needs(&["commitlog"]),
         KnownLine::of_rule(&rules::MIN_OFFSET_EMPTY_FILE, Fails)
             .matching(&["IllegalArgumentException && ConsumeQueue.correctMinOffset("])
-            .needs(LOG),
+            .needs(RECOVERY_FILES),
         KnownLine::of_rule(&rules::CHECK_HUGE_SIZE, Fails)
             .matching(&["OutOfMemoryError && CommitLog.checkMessageAndReturnSize("])
-            .needs(LOG),
+            .needs(RECOVERY_FILES),
         KnownLine::of_rule(&rules::COPY_APART, Fails)
             .matching(&["not satisfied readable conditions && CombineConsumeQueueStore.start("]),
         KnownLine::of_rule(&rules::COMPACTION_ALONE, Fails)
@@ -229,25 +238,26 @@ fn load_lines() -> Vec<KnownLine> {
             .add_text("hole")
             .simulated(&lines::HOLE)
             .and("/commitlog")
-            .needs(LOG)
+            .needs(RECOVERY_FILES)
             .sample("hole-in-the-middle"),
     ]
 }
 
-/// Returns the known lines about invalid records and the end of the commit log.
+/// Returns the known lines about invalid records. The first match wins, so the special cases of a
+/// line precede its general case.
 fn record_lines() -> Vec<KnownLine> {
     let invalid = |rule, line| {
         KnownLine::of_rule(rule, Harms)
             .simulated(line)
             .add_text("scan-stops")
-            .needs(LOG)
+            .needs(RECOVERY_FILES)
     };
     vec![
         KnownLine::new(rules::CHECK_MAGIC.id, Harms)
             .add_text("dispatch-stuck")
             .simulated(&lines::ILLEGAL_MAGIC)
             .and("ReputMessageService")
-            .needs(LOG),
+            .needs(RECOVERY_FILES),
         KnownLine::new(rules::CHECK_ZEROS.id, Harmless)
             .add_text("zeros")
             .simulated(&lines::ILLEGAL_MAGIC)
@@ -268,31 +278,38 @@ fn record_lines() -> Vec<KnownLine> {
         invalid(&rules::CHECK_NEGATIVE_SIZE, &lines::CHECK_THREW).and("NegativeArraySize"),
         invalid(&rules::CHECK_UNDERFLOW, &lines::CHECK_THREW).and("BufferUnderflow"),
         invalid(&rules::CHECK_PART, &lines::CHECK_THREW).and("IndexOutOfBounds"),
+    ]
+}
+
+/// Returns the known lines about the end of the commit log, and about data that dispatch skips.
+fn log_end_lines() -> Vec<KnownLine> {
+    vec![
         KnownLine::new(rules::SCAN_END.id, Harms)
             .add_text("half-message")
             .simulated(&lines::HALF_MESSAGE)
-            .needs(LOG)
+            .needs(RECOVERY_FILES)
             .sample("torn-tail"),
         KnownLine::new(rules::LOGIC_DIRTY.id, Harms)
             .add_text("queues-ahead")
             .simulated(&lines::QUEUES_AHEAD)
             .when(|line| line.number("ahead") > line.number("offset"))
             .blames(&rules::CHECK_ZEROS, "zeros-too-early")
-            .needs(LOG)
+            .needs(RECOVERY_FILES)
             .sample("queues-ahead"),
         KnownLine::new(rules::LOGIC_DIRTY.id, Harmless)
             .add_text("queues-level")
             .simulated(&lines::QUEUES_AHEAD),
         KnownLine::of_rule(&rules::REPUT_SKIPPED_REST, Harms)
             .simulated(&lines::REPUT_SKIPPED)
-            .needs(LOG),
+            .needs(RECOVERY_FILES),
         KnownLine::of_rule(&rules::REPUT_SKIPPED_ONE, Harms)
             .simulated(&lines::REPUT_LENGTHS)
-            .needs(LOG),
+            .needs(RECOVERY_FILES),
     ]
 }
 
-/// Returns the known lines about the kind of shutdown and the rebuilding of queues.
+/// Returns the known lines about the kind of shutdown, a missing commit log, and the rebuilding of
+/// queues and the index.
 fn queue_lines() -> Vec<KnownLine> {
     vec![
         KnownLine::of_rule(&rules::ABORT_PRESENT, Harmless)
@@ -304,6 +321,7 @@ fn queue_lines() -> Vec<KnownLine> {
             .add_text("new-store")
             .simulated(&lines::NO_LOG)
             .when(|line| {
+                // A store is new if its startup has begun but has loaded no queue.
                 let has_begun = [&rules::ABORT_ABSENT, &rules::ABORT_PRESENT]
                     .iter()
                     .any(|rule| line.seen.contains(rule.id));
@@ -316,12 +334,12 @@ fn queue_lines() -> Vec<KnownLine> {
         KnownLine::of_rule(&rules::DISPATCH_PLACE_TAKEN, Harmless).simulated(&lines::PLACE_TAKEN),
         KnownLine::of_rule(&rules::DISPATCH_OUT_OF_ORDER, Harms)
             .simulated(&lines::OUT_OF_ORDER)
-            .needs(LOG)
+            .needs(RECOVERY_FILES)
             .sample("queues-behind"),
         KnownLine::of_rule(&rules::DISPATCH_NO_FILE, Harms)
             .simulated(&lines::PUT_FAILED)
             .simulated(&lines::QUEUE_BROKEN)
-            .needs(LOG),
+            .needs(RECOVERY_FILES),
         KnownLine::of_rule(&rules::INDEX_NEW_FILE, Context)
             .simulated(&lines::INDEX_OVER)
             .simulated(&lines::INDEX_FULL),

@@ -201,8 +201,9 @@ impl broker::StoreDetector for RocketMq {
     }
 }
 
-/// Adds to `recovery` what happens to timer, delayed and transactional messages after startup.
-/// Read errors are ignored, so that the result of the startup is still reported.
+/// Adds to `recovery` what happens to timer, delayed and transactional messages after startup. A
+/// failed read ends only the analysis that made it. The store records the failure, and
+/// `brokers::failed_read_findings` reports it.
 fn analyse_deferred_delivery(
     store: &Store,
     recovery: &mut RecoveryResult,
@@ -213,6 +214,7 @@ fn analyse_deferred_delivery(
     let _ = redelivery::add_duplicate_delivery_findings(store, recovery, release);
     let settings = settings_of(store, options);
     let is_slave = open::replication::is_fixed_slave(store, options, &settings);
+    // A slave delivers none of these messages, and copies `delayOffset.json` from its master.
     if !is_slave {
         let _ = delay_offsets::add_wrong_delay_offset_findings(store, recovery, release, &settings);
     }
@@ -226,6 +228,17 @@ fn analyse_deferred_delivery(
     if is_slave {
         let findings = &mut recovery.outcome.findings;
         findings.retain(|finding| !redelivery::MASTER_ONLY_FINDINGS.contains(&finding.id.as_str()));
+    }
+}
+
+/// Renames the settings in a repair that `release` knows only under an old, misspelled name.
+fn use_legacy_setting_names(repair: &mut Repair, release: &Release) {
+    for edit in &mut repair.edits {
+        if let Edit::Set { setting, .. } = edit
+            && let Some(legacy_name) = options::file::legacy_setting_name(setting, release)
+        {
+            legacy_name.clone_into(setting);
+        }
     }
 }
 
@@ -252,6 +265,7 @@ impl broker::StartupSimulator for RocketMq {
         analyse_deferred_delivery(store, &mut recovery, options, &release);
 
         let findings = &mut recovery.outcome.findings;
+        // Queues that were only left out of the input must not be reported as damage.
         let omitted_paths = open::parts::paths_omitted_from_input(store);
         if omitted_paths.contains(&format::layout::consume_queue_dir()) {
             findings.retain(open::parts::finding_applies_without_queues);
@@ -406,14 +420,7 @@ impl broker::RepairProposer for RocketMq {
         let mut repair = store_repair
             .or_else(|| delay_offsets::delay_offset_file_repair(store, outcome, release.known))?;
         repairs::keep_idle_queues(store, &settings, &mut repair).ok()?;
-        // Old releases know some settings only under a misspelled name.
-        for edit in &mut repair.edits {
-            if let Edit::Set { setting, .. } = edit
-                && let Some(legacy_name) = options::file::legacy_setting_name(setting, &release)
-            {
-                legacy_name.clone_into(setting);
-            }
-        }
+        use_legacy_setting_names(&mut repair, &release);
         Some(repair)
     }
 

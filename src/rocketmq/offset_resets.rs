@@ -42,12 +42,21 @@ pub(super) fn count_offset_resets(
     release: &Release,
     settings: &Settings,
 ) -> Result<OffsetResets, ReadError> {
-    let Some(running) = RunningBroker::new(trial.started, release) else {
+    let SimulatedStartup {
+        found: original,
+        edited,
+        remedies: repairs,
+        started: recovery,
+        asked: options,
+        ..
+    } = *trial;
+    let Some(running) = RunningBroker::new(recovery, release) else {
         return Ok(OffsetResets::default());
     };
-    let mut input = trial.found.clone();
-    if running.memory.in_rocksdb && !trial.remedies.is_empty() {
-        for (path, entries) in rocksdb_queues::virtual_queue_files(trial.found, settings)? {
+    // The search for idle queues reads queue files, so RocksDB queues are presented as files.
+    let mut input = original.clone();
+    if running.memory.in_rocksdb && !repairs.is_empty() {
+        for (path, entries) in rocksdb_queues::virtual_queue_files(original, settings)? {
             input.insert(path, entries);
         }
     }
@@ -56,14 +65,19 @@ pub(super) fn count_offset_resets(
     let mut restarted = find_idle_queues(&input, is_empty_after_startup)?;
     let mut missing = None;
     // A slave takes each queue offset from the master's messages, and never assigns one.
-    if !replication::is_fixed_slave(trial.edited, trial.asked, settings) {
-        let mut without_files = find_queues_without_files(trial.found, release)?;
+    if !replication::is_fixed_slave(edited, options, settings) {
+        let mut without_files = find_queues_without_files(original, release)?;
         without_files.retain(|queue, _| is_empty_after_startup(queue));
-        if replication::is_elected(trial.edited, trial.asked, settings) {
+        if replication::is_elected(edited, options, settings) {
             missing = missing_queues_finding(&without_files);
         }
         restarted.append(&mut without_files);
     }
+    Ok(summarize_resets(&restarted, missing))
+}
+
+/// Sums up the queues in `restarted`, which holds the offset at which each of them ended.
+fn summarize_resets(restarted: &BTreeMap<QueueKey, i64>, missing: Option<Finding>) -> OffsetResets {
     let offsets = restarted
         .values()
         .fold(0u64, |sum, end| sum.saturating_add(pos_of(*end)));
@@ -72,11 +86,11 @@ pub(super) fn count_offset_resets(
         let facts = facts! { queues = restarted.len(), queue = queue, messages = offsets };
         Finding::new(ids::PLAN_QUEUES_RESTART, Severity::Warning, None, facts)
     });
-    Ok(OffsetResets {
+    OffsetResets {
         offsets,
         note,
         missing,
-    })
+    }
 }
 
 /// Returns the finding that asks for the files of these queues from another node. It names the
@@ -89,7 +103,8 @@ fn missing_queues_finding(end_offsets: &BTreeMap<QueueKey, i64>) -> Option<Findi
 
 /// Returns the queues of applications that have committed offsets but no files, each with its
 /// highest committed offset. The result is empty unless retention has run, because the log can
-/// rebuild every queue until then.
+/// rebuild every queue until then. It is also empty if the queues are in RocksDB, where none of
+/// them has files.
 pub(super) fn find_queues_without_files(
     store: &Store,
     release: &Release,
@@ -103,9 +118,10 @@ pub(super) fn find_queues_without_files(
         .map(|(_, queue, _)| queue)
         .collect();
     let tables = ConfigTables::of(&config::load(store, release.known)?, release);
-    for ((_, topic), offsets) in &tables.positions {
+    let committed_offsets = &tables.positions;
+    for ((_group, topic), offsets) in committed_offsets {
         let has_batch_queues = store.is_dir(&StorePath::new("batchconsumequeue").join(topic));
-        let Some(counts) = tables.topics.get(topic) else {
+        let Some(queue_counts) = tables.topics.get(topic) else {
             continue;
         };
         if topics::is_internal(topic) || has_batch_queues {
@@ -114,7 +130,8 @@ pub(super) fn find_queues_without_files(
         for (&id, &offset) in offsets {
             let topic = topic.clone();
             let queue = QueueKey { topic, id };
-            if offset > 0 && (0..counts.read).contains(&id) && !queues_with_files.contains(&queue) {
+            let is_readable = (0..queue_counts.read).contains(&id);
+            if offset > 0 && is_readable && !queues_with_files.contains(&queue) {
                 let highest = highest_offsets.entry(queue).or_insert(offset);
                 *highest = offset.max(*highest);
             }

@@ -391,90 +391,80 @@ impl Settings {
     }
 
     /// Applies one setting by the broker's name for it. Returns false if the key is unknown.
-    fn set(&mut self, key: &str, value: &str) -> Result<bool, BadSetting> {
-        let invalid = |takes| BadSetting {
-            key: key.to_owned(),
-            value: value.to_owned(),
-            takes,
-        };
-        let integer = |takes| java::parse_int(value.trim()).ok_or_else(|| invalid(takes));
-        let positive = || {
-            java::parse_int(value.trim())
-                .filter(|number| *number > 0)
-                .ok_or_else(|| invalid("a whole number from 1 to 2147483647"))
-        };
-        let flag = || match value.trim().to_ascii_lowercase().as_str() {
-            "true" => Ok(true),
-            "false" => Ok(false),
-            _ => Err(invalid("true or false")),
-        };
-        let lists_store_type = |store_type: &str| {
-            value
-                .split(';')
-                .any(|listed| listed.trim().eq_ignore_ascii_case(store_type))
-        };
+    fn set(&mut self, key: &str, text: &str) -> Result<bool, BadSetting> {
+        let value = SettingValue { key, text };
         match key {
-            "mappedFileSizeCommitLog" => self.mapped_file_size_commit_log = positive()?,
+            "mappedFileSizeCommitLog" => self.mapped_file_size_commit_log = value.positive()?,
             "mappedFileSizeConsumeQueue" => {
-                self.mapped_file_size_consume_queue = round_up_to_entry_size(positive()?)
+                self.mapped_file_size_consume_queue = round_up_to_entry_size(value.positive()?)
             }
-            "maxHashSlotNum" => self.max_hash_slot_num = positive()?,
-            "maxIndexNum" => self.max_index_num = positive()?,
-            "messageIndexEnable" => self.message_index_enable = flag()?,
-            "messageIndexSafe" => self.message_index_safe = flag()?,
-            "checkCRCOnRecover" => self.check_crc_on_recover = flag()?,
-            "duplicationEnable" => self.duplication_enable = flag()?,
-            "messageDelayLevel" => value.clone_into(&mut self.message_delay_level),
-            "enabledAppendPropCRC" => self.enabled_append_prop_crc = flag()?,
-            "forceVerifyPropCRC" => self.force_verify_prop_crc = flag()?,
+            "maxHashSlotNum" => self.max_hash_slot_num = value.positive()?,
+            "maxIndexNum" => self.max_index_num = value.positive()?,
+            "messageIndexEnable" => self.message_index_enable = value.flag()?,
+            "messageIndexSafe" => self.message_index_safe = value.flag()?,
+            "checkCRCOnRecover" => self.check_crc_on_recover = value.flag()?,
+            "duplicationEnable" => self.duplication_enable = value.flag()?,
+            "messageDelayLevel" => text.clone_into(&mut self.message_delay_level),
+            "enabledAppendPropCRC" => self.enabled_append_prop_crc = value.flag()?,
+            "forceVerifyPropCRC" => self.force_verify_prop_crc = value.flag()?,
             "commitLogRecoverMaxNum" => {
-                self.commit_log_recover_max_num = integer("a whole number")?
+                self.commit_log_recover_max_num = value.integer("a whole number")?
             }
             "checkCommitLogOffsetOnRecover" => {
-                self.check_commit_log_offset_on_recover = flag()?;
+                self.check_commit_log_offset_on_recover = value.flag()?;
             }
-            LOG_FOLDERS => value.clone_into(&mut self.store_path_commit_log),
-            "storeType" => value.trim().clone_into(&mut self.store_type),
-            EXTENSION => self.consume_queue_ext = flag()?,
-            EXTENSION_SIZE => self.mapped_file_size_consume_queue_ext = positive()?,
-            DOUBLE_WRITE => self.double_write.enable = Some(flag()?),
-            PREFERRED_QUEUES => {
-                self.double_write.prefers_rocksdb = lists_store_type(ROCKSDB_STORE_TYPE)
+            LOG_FOLDERS => text.clone_into(&mut self.store_path_commit_log),
+            "storeType" => text.trim().clone_into(&mut self.store_type),
+            EXTENSION => self.consume_queue_ext = value.flag()?,
+            EXTENSION_SIZE => self.mapped_file_size_consume_queue_ext = value.positive()?,
+            "enableDLegerCommitLog" => self.dledger_commit_log = value.flag()?,
+            "mappedFileSizeForEntryIndex" => self.dledger_index_file_size = value.positive()?,
+            "enableCompaction" => self.compaction.enable = value.flag()?,
+            "compactionMappedFileSize" => self.compaction.mapped_file_size = value.positive()?,
+            "compactionCqMappedFileSize" => {
+                self.compaction.cq_mapped_file_size = value.positive()?
             }
+            "enableControllerMode" => self.controller_mode = value.flag()?,
+            "transientStorePoolEnable" => self.transient_store_pool = value.flag()?,
+            "fileReservedTime" => self.file_reserved_time = value.integer("a number of hours")?,
+            "deleteWhen" => text.clone_into(&mut self.delete_when),
+            "diskMaxUsedSpaceRatio" => self.disk_max_used_space_ratio = value.positive()?,
+            "diskSpaceCleanForciblyRatio" => {
+                self.disk_space_clean_forcibly_ratio = value.positive()?
+            }
+            "cleanFileForciblyEnable" => self.clean_file_forcibly_enable = value.flag()?,
+            "timerWheelEnable" => self.timer.wheel_enable = value.flag()?,
+            "timerPrecisionMs" => {
+                self.timer.precision_ms = round_timer_precision(value.positive()?)
+            }
+            "timerRollWindowSlot" => self.timer.roll_window_slot = i64::from(value.positive()?),
+            "mappedFileSizeTimerLog" => self.timer.mapped_file_size_timer_log = value.positive()?,
+            // These settings are known, but other code reads them.
+            NAME_SERVERS | FLUSH_TYPE => {}
+            _ if PORTS.contains(&key) || ROLE.contains(&key) => {}
+            _ => return self.set_double_write(&value),
+        }
+        Ok(true)
+    }
+
+    /// Applies one setting of the RocksDB copy of the queues. Returns false for any other key.
+    fn set_double_write(&mut self, value: &SettingValue<'_>) -> Result<bool, BadSetting> {
+        match value.key {
+            DOUBLE_WRITE => self.double_write.enable = Some(value.flag()?),
+            PREFERRED_QUEUES => self.double_write.prefers_rocksdb = value.lists(ROCKSDB_STORE_TYPE),
             "combineCQMaxExtraSearchCommitLogFiles" => {
-                self.double_write.extra_files = integer("a whole number")?
+                self.double_write.extra_files = value.integer("a whole number")?
             }
             "combineCQLoadingCQTypes" => {
-                self.double_write.is_no_copy |= !STORE_TYPES.into_iter().all(lists_store_type);
+                self.double_write.is_no_copy |= !STORE_TYPES.iter().all(|name| value.lists(name));
             }
             "combineAssignOffsetCQType" => {
-                self.double_write.is_no_copy |= !lists_store_type(FILE_STORE_TYPE)
+                self.double_write.is_no_copy |= !value.lists(FILE_STORE_TYPE)
             }
             "combineCQUseRocksdbForLmq" | "rocksdbCQSelectiveDoubleWriteEnable" => {
-                self.double_write.is_no_copy |= flag()?;
+                self.double_write.is_no_copy |= value.flag()?;
             }
-            "enableDLegerCommitLog" => self.dledger_commit_log = flag()?,
-            "mappedFileSizeForEntryIndex" => self.dledger_index_file_size = positive()?,
-            "enableCompaction" => self.compaction.enable = flag()?,
-            "compactionMappedFileSize" => self.compaction.mapped_file_size = positive()?,
-            "compactionCqMappedFileSize" => self.compaction.cq_mapped_file_size = positive()?,
-            "enableControllerMode" => self.controller_mode = flag()?,
-            "transientStorePoolEnable" => self.transient_store_pool = flag()?,
-            "fileReservedTime" => self.file_reserved_time = integer("a number of hours")?,
-            "deleteWhen" => value.clone_into(&mut self.delete_when),
-            "diskMaxUsedSpaceRatio" => self.disk_max_used_space_ratio = positive()?,
-            "diskSpaceCleanForciblyRatio" => self.disk_space_clean_forcibly_ratio = positive()?,
-            "cleanFileForciblyEnable" => self.clean_file_forcibly_enable = flag()?,
-            "timerWheelEnable" => self.timer.wheel_enable = flag()?,
-            "timerPrecisionMs" => self.timer.precision_ms = round_timer_precision(positive()?),
-            "timerRollWindowSlot" => self.timer.roll_window_slot = i64::from(positive()?),
-            "mappedFileSizeTimerLog" => self.timer.mapped_file_size_timer_log = positive()?,
-            // These settings are known, but other code reads them.
-            _ => {
-                return Ok(PORTS.contains(&key)
-                    || ROLE.contains(&key)
-                    || [NAME_SERVERS, FLUSH_TYPE].contains(&key));
-            }
+            _ => return Ok(false),
         }
         Ok(true)
     }
@@ -482,33 +472,72 @@ impl Settings {
     /// Returns the value of a setting for display. Numbers and flags are always safe to show. Other
     /// non-default values may contain user data, so they are marked for redaction.
     fn display_value(&self, key: &str) -> Fact {
+        let plain = |value: &dyn ToString| Fact::word(value.to_string());
         match key {
-            "mappedFileSizeCommitLog" => Fact::word(self.mapped_file_size_commit_log.to_string()),
-            "mappedFileSizeConsumeQueue" => {
-                Fact::word(self.mapped_file_size_consume_queue.to_string())
-            }
-            "maxHashSlotNum" => Fact::word(self.max_hash_slot_num.to_string()),
-            "maxIndexNum" => Fact::word(self.max_index_num.to_string()),
-            "messageIndexEnable" => Fact::word(self.message_index_enable.to_string()),
-            "messageIndexSafe" => Fact::word(self.message_index_safe.to_string()),
-            "checkCRCOnRecover" => Fact::word(self.check_crc_on_recover.to_string()),
-            "duplicationEnable" => Fact::word(self.duplication_enable.to_string()),
+            "mappedFileSizeCommitLog" => plain(&self.mapped_file_size_commit_log),
+            "mappedFileSizeConsumeQueue" => plain(&self.mapped_file_size_consume_queue),
+            "maxHashSlotNum" => plain(&self.max_hash_slot_num),
+            "maxIndexNum" => plain(&self.max_index_num),
+            "messageIndexEnable" => plain(&self.message_index_enable),
+            "messageIndexSafe" => plain(&self.message_index_safe),
+            "checkCRCOnRecover" => plain(&self.check_crc_on_recover),
+            "duplicationEnable" => plain(&self.duplication_enable),
             "messageDelayLevel" => Fact::one_of(&[DELAY_LEVELS], &self.message_delay_level),
-            "enabledAppendPropCRC" => Fact::word(self.enabled_append_prop_crc.to_string()),
-            "forceVerifyPropCRC" => Fact::word(self.force_verify_prop_crc.to_string()),
-            "commitLogRecoverMaxNum" => Fact::word(self.commit_log_recover_max_num.to_string()),
-            "checkCommitLogOffsetOnRecover" => {
-                Fact::word(self.check_commit_log_offset_on_recover.to_string())
-            }
+            "enabledAppendPropCRC" => plain(&self.enabled_append_prop_crc),
+            "forceVerifyPropCRC" => plain(&self.force_verify_prop_crc),
+            "commitLogRecoverMaxNum" => plain(&self.commit_log_recover_max_num),
+            "checkCommitLogOffsetOnRecover" => plain(&self.check_commit_log_offset_on_recover),
             LOG_FOLDERS => Fact::one_of(&[DEFAULT_LOG_DIR], &self.store_path_commit_log),
             "storeType" => Fact::one_of(&STORE_TYPES, &self.store_type),
-            EXTENSION => Fact::word(self.consume_queue_ext.to_string()),
-            DOUBLE_WRITE => Fact::word(self.double_write.enable.unwrap_or(false).to_string()),
-            "enableDLegerCommitLog" => Fact::word(self.dledger_commit_log.to_string()),
-            "enableControllerMode" => Fact::word(self.controller_mode.to_string()),
-            "transientStorePoolEnable" => Fact::word(self.transient_store_pool.to_string()),
+            EXTENSION => plain(&self.consume_queue_ext),
+            DOUBLE_WRITE => plain(&self.double_write.enable.unwrap_or(false)),
+            "enableDLegerCommitLog" => plain(&self.dledger_commit_log),
+            "enableControllerMode" => plain(&self.controller_mode),
+            "transientStorePoolEnable" => plain(&self.transient_store_pool),
+            // No other setting is displayed.
             _ => Fact::from(""),
         }
+    }
+}
+
+/// The unparsed value of a setting, with its key for error messages.
+struct SettingValue<'v> {
+    key: &'v str,
+    text: &'v str,
+}
+
+impl SettingValue<'_> {
+    fn invalid(&self, expected: &'static str) -> BadSetting {
+        BadSetting {
+            key: self.key.to_owned(),
+            value: self.text.to_owned(),
+            takes: expected,
+        }
+    }
+
+    fn integer(&self, expected: &'static str) -> Result<i32, BadSetting> {
+        java::parse_int(self.text.trim()).ok_or_else(|| self.invalid(expected))
+    }
+
+    fn positive(&self) -> Result<i32, BadSetting> {
+        java::parse_int(self.text.trim())
+            .filter(|number| *number > 0)
+            .ok_or_else(|| self.invalid("a whole number from 1 to 2147483647"))
+    }
+
+    fn flag(&self) -> Result<bool, BadSetting> {
+        match self.text.trim().to_ascii_lowercase().as_str() {
+            "true" => Ok(true),
+            "false" => Ok(false),
+            _ => Err(self.invalid("true or false")),
+        }
+    }
+
+    /// Returns true if the value is a list, separated by semicolons, that contains `item`.
+    fn lists(&self, item: &str) -> bool {
+        self.text
+            .split(';')
+            .any(|listed| listed.trim().eq_ignore_ascii_case(item))
     }
 }
 
@@ -572,6 +601,7 @@ pub fn resolve_options(
     for (key, value) in &effective.settings {
         let is_known = settings.set(key, value)?;
         if is_known {
+            // The value is no longer assumed, unless the broker ignores the line that sets it.
             let is_displayed = assumed.remove(key).is_some();
             if is_displayed && effective.defaulted.contains(&key.as_str()) {
                 assumed.insert(key.clone(), SettingSource::Default);

@@ -73,18 +73,30 @@ pub(crate) fn add_duplicate_delivery_findings(
         let last_write = outcome.map.clock.last().map_or(0, |(_, time)| *time);
         let delay_offsets = config::read_delay_queue_offsets(original, release.known)?;
         let staged = reader.due_delayed_messages(&delay_offsets, last_write)?;
-        findings.extend(reader.find_duplicates(DELAYED_TWICE, staged)?);
+        let duplicates = reader.find_duplicates(&staged)?;
+        findings.extend(duplicates_finding(DELAYED_TWICE, &duplicates));
     }
-    if running
-        .offset_range(topics::HALF, TRANSACTION_QUEUE)
-        .max_offset
-        > 0
-    {
+    let half_queue = running.offset_range(topics::HALF, TRANSACTION_QUEUE);
+    if half_queue.max_offset > 0 {
         let staged = reader.undecided_half_messages(original, release)?;
-        findings.extend(reader.find_duplicates(COMMITTED_TWICE, staged)?);
+        let duplicates = reader.find_duplicates(&staged)?;
+        findings.extend(duplicates_finding(COMMITTED_TWICE, &duplicates));
     }
     recovery.outcome.findings.extend(findings);
     Ok(())
+}
+
+/// Returns a finding that counts `duplicates` and points to the first, or `None` if there are none.
+fn duplicates_finding(id: &str, duplicates: &[&DelayedOrHalfMessage]) -> Option<Finding> {
+    let first = duplicates.first()?;
+    let (topic, _) = &first.queue;
+    let facts = facts! { messages = duplicates.len(), topic = Fact::topic(topic.as_str()) };
+    let mut finding = Finding::new(id, Severity::Warning, Some(first.location.clone()), facts);
+    finding.hazard = Some(Hazard {
+        messages: u64::try_from(duplicates.len()).ok(),
+        ..Hazard::default()
+    });
+    Some(finding)
 }
 
 /// A delayed or half message that the broker will store under its real topic after startup.
@@ -94,7 +106,7 @@ struct DelayedOrHalfMessage {
     key: Vec<u8>,
     /// The earliest time at which a copy of this message can have been stored.
     not_before: i64,
-    place: Location,
+    location: Location,
 }
 
 impl DelayedOrHalfMessage {
@@ -108,7 +120,7 @@ impl DelayedOrHalfMessage {
             ),
             key: property("UNIQ_KEY")?.to_vec(),
             not_before: record.store_timestamp?.max(due),
-            place: record.place.clone(),
+            location: record.place.clone(),
         })
     }
 }
@@ -198,6 +210,7 @@ impl QueueReader<'_> {
         let op_offsets = unchecked_offsets(topics::OP);
         let half_offsets = unchecked_offsets(topics::HALF);
 
+        // An op record lists the offsets of half messages that were committed or rolled back.
         let mut decided = BTreeSet::new();
         for offset in op_offsets {
             if let Some(record) = self.read(topics::OP, TRANSACTION_QUEUE, offset)? {
@@ -214,16 +227,14 @@ impl QueueReader<'_> {
         Ok(undecided)
     }
 
-    /// Returns a finding that counts the delayed or half messages in `staged` that will be
-    /// delivered twice. A message counts if its destination queue already has a copy, or if
-    /// `staged` contains it more than once.
-    fn find_duplicates(
+    /// Returns the messages in `staged` that will be delivered twice: those whose destination queue
+    /// already has a copy, and those that repeat an earlier one in `staged`.
+    fn find_duplicates<'m>(
         &mut self,
-        finding_id: &str,
-        staged: Vec<DelayedOrHalfMessage>,
-    ) -> Result<Option<Finding>, ReadError> {
+        staged: &'m [DelayedOrHalfMessage],
+    ) -> Result<Vec<&'m DelayedOrHalfMessage>, ReadError> {
         let mut by_queue: BTreeMap<&(String, i32), Vec<&DelayedOrHalfMessage>> = BTreeMap::new();
-        for message in &staged {
+        for message in staged {
             by_queue.entry(&message.queue).or_default().push(message);
         }
         let mut duplicates: Vec<&DelayedOrHalfMessage> = Vec::new();
@@ -238,26 +249,11 @@ impl QueueReader<'_> {
                 }
             }
         }
-        let Some(first) = duplicates.first() else {
-            return Ok(None);
-        };
-        let (topic, _) = &first.queue;
-        let facts = facts! { messages = duplicates.len(), topic = Fact::topic(topic.as_str()) };
-        let mut finding = Finding::new(
-            finding_id,
-            Severity::Warning,
-            Some(first.place.clone()),
-            facts,
-        );
-        finding.hazard = Some(Hazard {
-            messages: u64::try_from(duplicates.len()).ok(),
-            ..Hazard::default()
-        });
-        Ok(Some(finding))
+        Ok(duplicates)
     }
 
     /// Returns the `UNIQ_KEY`s in `wanted` whose messages were stored in the given queue at or
-    /// after the time `since`.
+    /// after the time `since`. Reads at most [`MAX_STAGED_MESSAGES`] messages.
     fn find_keys_stored_since(
         &mut self,
         topic: &str,

@@ -27,7 +27,8 @@ pub enum EpochFileError {
     NoNumber { at: u64 },
 }
 
-/// Parses an epoch file as the broker does.
+/// Parses an epoch file as the broker does. A line that does not have two fields counts towards the
+/// CRC, but is not an epoch.
 pub fn parse_epochs(bytes: &[u8]) -> Result<Epochs, EpochFileError> {
     let text = std::str::from_utf8(bytes).map_err(|_| EpochFileError::Refused)?;
     let mut lines = lines_with_offsets(text);

@@ -17,6 +17,8 @@ pub fn infer_slot_and_entry_counts(
     const MAX_FILES_TRIED: usize = 3;
     let mut candidates = Vec::new();
     for (path, role) in layout.files() {
+        // An unreadable file is skipped. The store records the failed read, which is reported
+        // later.
         if *role == FileRole::Index
             && let Some(file) = store.get(path)
             && let Ok(Some(header)) = read_header(path, &**file)
@@ -36,12 +38,12 @@ pub fn infer_slot_and_entry_counts(
         .find_map(|(file, header)| search_slot_and_entry_counts(file.as_ref(), header))
 }
 
-/// Finds the slot and entry counts of a small index file by trying every pair that matches its
-/// size.
+/// Finds the slot and entry counts of an index file by trying every pair that matches its size.
+/// Returns `None` if no pair fits, or if the file is large, empty or unreadable.
 fn search_slot_and_entry_counts(file: &dyn ReadAt, header: &IndexHeader) -> Option<(i32, i32)> {
     /// The size of the largest index file whose slot count is searched for. Only test stores have
     /// other sizes than the default of 420 MB, and their files are small.
-    const MAX_SEARCHED: u64 = 64 << 20;
+    const MAX_FILE_BYTES: u64 = 64 << 20;
     /// A crafted file could make many pairs fail late. This limit keeps the search linear in the
     /// size of the file.
     const MAX_TESTS_PER_ENTRY: u64 = 8;
@@ -49,7 +51,7 @@ fn search_slot_and_entry_counts(file: &dyn ReadAt, header: &IndexHeader) -> Opti
     let body_len = size.checked_sub(HEADER)?;
     // Entry 0 is never used, so a count below 2 means that there is no entry to test.
     let index_count = i64::from(header.index_count);
-    if index_count < 2 || size > MAX_SEARCHED {
+    if index_count < 2 || size > MAX_FILE_BYTES {
         return None;
     }
     let mut bytes = vec![0; usize_of(size)];

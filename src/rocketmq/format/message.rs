@@ -316,14 +316,14 @@ pub fn parse_header_and_body<'a>(
     parse_head_for_release(cursor, capacity, with_body, true, fields)
 }
 
-/// Parses like [`parse_header_and_body`], but reads every host as eight bytes unless `v6_hosts` is
-/// set, as releases before 4.6 do.
+/// Parses like [`parse_header_and_body`]. Without `supports_ipv6`, it reads every host as eight
+/// bytes, as releases before 4.6 do. Without `copies_body`, the body may exceed `capacity`.
 #[inline(always)]
 pub fn parse_head_for_release<'a>(
     cursor: &mut Cursor<'a>,
     capacity: Option<i32>,
-    with_body: bool,
-    v6_hosts: bool,
+    copies_body: bool,
+    supports_ipv6: bool,
     fields: &mut impl Fields,
 ) -> Result<RecordHeaderAndBody<'a>, RecordParseError> {
     let body_crc = read_hex(cursor, fields, "bodyCRC")?;
@@ -332,17 +332,19 @@ pub fn parse_head_for_release<'a>(
     let queue_offset = read_long(cursor, fields, "queueOffset")?;
     let physical_offset = read_long(cursor, fields, "physicalOffset")?;
     let sys_flag = read_int(cursor, fields, "sysFlag")?;
-    let hosts = host_flags(sys_flag, v6_hosts);
+    let host_bits = host_flags(sys_flag, supports_ipv6);
+    let born_host_size = born_host_len(host_bits);
+    let store_host_size = store_host_len(host_bits);
     let born_timestamp = read_timestamp(cursor, fields, "bornTimestamp")?;
-    let born_host = read_host(cursor, capacity, born_host_len(hosts), fields, "bornHost")?;
+    let born_host = read_host(cursor, capacity, born_host_size, fields, "bornHost")?;
     let store_timestamp = read_timestamp(cursor, fields, "storeTimestamp")?;
-    let store_host = read_host(cursor, capacity, store_host_len(hosts), fields, "storeHost")?;
+    let store_host = read_host(cursor, capacity, store_host_size, fields, "storeHost")?;
     let reconsume_times = read_int(cursor, fields, "reconsumeTimes")?;
     let prepared_transaction_offset = read_long(cursor, fields, "preparedTransactionOffset")?;
     let body_len = read_int(cursor, fields, "bodyLength")?;
     let body: &[u8] = if body_len > 0 {
         // A body that is skipped is not copied, so it may be of any length.
-        let body_capacity = if with_body { capacity } else { None };
+        let body_capacity = if copies_body { capacity } else { None };
         read_bytes_field(cursor, body_capacity, body_len, fields, "body")?
     } else {
         &[]

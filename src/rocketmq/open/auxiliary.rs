@@ -12,7 +12,7 @@
 use crate::decode::Cursor;
 use crate::decode::num::{pos_of, u64_of};
 use crate::facts;
-use crate::recovery::{Finding, Location, Severity};
+use crate::recovery::{Facts, Finding, Location, Severity};
 use crate::rocketmq::format::auxiliary::{AuxiliaryStore, is_dledger_data};
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::format::{batch_queue, dledger, timer};
@@ -51,7 +51,8 @@ impl AuxiliaryFiles {
     }
 }
 
-/// Returns the findings about each kind of auxiliary store that is present.
+/// Returns the findings about storage features that are not fully simulated: the transient store
+/// pool, double write, and each auxiliary store that the settings do not account for.
 pub fn findings(store: &Store, layout: &Layout, settings: &Settings) -> Vec<Finding> {
     let mut findings = Vec::new();
     if settings.transient_store_pool {
@@ -140,8 +141,8 @@ fn top_level_folder(path: &StorePath) -> StorePath {
     }
 }
 
-/// Returns the findings about one auxiliary store. Read errors are ignored, because they only make
-/// the counts in a finding too low.
+/// Returns the findings about one auxiliary store. Those that the verdict depends on are marked as
+/// limits of the analysis.
 fn auxiliary_store_findings(
     store: &Store,
     auxiliary: &AuxiliaryFiles,
@@ -150,6 +151,11 @@ fn auxiliary_store_findings(
 ) -> Vec<Finding> {
     let note = |id| auxiliary.finding(id, Severity::Info);
     let limiting_warning = |id| auxiliary.finding(id, Severity::Warning).limiting();
+    let warning_with_totals = |id, totals: Facts| {
+        let mut finding = limiting_warning(id);
+        finding.facts.extend(totals);
+        finding
+    };
     match auxiliary.kind {
         AuxiliaryStore::RocksDbQueues if has_queue_files => {
             vec![limiting_warning(ids::BESIDE_ROCKSDB_TOO)]
@@ -159,20 +165,14 @@ fn auxiliary_store_findings(
         AuxiliaryStore::BatchQueue => {
             let BatchQueueTotals { units, messages } =
                 count_batch_entries_and_messages(store, auxiliary);
-            let mut finding = limiting_warning(ids::BESIDE_BATCH_QUEUES);
-            finding
-                .facts
-                .extend(facts! { units = units, messages = messages });
-            vec![finding]
+            let totals = facts! { units = units, messages = messages };
+            vec![warning_with_totals(ids::BESIDE_BATCH_QUEUES, totals)]
         }
         AuxiliaryStore::QueueExtension => vec![note(ids::BESIDE_EXTENSION)],
         AuxiliaryStore::DLedger => {
             let DLedgerTotals { entries, end } = count_dledger_entries(store);
-            let mut finding = limiting_warning(ids::BESIDE_DLEDGER);
-            finding
-                .facts
-                .extend(facts! { entries = entries, end = end });
-            vec![finding]
+            let totals = facts! { entries = entries, end = end };
+            vec![warning_with_totals(ids::BESIDE_DLEDGER, totals)]
         }
         AuxiliaryStore::TimerWheel => {
             let mut findings = wrong_wheel_size_findings(auxiliary, settings);
@@ -238,6 +238,8 @@ struct BatchQueueTotals {
     messages: u64,
 }
 
+/// Counts the entries of the batch queues and their messages. A read error only makes the counts
+/// too low, so it is ignored.
 fn count_batch_entries_and_messages(store: &Store, auxiliary: &AuxiliaryFiles) -> BatchQueueTotals {
     let mut read = BatchQueueTotals::default();
     for (path, _) in &auxiliary.files {
@@ -263,6 +265,8 @@ struct DLedgerTotals {
     end: i64,
 }
 
+/// Counts the entries of the DLedger log. A read error only makes the totals too low, so it is
+/// ignored.
 fn count_dledger_entries(store: &Store) -> DLedgerTotals {
     let mut read = DLedgerTotals::default();
     let data = store.files().filter(|(path, _)| is_dledger_data(path));

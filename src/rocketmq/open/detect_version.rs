@@ -9,6 +9,7 @@ use super::raw_message::decode_message;
 use crate::decode::Cursor;
 use crate::decode::num::{pos_of, u64_of, usize_of};
 use crate::recovery::Location;
+use crate::recovery::versions::release::VersionBound::{Since, Until};
 use crate::recovery::versions::release::{DetectedVersion, VersionBound, VersionHint};
 use crate::rocketmq::format::checkpoint::{self, Checkpoint, FIELD_LEN};
 use crate::rocketmq::format::message::{self, FRAME_LEN, MessageVersion};
@@ -44,31 +45,19 @@ fn add_abort_evidence(store: &Store, hints: &mut Vec<VersionHint>) {
     let backup = layout::abort_backup_file();
     let abort_size = store.get(&abort).map(|file| file.size());
     if let Some(size @ 1..) = abort_size {
-        hints.push(VersionHint {
-            bound: VersionBound::Since("5.0"),
-            id: ids::RELEASE_ABORT_PID,
-            place: Some(Location::whole(&abort, size)),
-        });
+        let location = Location::whole(&abort, size);
+        hints.push(hint(Since("5.0"), ids::RELEASE_ABORT_PID, location));
     } else if let Some(file) = store.get(&backup) {
-        hints.push(VersionHint {
-            bound: VersionBound::Since("5.0"),
-            id: ids::RELEASE_ABORT_BACKUP,
-            place: Some(Location::whole(&backup, file.size())),
-        });
+        let location = Location::whole(&backup, file.size());
+        hints.push(hint(Since("5.0"), ids::RELEASE_ABORT_BACKUP, location));
     } else if abort_size == Some(0) {
-        hints.push(VersionHint {
-            bound: VersionBound::Until("4.9"),
-            id: ids::RELEASE_ABORT_EMPTY,
-            place: Some(Location::whole(&abort, 0)),
-        });
+        let location = Location::whole(&abort, 0);
+        hints.push(hint(Until("4.9"), ids::RELEASE_ABORT_EMPTY, location));
     } else if store.get(&layout::lock_file()).is_some() {
         // The lock file shows that the entire store was provided, so `abort.bak` is really absent.
         // Every 5.x broker creates `abort.bak`, so the store was written by 4.x.
-        hints.push(VersionHint {
-            bound: VersionBound::Until("4.9"),
-            id: ids::RELEASE_NO_ABORT_BACKUP,
-            place: Some(Location::missing(&backup)),
-        });
+        let location = Location::missing(&backup);
+        hints.push(hint(Until("4.9"), ids::RELEASE_NO_ABORT_BACKUP, location));
     }
 }
 
@@ -81,32 +70,25 @@ fn add_checkpoint_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Resul
     };
     let logics_offset_field = Location::before(&path, LOGICS_PHYSICAL_OFFSET_AT, FIELD_LEN);
     if checkpoint.logics_physical_offset != 0 {
-        hints.push(VersionHint {
-            bound: VersionBound::Since("5.5"),
-            id: ids::RELEASE_LOGICS_OFFSET,
-            place: Some(logics_offset_field),
-        });
+        hints.push(hint(
+            Since("5.5"),
+            ids::RELEASE_LOGICS_OFFSET,
+            logics_offset_field,
+        ));
         return Ok(());
     }
     if checkpoint.confirm_phy_offset != 0 || checkpoint.master_flushed_offset != 0 {
-        hints.push(VersionHint {
-            bound: VersionBound::Since("5.0"),
-            id: ids::RELEASE_CONFIRM_OFFSET,
-            place: Some(Location::before(
-                &path,
-                MASTER_FLUSHED_OFFSET_AT,
-                2 * FIELD_LEN,
-            )),
-        });
+        let location = Location::before(&path, MASTER_FLUSHED_OFFSET_AT, 2 * FIELD_LEN);
+        hints.push(hint(Since("5.0"), ids::RELEASE_CONFIRM_OFFSET, location));
     }
     if checkpoint.logics_msg_timestamp > 0 {
         // 5.5 writes `logicsMsgTimestamp` and `logicsPhysicalOffset` in the same flush, so a
         // timestamp alone means an older release.
-        hints.push(VersionHint {
-            bound: VersionBound::Until("5.4"),
-            id: ids::RELEASE_NO_LOGICS_OFFSET,
-            place: Some(logics_offset_field),
-        });
+        hints.push(hint(
+            Until("5.4"),
+            ids::RELEASE_NO_LOGICS_OFFSET,
+            logics_offset_field,
+        ));
     }
     Ok(())
 }
@@ -124,57 +106,64 @@ fn read_checkpoint(store: &Store, path: &StorePath) -> Result<Option<Checkpoint>
 /// properties, and the property CRC.
 fn add_message_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Result<(), ReadError> {
     let samples = sample_newest_messages(store)?;
-    let has_4x_bound = hints
-        .iter()
-        .any(|hint| matches!(hint.bound, VersionBound::Until("4.9")));
-    let has_lower_bound = hints
-        .iter()
-        .any(|hint| matches!(hint.bound, VersionBound::Since(_)));
-    let is_4x = has_4x_bound && !has_lower_bound;
-    let first_with = |predicate: fn(&MessageFeatures) -> bool| {
-        let (_, location) = samples.iter().find(|(features, _)| predicate(features))?;
-        Some(location.clone())
-    };
-    let mut add_hint = |bound, id, location| {
-        hints.push(VersionHint {
-            bound,
-            id,
-            place: Some(location),
-        })
-    };
-
-    if let Some(location) = first_with(|features| features.has_crc) {
-        add_hint(
-            VersionBound::Since("5.2"),
-            ids::RELEASE_PROPERTY_CRC,
-            location,
-        );
+    let is_4x = shows_4x(hints);
+    if let Some(location) = first_location(&samples, |message| message.has_crc) {
+        hints.push(hint(Since("5.2"), ids::RELEASE_PROPERTY_CRC, location));
     }
-    let closed = first_with(|features| features.properties_closed == Some(true));
-    let open = first_with(|features| features.properties_closed == Some(false));
-    // Properties end with a separator up to 4.9.0, and again since 5.2.
-    match (closed, open) {
-        (Some(location), None) if is_4x => add_hint(
-            VersionBound::Until("4.9.0"),
+    hints.extend(property_separator_hint(&samples, is_4x));
+    let is_version_2 = |message: &MessageFeatures| message.version == MessageVersion::V2;
+    if let Some(location) = first_location(&samples, is_version_2) {
+        hints.push(hint(Since("5.1"), ids::RELEASE_VERSION_2, location));
+    }
+    Ok(())
+}
+
+/// Returns true if the evidence so far points to 4.x and none of it points to a later release.
+fn shows_4x(hints: &[VersionHint]) -> bool {
+    hints.iter().any(|hint| matches!(hint.bound, Until("4.9")))
+        && !hints.iter().any(|hint| matches!(hint.bound, Since(_)))
+}
+
+/// Returns the evidence from how the properties end. They end with a separator up to 4.9.0 and
+/// again since 5.2, so its meaning depends on the major version.
+fn property_separator_hint(
+    samples: &[(MessageFeatures, Location)],
+    is_4x: bool,
+) -> Option<VersionHint> {
+    let terminated = first_location(samples, |message| message.ends_with_separator == Some(true));
+    let unterminated = first_location(samples, |message| {
+        message.ends_with_separator == Some(false)
+    });
+    Some(match (terminated, unterminated) {
+        (Some(location), None) if is_4x => hint(
+            Until("4.9.0"),
             ids::RELEASE_PROPERTIES_CLOSED_EARLY,
             location,
         ),
-        (None, Some(location)) if !is_4x => add_hint(
-            VersionBound::Until("5.1"),
-            ids::RELEASE_PROPERTIES_OPEN,
-            location,
-        ),
-        (Some(location), _) if !is_4x => add_hint(
-            VersionBound::Since("5.2"),
-            ids::RELEASE_PROPERTIES_CLOSED,
-            location,
-        ),
-        _ => {}
+        (None, Some(location)) if !is_4x => {
+            hint(Until("5.1"), ids::RELEASE_PROPERTIES_OPEN, location)
+        }
+        (Some(location), _) if !is_4x => {
+            hint(Since("5.2"), ids::RELEASE_PROPERTIES_CLOSED, location)
+        }
+        _ => return None,
+    })
+}
+
+fn first_location(
+    samples: &[(MessageFeatures, Location)],
+    predicate: fn(&MessageFeatures) -> bool,
+) -> Option<Location> {
+    let (_, location) = samples.iter().find(|(features, _)| predicate(features))?;
+    Some(location.clone())
+}
+
+fn hint(bound: VersionBound, id: &'static str, location: Location) -> VersionHint {
+    VersionHint {
+        bound,
+        id,
+        place: Some(location),
     }
-    if let Some(location) = first_with(|features| features.version == MessageVersion::V2) {
-        add_hint(VersionBound::Since("5.1"), ids::RELEASE_VERSION_2, location);
-    }
-    Ok(())
 }
 
 /// Returns the features and the locations of the first messages in the newest log file that has
@@ -216,11 +205,8 @@ fn add_index_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Result<(),
     };
     let header = index_file::read_header(&path, &**file)?;
     if header.is_some_and(|header| i64::from(header.hash_slot_count) < header.entries()) {
-        hints.push(VersionHint {
-            bound: VersionBound::Since("4.7.1"),
-            id: ids::RELEASE_SLOTS_COUNTED,
-            place: Some(Location::before(&path, 32, 8)),
-        });
+        let location = Location::before(&path, 32, 8);
+        hints.push(hint(Since("4.7.1"), ids::RELEASE_SLOTS_COUNTED, location));
     }
     Ok(())
 }
@@ -229,7 +215,7 @@ fn add_index_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Result<(),
 struct MessageFeatures {
     version: MessageVersion,
     /// True if the properties end with a separator, and `None` if there are no properties.
-    properties_closed: Option<bool>,
+    ends_with_separator: Option<bool>,
     has_crc: bool,
 }
 
@@ -262,7 +248,7 @@ fn read_message_features(
     let properties = tail.properties;
     let features = MessageFeatures {
         version,
-        properties_closed: properties.last().map(|byte| *byte == PROPERTY_SEPARATOR),
+        ends_with_separator: properties.last().map(|byte| *byte == PROPERTY_SEPARATOR),
         has_crc: memchr::memmem::find(properties, b"__CRC32#\x01").is_some(),
     };
     Ok(Some((features, len)))

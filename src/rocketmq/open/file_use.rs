@@ -30,25 +30,45 @@ pub(crate) fn required_access(
     let name = path.name();
     let abort = store.get(&layout::abort_file());
     let has_numeric_name = name.bytes().all(|byte| byte.is_ascii_digit());
-    match path.as_str() {
-        // The empty path is the store's root, in which the broker creates a missing `abort`.
-        "" if abort.is_none() => RequiredFileAccess::Written,
-        "" => RequiredFileAccess::Extended,
+    if path.as_str() == layout::ABORT && abort.is_some_and(|file| file.size() > 0) {
         // Since 5.1 the broker writes its process id into `abort`.
-        layout::ABORT if abort.is_some_and(|file| file.size() > 0) => RequiredFileAccess::Written,
-        _ if *path == layout::config_dir() => RequiredFileAccess::Saved,
+        return RequiredFileAccess::Written;
+    }
+    if let Some(access) = folder_access(store, path, abort.is_some()) {
+        return access;
+    }
+    if path.parent() == layout::index_dir() && !needs_index {
+        RequiredFileAccess::Optional
+    } else if has_numeric_name || OPENED_FOR_WRITING.contains(&name) {
+        RequiredFileAccess::Written
+    } else if path.parent() == layout::config_dir() && name.contains(".json") {
+        RequiredFileAccess::Saved
+    } else {
+        RequiredFileAccess::Unused
+    }
+}
+
+/// Returns the access that the broker needs to a folder, or `None` if it does not use `path` as
+/// one.
+fn folder_access(store: &Store, path: &StorePath, has_abort: bool) -> Option<RequiredFileAccess> {
+    let is_root = path.as_str().is_empty();
+    if is_root && !has_abort {
+        // The broker creates the missing `abort` there.
+        Some(RequiredFileAccess::Written)
+    } else if is_root {
+        Some(RequiredFileAccess::Extended)
+    } else if *path == layout::config_dir() {
+        Some(RequiredFileAccess::Saved)
+    } else if *path == layout::index_dir() && has_abort {
         // After a crash, recovery creates a new index file, and the broker exits if it cannot.
-        _ if *path == layout::index_dir() && abort.is_some() => RequiredFileAccess::Written,
-        // The broker must be able to create files in a queue folder. Otherwise startup hangs while
-        // it retries adding queue entries.
-        _ if store.is_dir(path) && is_queue_folder(path) => RequiredFileAccess::Extended,
-        _ if store.is_dir(path) => RequiredFileAccess::Scanned,
-        _ if path.parent() == layout::index_dir() && !needs_index => RequiredFileAccess::Optional,
-        _ if has_numeric_name || OPENED_FOR_WRITING.contains(&name) => RequiredFileAccess::Written,
-        _ if path.parent() == layout::config_dir() && name.contains(".json") => {
-            RequiredFileAccess::Saved
-        }
-        _ => RequiredFileAccess::Unused,
+        Some(RequiredFileAccess::Written)
+    } else if !store.is_dir(path) {
+        None
+    } else if is_queue_folder(path) {
+        // Unless the broker can create files here, startup hangs while it retries adding entries.
+        Some(RequiredFileAccess::Extended)
+    } else {
+        Some(RequiredFileAccess::Scanned)
     }
 }
 

@@ -43,8 +43,8 @@ fn lacks_queues_index_and_checkpoint(input: &Store, folder: &StorePath) -> bool 
         && input.get(&folder.join("checkpoint")).is_none()
 }
 
-/// Returns the store under `root` with its log folders merged. `setting` is the value of
-/// `storePathCommitLog`.
+/// Returns the store under `root` with its log folders merged, and findings about those folders.
+/// `setting` is the value of `storePathCommitLog`.
 pub fn merge_log_folders(
     input: &Store,
     root: &StorePath,
@@ -57,24 +57,38 @@ pub fn merge_log_folders(
     };
     let folders = find_commit_log_folders(input, root);
     let default_folder = root.join("commitlog");
+    // Unless the setting names them, folders beside `commitlog/` may hold files that were moved
+    // away.
+    if setting.is_none() && folders.iter().any(|folder| folder.path == default_folder) {
+        let findings = sibling_log_folder_findings(&folders, root, &default_folder);
+        return (store, findings);
+    }
     let mut findings = Vec::new();
     let log_folders = match setting {
         Some(setting) => folders_named_by_setting(&folders, setting, &mut findings),
-        None if folders.iter().any(|folder| folder.path == default_folder) => {
-            return (
-                store,
-                sibling_log_folder_findings(&folders, root, &default_folder),
-            );
-        }
         None => folders.iter().collect(),
     };
+    findings.extend(merge_into_log_dir(&mut store, input, root, &log_folders));
+    (store, findings)
+}
+
+/// Moves the files of `log_folders` into the store's `commitlog/`, and returns findings about where
+/// they came from. A folder that repeats a file name is reported as a copy and left out.
+fn merge_into_log_dir(
+    store: &mut Store,
+    input: &Store,
+    root: &StorePath,
+    log_folders: &[&CommitLogFolder],
+) -> Vec<Finding> {
+    let default_folder = root.join("commitlog");
+    let mut findings = Vec::new();
     let mut merged_names: BTreeSet<String> = BTreeSet::new();
     let mut merged_folders: Vec<&str> = Vec::new();
     for folder in log_folders {
         if merged_names.is_disjoint(&folder.names) {
             merged_names.extend(folder.names.iter().cloned());
             merged_folders.push(folder.path.as_str());
-            move_into_log_dir(&mut store, input, root, folder);
+            move_into_log_dir(store, input, root, folder);
         } else {
             let finding = folder_finding(ids::LOG_COPY, Severity::Warning, folder, root);
             findings.push(finding);
@@ -91,7 +105,7 @@ pub fn merge_log_folders(
         };
         findings.push(Finding::new(ids::LOG_ROOTS, Severity::Info, None, facts));
     }
-    (store, findings)
+    findings
 }
 
 /// Moves the files of `folder` into the `commitlog/` of `store`, which is the part of `input` under

@@ -59,8 +59,8 @@ pub(crate) fn place_files_beside_folders(store: &mut Store) -> Vec<Finding> {
     findings
 }
 
-/// Moves each selected file that has no role in the store to where it belongs. Returns findings
-/// about the files that cannot be placed.
+/// Moves each selected file that has no role in the store to where it belongs, unless that path is
+/// taken. Returns findings about unreadable files and about queue files that cannot be placed.
 fn place_files(store: &mut Store, is_selected: impl Fn(&StorePath) -> bool) -> Vec<Finding> {
     let layout = Layout::of(store);
     let mut findings = Vec::new();
@@ -75,13 +75,7 @@ fn place_files(store: &mut Store, is_selected: impl Fn(&StorePath) -> bool) -> V
             Err(error) => findings.push(unread_finding(path, &error)),
         }
     }
-    // If two files claim one place, the one that has the right name gets it. The other is a copy.
-    // Queue files come last, because they are placed by the messages in the log.
-    files.stable_sort_by_key(|(kind, path, _)| match kind {
-        FileKind::At(target) => (0, target.name() != path.name()),
-        FileKind::Unwritten { .. } => (1, false),
-        FileKind::Queue => (2, false),
-    });
+    files.stable_sort_by_key(|(kind, path, _)| placement_order(kind, path));
     let mut cached_log = None;
     for (kind, path, file) in files {
         let target = match kind {
@@ -100,6 +94,18 @@ fn place_files(store: &mut Store, is_selected: impl Fn(&StorePath) -> bool) -> V
         }
     }
     findings
+}
+
+/// Returns the sort key by which files are placed. If two files claim one path, the one that
+/// already has the right name gets it. Unwritten files and queue files come last, because their
+/// paths depend on the log.
+fn placement_order(kind: &FileKind, path: &StorePath) -> u8 {
+    match kind {
+        FileKind::At(target) if target.name() == path.name() => 0,
+        FileKind::At(_) => 1,
+        FileKind::Unwritten { .. } => 2,
+        FileKind::Queue => 3,
+    }
 }
 
 /// Returns the path of an unwritten file in the commit log, if it has the size of a log file.
@@ -158,7 +164,7 @@ fn log_files(store: &Store) -> Vec<LogFile> {
 
 /// Returns the path of a queue file, from the first of its entries that points to a message in
 /// `log`. That message names the topic and the queue, and its queue offset gives the name of the
-/// file.
+/// file. Returns `None` if none of the first [`MAX_MESSAGE_READS`] messages gives a plausible name.
 fn queue_file_path(
     log: &[LogFile],
     name: &str,
@@ -172,21 +178,19 @@ fn queue_file_path(
         let Some(entry) = entry.ok().filter(|entry| entry.is_valid()) else {
             continue;
         };
-        let contains_message = |(start, file): &&LogFile| {
-            entry.offset >= *start && entry.end() <= start.saturating_add(long_of(file.size()))
-        };
-        let Some((log_start, log_file)) = log.iter().find(contains_message) else {
+        let Some((log_file, message_position)) = locate_message(log, entry) else {
             continue;
         };
-        let message_position = pos_of(entry.offset.saturating_sub(*log_start));
         if let Some((queue, queue_offset)) =
-            queue_of_message(&**log_file, message_position, entry.size)?
+            queue_of_message(log_file, message_position, entry.size)?
         {
             let entry_start = queue_offset.saturating_mul(UNIT.into());
-            let start = entry_start.saturating_sub(long_of(entry_position));
-            let is_aligned = start >= 0 && pos_of(start).is_multiple_of(file.size());
-            if is_aligned || offset_in_name(name) == Some(start) {
-                return Ok(Some(queue.folder().join(&layout::file_name(start))));
+            let file_start = entry_start.saturating_sub(long_of(entry_position));
+            // A queue file starts at a multiple of its size. Any other start needs the file's name
+            // to confirm it.
+            let is_aligned = file_start >= 0 && pos_of(file_start).is_multiple_of(file.size());
+            if is_aligned || offset_in_name(name) == Some(file_start) {
+                return Ok(Some(queue.folder().join(&layout::file_name(file_start))));
             }
         }
         messages_read = messages_read.saturating_add(1);
@@ -195,6 +199,14 @@ fn queue_file_path(
         }
     }
     Ok(None)
+}
+
+/// Returns the log file that contains the entire message of a queue entry, and the position in it.
+fn locate_message(log: &[LogFile], entry: consume_queue::Unit) -> Option<(&dyn ReadAt, u64)> {
+    let (start, file) = log.iter().find(|(start, file)| {
+        entry.offset >= *start && entry.end() <= start.saturating_add(long_of(file.size()))
+    })?;
+    Some((&**file, pos_of(entry.offset.saturating_sub(*start))))
 }
 
 /// Returns the queue and the queue offset of the message at `position`, if it is `size` bytes long

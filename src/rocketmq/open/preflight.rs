@@ -25,7 +25,8 @@ pub fn findings(store: &Store, options: &RecoveryOptions, release: &Release) -> 
         .collect()
 }
 
-/// Repeats the checks that `BrokerStartup` makes before it creates the broker.
+/// Repeats the checks that `BrokerStartup` makes before it creates the broker, and returns a
+/// finding for the first that fails.
 fn check_settings(options: &RecoveryOptions, release: &Release) -> Option<Finding> {
     let settings = file::resolve_effective_settings(options, &Settings::default());
     if settings

@@ -29,22 +29,28 @@ pub(crate) fn role_and_premise(
     let [configured_role, _broker_id, peers] = ROLE.map(|key| effective.get(key));
     let is_dledger = layout::dledger_dir(store).is_some();
     let has_one_peer = peers.is_some_and(|peers| !peers.trim_end_matches(';').contains(';'));
-    let (role, premise_state, text_id) = match (options.replicas, configured_role) {
-        (Some(1), _) => (ReplicationRole::OnlyCopy, Given, "role.only-copy"),
-        _ if is_dledger && has_one_peer => (ReplicationRole::OnlyCopy, Read, "role.only-copy"),
+    let (role, premise_state, text_id) = if options.replicas == Some(1) {
+        (ReplicationRole::OnlyCopy, Given, "role.only-copy")
+    } else if is_dledger && has_one_peer {
+        (ReplicationRole::OnlyCopy, Read, "role.only-copy")
+    } else if is_dledger {
         // DLedger acknowledges a message only when a majority has it. A leader that the other nodes
         // elect therefore has every acknowledged message, even if this node was the leader before.
-        (Some(_), _) if is_dledger => (ReplicationRole::Follower, Given, "role.dledger"),
-        _ if is_dledger => (ReplicationRole::Follower, Inferred, "role.dledger"),
+        let state = options.replicas.map_or(Inferred, |_| Given);
+        (ReplicationRole::Follower, state, "role.dledger")
+    } else if settings.controller_mode {
         // A master under a controller acknowledges messages alone once its slaves have left the
         // SyncStateSet.
-        _ if settings.controller_mode => (ReplicationRole::Elected, Unknown, "role.elected"),
-        (_, Some("SLAVE")) => (ReplicationRole::Follower, Read, "role.slave"),
-        (_, Some("SYNC_MASTER")) => (ReplicationRole::Source, Read, "role.sync-master"),
-        (Some(_), _) => (ReplicationRole::Source, Given, "role.copies"),
-        // The default role, ASYNC_MASTER, is used both with and without slaves, so it does not show
-        // whether replicas exist.
-        (None, _) => (ReplicationRole::Unknown, Unknown, "role.unknown"),
+        (ReplicationRole::Elected, Unknown, "role.elected")
+    } else {
+        match configured_role {
+            Some("SLAVE") => (ReplicationRole::Follower, Read, "role.slave"),
+            Some("SYNC_MASTER") => (ReplicationRole::Source, Read, "role.sync-master"),
+            _ if options.replicas.is_some() => (ReplicationRole::Source, Given, "role.copies"),
+            // The default role, ASYNC_MASTER, is used both with and without slaves, so it does not
+            // show whether replicas exist.
+            _ => (ReplicationRole::Unknown, Unknown, "role.unknown"),
+        }
     };
     let facts = facts! { n = u64::from(options.replicas.unwrap_or(0)) };
     (role, Premise::with_facts(premise_state, text_id, facts))

@@ -155,15 +155,7 @@ pub(crate) fn resolve_effective_settings(
     options: &RecoveryOptions,
     inferred: &Settings,
 ) -> EffectiveSettings {
-    let release = options
-        .release
-        .as_deref()
-        .and_then(|name| Release::parse(name).ok());
-    let mut reader = SettingsReader {
-        release: release.unwrap_or_else(Release::assumed),
-        inferred,
-        resolved: EffectiveSettings::default(),
-    };
+    let mut reader = SettingsReader::new(options, inferred);
     let mut unrecognised_lines = Vec::new();
     let mut passed_through = BTreeMap::new();
     for (key, value) in &options.settings {
@@ -190,6 +182,7 @@ pub(crate) fn resolve_effective_settings(
             .or_insert_with(|| value.trim().to_owned());
     }
     reader.resolved.settings.extend(passed_through);
+    // A key that this release does not know matters only if nothing else has set its setting.
     for (key, setting, value) in unrecognised_lines {
         if reader.resolved.get(setting).is_none() {
             reader.read_unknown_key(key, setting, value);
@@ -205,7 +198,19 @@ struct SettingsReader<'o> {
     resolved: EffectiveSettings,
 }
 
-impl SettingsReader<'_> {
+impl<'o> SettingsReader<'o> {
+    /// Creates a reader for the requested release, or for the assumed one if `options` names no
+    /// valid release.
+    fn new(options: &RecoveryOptions, inferred: &'o Settings) -> Self {
+        let name = options.release.as_deref();
+        let release = name.and_then(|name| Release::parse(name).ok());
+        Self {
+            release: release.unwrap_or_else(Release::assumed),
+            inferred,
+            resolved: EffectiveSettings::default(),
+        }
+    }
+
     /// Returns the key under which this version knows a setting, if it does.
     fn key_in_this_version(&self, setting: &'static str) -> Option<&'static str> {
         let mut later = SETTINGS_BY_FIRST_VERSION
@@ -245,6 +250,7 @@ impl SettingsReader<'_> {
             Some(..=0) if setting.ends_with("Ratio") || setting == "timerPrecisionMs" => {
                 self.set(setting, &1);
             }
+            // A size that is not positive cannot be simulated, so it limits the result.
             Some(..=0) if is_size_setting(setting) => {
                 let facts = facts! { key = setting };
                 let finding =

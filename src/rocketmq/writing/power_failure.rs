@@ -14,7 +14,7 @@
 //! is treated as flushed, so it can be ahead of the log, as it can after a real failure.
 
 use crate::decode::num::{long_of, pos_of};
-use crate::decode::{Cursor, Value};
+use crate::decode::{Cursor, FieldTree, Value};
 use crate::recovery::Location;
 use crate::recovery::lab_action::UnflushedRange;
 use crate::rocketmq::contents::inspect;
@@ -33,21 +33,24 @@ pub fn unflushed_ranges(
     settings: &Settings,
 ) -> Result<Vec<UnflushedRange>, ReadError> {
     let layout = Layout::of(store);
-    let FileRole::CommitLog { start: Some(start) } = layout.role(&location.file) else {
+    let FileRole::CommitLog {
+        start: Some(message_file_start),
+    } = layout.role(&location.file)
+    else {
         return Ok(Vec::new());
     };
     if store.get(&layout::abort_file()).is_none() {
         return Ok(Vec::new());
     }
     let record = inspect::fields(store, location, settings)?;
-    let time_row = record.rows.iter().find(|row| row.name == "storeTimestamp");
-    let Some(&Value::Time(store_time)) = time_row.map(|row| &row.value) else {
+    let Some(store_time) = store_time_of(&record) else {
         return Ok(Vec::new());
     };
+    // The checkpoint holds the store times up to which the log and the queues were flushed.
     let checkpoint = read_checkpoint(store)?;
     let is_log_unflushed = store_time > checkpoint.physic_msg_timestamp;
     let is_queue_unflushed = store_time > checkpoint.logics_msg_timestamp;
-    let log_offset = start.saturating_add(long_of(record.start));
+    let log_offset = message_file_start.saturating_add(long_of(record.start));
     let mut ranges = Vec::new();
     for (path, role) in layout.files() {
         let Some(file) = store.get(path) else {
@@ -74,6 +77,17 @@ pub fn unflushed_ranges(
         }
     }
     Ok(ranges)
+}
+
+fn store_time_of(record: &FieldTree) -> Option<i64> {
+    let row = record
+        .rows
+        .iter()
+        .find(|row| row.name == "storeTimestamp")?;
+    match row.value {
+        Value::Time(time) => Some(time),
+        _ => None,
+    }
 }
 
 /// Reads the checkpoint. A missing or short file gives all zeros.

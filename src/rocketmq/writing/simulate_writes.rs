@@ -68,7 +68,8 @@ fn zeroed_file_edits(path: StorePath, length: u64) -> [Edit; 2] {
 }
 
 /// Returns the store after the broker appends messages and stops at the write stage `until`.
-/// `recovery` must be a successful startup. Returns `None` if the writes cannot be simulated.
+/// `recovery` must be a successful startup. Returns `None` if the writes cannot be simulated. That
+/// includes a failed read, which the store records and reports separately.
 pub fn simulate_writes(
     recovery: &RecoveryResult,
     options: &RecoveryOptions,
@@ -89,6 +90,7 @@ pub fn simulate_writes(
     if until == WriteStage::Stored {
         return Ok(Some(appended));
     }
+    // Without `abort`, a startup only dispatches the new messages.
     let without_abort = edit::apply(&appended, &[Edit::delete(layout::abort_file())]);
     let Ok(without_abort) = without_abort else {
         return Ok(None);
@@ -96,18 +98,21 @@ pub fn simulate_writes(
     let Some(dispatched) = dispatch_appended_messages(&without_abort, options)? else {
         return Ok(None);
     };
-    // The startup above ran only to dispatch the messages. Set the checkpoint and `abort` to their
-    // state at stage `until`.
+    let edits = stop_edits(&running_store, until, last_store_time);
+    Ok(edit::apply(&dispatched, &edits).ok())
+}
+
+/// Returns the edits that give the checkpoint and `abort` their state at stage `until`. A
+/// checkpoint that cannot be read gets no edit.
+fn stop_edits(running_store: &Store, until: WriteStage, last_store_time: i64) -> Vec<Edit> {
     let mut edits = Vec::new();
-    edits.extend(
-        checkpoint_edit(&running_store, until, last_store_time)
-            .ok()
-            .flatten(),
-    );
+    if let Ok(Some(edit)) = checkpoint_edit(running_store, until, last_store_time) {
+        edits.push(edit);
+    }
     if until == WriteStage::Stopped {
         edits.push(Edit::delete(layout::abort_file()));
     }
-    Ok(edit::apply(&dispatched, &edits).ok())
+    edits
 }
 
 /// Returns the store as the last stage of a startup leaves it.
@@ -126,8 +131,8 @@ fn dispatch_appended_messages(
     Ok(final_store(&recovery))
 }
 
-/// Appends the messages to the commit log and returns the new store and the last store time.
-/// Returns `None` if they cannot be appended.
+/// Appends between one and [`MAX_MESSAGES`] messages to the commit log, and returns the new store
+/// and the last store time. Returns `None` if they cannot be appended.
 fn append_messages(
     store: &Store,
     recovery: &RecoveryResult,
@@ -140,13 +145,14 @@ fn append_messages(
     let (topic, id) = storage_topic_and_queue(spec);
     let queue = QueueKey { topic, id };
     let mut queue_offset = next_queue_offset(store, &layout, &queue)?;
-    let last_tick = recovery.outcome.map.clock.last();
-    let mut store_time = last_tick.map_or(FIRST_STORE_TIME_MS, |(_, time)| *time);
+    let last_time_sample = recovery.outcome.map.clock.last();
+    let mut store_time = last_time_sample.map_or(FIRST_STORE_TIME_MS, |(_, time)| *time);
     for number in 0..spec.count.clamp(1, MAX_MESSAGES) {
         store_time = store_time.saturating_add(MESSAGE_INTERVAL_MS);
         let properties = encode_properties(spec, queue_offset);
         let body = spec.body_of(number);
         let encode_at = |physical_offset| {
+            // The encoder computes the body's length and CRC.
             let head = RecordHeaderAndBody {
                 body_crc: 0,
                 queue_id: queue.id,
