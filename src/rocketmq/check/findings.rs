@@ -10,7 +10,8 @@ use crate::rocketmq::ids;
 use crate::rocketmq::rules;
 use crate::sort::StableSort;
 
-/// Returns the findings of the check and of the recovery together, the most severe first.
+/// Returns the findings of the check and of the recovery together, the most severe first. Those
+/// about harm that occurs only after startup are left out.
 pub(super) fn merge_findings(collector: FindingCollector, outcome: &Outcome) -> Vec<Finding> {
     let mut findings = collector.finish();
     findings.extend(startup_blocking_file_finding(outcome));

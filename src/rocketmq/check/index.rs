@@ -20,6 +20,10 @@ use crate::rocketmq::ids;
 use crate::rocketmq::options::Settings;
 use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
 
+/// The number of the first entry of a file. Entry 0 is never used.
+const FIRST_ENTRY: i64 = 1;
+/// A log offset that is lower than that of every message.
+const BEFORE_LOG: i64 = -1;
 /// The position of `prevIndex` in an entry.
 const PREV_INDEX_AT: u64 = 16;
 const PREV_INDEX_LEN: u64 = 4;
@@ -29,28 +33,42 @@ const SLOT_BLOCK_BYTES: usize = 1 << 20;
 /// Checks the index entries, in step with the scan of the log.
 pub(super) struct IndexChecker<'s> {
     files: Vec<IndexFile<'s>>,
-    /// The position in `files` of the file that is being read. `next` is the number of its next
-    /// entry.
-    current: usize,
-    next: i64,
+    /// The position in `files` of the file that is being read.
+    file_index: usize,
+    /// The number of that file's next entry.
+    next_entry: i64,
     window: Option<ReadWindow<'s>>,
-    chains: NewestEntryPerSlot,
-    last_offset: i64,
-    /// The offset of the first log file. `expired` counts the current file's entries that point
-    /// before it.
+    /// The number of the newest entry so far in each slot of that file.
+    newest_by_slot: Vec<i32>,
+    /// The log offset of the last entry that matched a message, or [`BEFORE_LOG`].
+    last_matched_offset: i64,
+    /// The offset of the first log file.
     log_start: i64,
     /// The offset at which the last log file ends. After the log scan, this becomes the end of the
     /// last message.
     log_end: i64,
-    expired: u64,
-    /// The number of messages after the last entry, which are not indexed yet.
-    unindexed: u64,
-    first_unindexed: i64,
+    /// The number of the current file's entries that point before `log_start`.
+    expired_count: u64,
+    /// The messages with keys after the last entry, which are not indexed yet.
+    after_index: UnindexedMessages,
     /// True if every message with a key should be in one of `files`.
     expects_full_index: bool,
-    /// The number of messages with keys before the first index file, and the offset of the first of
-    /// them.
-    uncovered: Option<(u64, i64)>,
+    /// The messages with keys before the first index file.
+    before_index: UnindexedMessages,
+}
+
+/// A number of messages that have no index entry, and the log offset of the first.
+#[derive(Default)]
+struct UnindexedMessages {
+    count: u64,
+    first_offset: Option<i64>,
+}
+
+impl UnindexedMessages {
+    fn add(&mut self, offset: i64) {
+        self.first_offset.get_or_insert(offset);
+        self.count = self.count.saturating_add(1);
+    }
 }
 
 struct IndexFile<'s> {
@@ -63,20 +81,22 @@ struct IndexFile<'s> {
 }
 
 impl<'s> IndexFile<'s> {
-    /// Reads and checks the header of an index file. Returns `None` if the file has no entries.
-    fn read_header(
+    /// Opens an index file and checks its header. Returns `None` if the file has no entries.
+    fn open(
         path: &StorePath,
         data: &'s dyn ReadAt,
         settings: &Settings,
         findings: &mut FindingCollector,
     ) -> Result<Option<Self>, ReadError> {
         let size = data.size();
+        // The findings of the recovery already include empty files.
+        if size == 0 {
+            return Ok(None);
+        }
         if size < HEADER {
-            if size > 0 {
-                let facts = facts! { path = path, found = size };
-                let location = Location::whole(path, size);
-                findings.add(ids::INDEX_HEADER, Severity::Warning, location, facts);
-            }
+            let facts = facts! { path = path, found = size };
+            let location = Location::whole(path, size);
+            findings.add(ids::INDEX_HEADER, Severity::Warning, location, facts);
             return Ok(None);
         }
         let header = index_file::read_header(path, data)?.unwrap_or_default();
@@ -101,9 +121,7 @@ impl<'s> IndexFile<'s> {
             findings.add(ids::INDEX_HEADER, Severity::Warning, location, facts);
         }
         if count > max_count {
-            // The search for the last written entry begins at `file.end`.
-            file.end = max_count;
-            file.end = file.end_of_written_entries()?;
+            file.end = file.end_of_written_entries(max_count)?;
         }
         Ok(Some(file))
     }
@@ -121,6 +139,7 @@ impl<'s> IndexFile<'s> {
             let bytes = window
                 .bytes_at(position, usize_of(SLOT))
                 .map_err(|error| error.in_file(self.path.as_str()))?;
+            // A slot after the end of a short file counts as empty.
             let actual = Cursor::whole(bytes).i32().unwrap_or(0);
             // If the header counts more entries than were read, a slot may point to one of the
             // unread entries. Do not report such a slot.
@@ -168,11 +187,11 @@ impl<'s> IndexFile<'s> {
         Location::before(&self.path, self.entry_at(number), ENTRY)
     }
 
-    /// Returns one more than the number of the last entry that is not all zeros. The check uses
-    /// this value if the entry count in the header is impossible.
-    fn end_of_written_entries(&self) -> Result<i64, ReadError> {
-        let front = self.entry_at(1);
-        let mut end = self.entry_at(self.end).min(self.data.size());
+    /// Returns one more than the number of the last entry that is not all zeros, at most `limit`.
+    /// The check uses this value if the entry count in the header is impossible.
+    fn end_of_written_entries(&self, limit: i64) -> Result<i64, ReadError> {
+        let front = self.entry_at(FIRST_ENTRY);
+        let mut end = self.entry_at(limit).min(self.data.size());
         while end > front {
             let start = end.saturating_sub(1 << 20).max(front);
             let mut bytes = vec![0; usize_of(end.saturating_sub(start))];
@@ -190,10 +209,22 @@ impl<'s> IndexFile<'s> {
     }
 }
 
-/// The newest entry of each slot of the file that is being read.
-#[derive(Default)]
-struct NewestEntryPerSlot {
-    newest: Vec<i32>,
+/// Opens the index files that have entries, and checks the headers of all.
+fn open_files<'s>(
+    context: &CheckContext<'s>,
+    layout: &Layout,
+    findings: &mut FindingCollector,
+) -> Result<Vec<IndexFile<'s>>, ReadError> {
+    let mut opened = Vec::new();
+    for (path, role) in layout.files() {
+        if *role == FileRole::Index
+            && java::parse_long(path.name()).is_some()
+            && let Some(data) = context.store.get(path)
+        {
+            opened.extend(IndexFile::open(path, &**data, &context.settings, findings)?);
+        }
+    }
+    Ok(opened)
 }
 
 impl<'s> IndexChecker<'s> {
@@ -203,20 +234,7 @@ impl<'s> IndexChecker<'s> {
         layout: &Layout,
         findings: &mut FindingCollector,
     ) -> Result<Self, ReadError> {
-        let mut files = Vec::new();
-        for (path, role) in layout.files() {
-            if *role == FileRole::Index
-                && java::parse_long(path.name()).is_some()
-                && let Some(data) = context.store.get(path)
-            {
-                files.extend(IndexFile::read_header(
-                    path,
-                    &**data,
-                    &context.settings,
-                    findings,
-                )?);
-            }
-        }
+        let files = open_files(context, layout, findings)?;
         // Only a broker that keeps an index creates its directory, and a store without `lock` may
         // be a copy of only the newest files.
         let dir = layout::index_dir();
@@ -233,30 +251,29 @@ impl<'s> IndexChecker<'s> {
         }
         let mut checker = Self {
             files,
-            current: 0,
-            next: 1,
+            file_index: 0,
+            next_entry: FIRST_ENTRY,
             window: None,
-            chains: NewestEntryPerSlot::default(),
-            last_offset: -1,
+            newest_by_slot: Vec::new(),
+            last_matched_offset: BEFORE_LOG,
             log_start: log_start(layout),
             log_end: units::log_end_of_files(context),
-            expired: 0,
-            unindexed: 0,
-            first_unindexed: -1,
+            expired_count: 0,
+            after_index: UnindexedMessages::default(),
             expects_full_index,
-            uncovered: None,
+            before_index: UnindexedMessages::default(),
         };
         checker.begin_file();
         Ok(checker)
     }
 
     fn begin_file(&mut self) {
-        self.next = 1;
+        self.next_entry = FIRST_ENTRY;
         self.window = None;
-        if let Some(file) = self.files.get(self.current) {
+        if let Some(file) = self.files.get(self.file_index) {
             let slots = usize_of(pos_of(i64::from(file.slots)).min(MAX_SLOTS));
-            self.chains.newest.clear();
-            self.chains.newest.resize(slots, 0);
+            self.newest_by_slot.clear();
+            self.newest_by_slot.resize(slots, 0);
             self.window = Some(ReadWindow::with_block(file.data, 256 << 10));
         }
     }
@@ -268,14 +285,14 @@ impl<'s> IndexChecker<'s> {
         findings: &mut FindingCollector,
     ) -> Result<Option<IndexEntry>, ReadError> {
         loop {
-            let Some(file) = self.files.get(self.current) else {
+            let Some(file) = self.files.get(self.file_index) else {
                 return Ok(None);
             };
-            if self.next >= file.end {
+            if self.next_entry >= file.end {
                 self.end_file(context, findings)?;
                 continue;
             }
-            let at = file.entry_at(self.next);
+            let at = file.entry_at(self.next_entry);
             let Some(window) = &mut self.window else {
                 return Ok(None);
             };
@@ -290,10 +307,10 @@ impl<'s> IndexChecker<'s> {
     /// next entries are in order. The check skips such an entry, so that one corrupt offset does
     /// not make all later entries look wrong.
     fn is_entry_out_of_order(&mut self, entry: IndexEntry) -> Result<bool, ReadError> {
-        let Some(file) = self.files.get(self.current) else {
+        let Some(file) = self.files.get(self.file_index) else {
             return Ok(false);
         };
-        let after = self.next.saturating_add(1);
+        let after = self.next_entry.saturating_add(1);
         let Some(window) = self.window.as_mut().filter(|_| after < file.end) else {
             return Ok(false);
         };
@@ -302,7 +319,7 @@ impl<'s> IndexChecker<'s> {
             .map_err(|error| error.in_file(file.path.as_str()))?;
         let after = index_file::parse_entry(&mut Cursor::whole(bytes), &mut ()).ok();
         Ok(after.is_some_and(|after| {
-            after.phy_offset >= self.last_offset && after.phy_offset < entry.phy_offset
+            after.phy_offset >= self.last_matched_offset && after.phy_offset < entry.phy_offset
         }))
     }
 
@@ -313,17 +330,17 @@ impl<'s> IndexChecker<'s> {
         entry: IndexEntry,
         findings: &mut FindingCollector,
     ) {
-        let Some(file) = self.files.get(self.current) else {
+        let Some(file) = self.files.get(self.file_index) else {
             return;
         };
-        let number = self.next;
-        self.next = number.saturating_add(1);
+        let number = self.next_entry;
+        self.next_entry = number.saturating_add(1);
         context.seen.entries = context.seen.entries.saturating_add(1);
         // The broker never stores a negative hash, so such an entry has no slot.
         let slot = u64::try_from(entry.key_hash)
             .ok()
             .and_then(|hash| hash.checked_rem(pos_of(i64::from(file.slots))));
-        let newest_in_slot = slot.and_then(|slot| self.chains.newest.get_mut(usize_of(slot)));
+        let newest_in_slot = slot.and_then(|slot| self.newest_by_slot.get_mut(usize_of(slot)));
         let Some(newest_in_slot) = newest_in_slot else {
             let facts = facts! { path = &file.path, number = number };
             let location = file.entry_location(number);
@@ -343,25 +360,25 @@ impl<'s> IndexChecker<'s> {
         context: &mut CheckContext<'_>,
         findings: &mut FindingCollector,
     ) -> Result<(), ReadError> {
-        let Some(file) = self.files.get(self.current) else {
+        let Some(file) = self.files.get(self.file_index) else {
             return Ok(());
         };
-        if self.expired > 0 {
+        if self.expired_count > 0 {
             findings.add(
                 ids::ENTRIES_EXPIRED,
                 Severity::Info,
                 Location::before(
                     &file.path,
-                    file.entry_at(1),
-                    self.expired.saturating_mul(ENTRY),
+                    file.entry_at(FIRST_ENTRY),
+                    self.expired_count.saturating_mul(ENTRY),
                 ),
-                facts! { path = &file.path, entries = self.expired, start = self.log_start },
+                facts! { path = &file.path, entries = self.expired_count, start = self.log_start },
             );
-            self.expired = 0;
+            self.expired_count = 0;
         }
-        file.check_slots(&self.chains.newest, findings)?;
+        file.check_slots(&self.newest_by_slot, findings)?;
         context.advance_progress(file.data.size());
-        self.current = self.current.saturating_add(1);
+        self.file_index = self.file_index.saturating_add(1);
         self.begin_file();
         Ok(())
     }
@@ -377,30 +394,38 @@ impl<'s> IndexChecker<'s> {
             return Ok(());
         }
         let missing_keys = self.consume_entries_up_to(context, message, findings)?;
-        if missing_keys == 0 {
-            return Ok(());
+        if missing_keys > 0 {
+            self.note_missing_entries(&context.settings, message, missing_keys, findings);
         }
+        Ok(())
+    }
 
+    /// Reports a message of which `missing_keys` keys have no entry. A message outside the range
+    /// that the index covers is only counted, for one finding in [`Self::finish`].
+    fn note_missing_entries(
+        &mut self,
+        settings: &Settings,
+        message: &LogMessage<'_>,
+        missing_keys: usize,
+        findings: &mut FindingCollector,
+    ) {
         let is_before_index = self
             .files
             .first()
             .is_none_or(|file| message.offset < file.header.begin_phy_offset);
         if is_before_index {
             if self.expects_full_index {
-                let (messages, _) = self.uncovered.get_or_insert((0, message.offset));
-                *messages = messages.saturating_add(1);
+                self.before_index.add(message.offset);
             }
-            return Ok(());
+            return;
         }
-        if !context.settings.message_index_enable {
-            return Ok(());
+        if !settings.message_index_enable {
+            return;
         }
-        let is_after_index = self.current >= self.files.len() && message.offset > self.last_offset;
+        let is_after_index =
+            self.file_index >= self.files.len() && message.offset > self.last_matched_offset;
         if is_after_index {
-            if self.unindexed == 0 {
-                self.first_unindexed = message.offset;
-            }
-            self.unindexed = self.unindexed.saturating_add(1);
+            self.after_index.add(message.offset);
         } else {
             let facts = facts! { offset = message.offset, keys = missing_keys };
             findings.add(
@@ -410,7 +435,6 @@ impl<'s> IndexChecker<'s> {
                 facts,
             );
         }
-        Ok(())
     }
 
     /// Consumes the entries up to a message's offset, and reports those that match none of its
@@ -427,23 +451,18 @@ impl<'s> IndexChecker<'s> {
             let is_tag_entry = points_to_message && hashes.of_tag == Some(entry.key_hash);
             if entry.phy_offset > message.offset {
                 if !self.is_entry_out_of_order(entry)? {
+                    // The entry belongs to a later message.
                     break;
                 }
                 self.report_entry_pointing_too_far(entry, findings);
-            } else if points_to_message
-                && let Some(index) = hashes
-                    .wanted
-                    .iter()
-                    .position(|hash| *hash == entry.key_hash)
-            {
-                hashes.wanted.remove(index);
-                self.last_offset = entry.phy_offset;
+            } else if points_to_message && hashes.remove_unmatched(entry.key_hash) {
+                self.last_matched_offset = entry.phy_offset;
             } else if !is_tag_entry {
                 self.report_unmatched_entry(entry, message, findings);
             }
             self.consume_entry(context, entry, findings);
         }
-        Ok(hashes.wanted.len())
+        Ok(hashes.unmatched.len())
     }
 
     /// Reports an index entry that matches no message. The entry points at or before `current`, the
@@ -457,15 +476,15 @@ impl<'s> IndexChecker<'s> {
         if entry.phy_offset >= 0 && entry.phy_offset < self.log_start {
             // An entry that points before the log is normal, because retention deletes an index
             // file only when all of its messages are gone.
-            self.expired = self.expired.saturating_add(1);
+            self.expired_count = self.expired_count.saturating_add(1);
             return;
         }
-        let Some(file) = self.files.get(self.current) else {
+        let Some(file) = self.files.get(self.file_index) else {
             return;
         };
         let mut facts = facts! {
             path = &file.path,
-            number = self.next,
+            number = self.next_entry,
             offset = entry.phy_offset,
         };
         let points_to_current = entry.phy_offset == current.offset;
@@ -474,17 +493,17 @@ impl<'s> IndexChecker<'s> {
                 (ids::ENTRY_STAND_IN, Severity::Error)
             } else if points_to_current {
                 (ids::ENTRY_WRONG_KEY, Severity::Error)
-            } else if entry.phy_offset < self.last_offset {
-                facts.insert("before".into(), self.last_offset.into());
+            } else if entry.phy_offset < self.last_matched_offset {
+                facts.insert("before".into(), self.last_matched_offset.into());
                 (ids::ENTRY_OUT_OF_ORDER, Severity::Warning)
             } else {
                 (ids::ENTRY_DANGLING, Severity::Error)
             };
-        findings.add(id, severity, file.entry_location(self.next), facts);
+        findings.add(id, severity, file.entry_location(self.next_entry), facts);
     }
 
     fn report_entry_pointing_too_far(&self, entry: IndexEntry, findings: &mut FindingCollector) {
-        if let Some(file) = self.files.get(self.current) {
+        if let Some(file) = self.files.get(self.file_index) {
             let inside = entry.phy_offset < self.log_end && entry.phy_offset >= 0;
             findings.add(
                 if inside {
@@ -493,8 +512,8 @@ impl<'s> IndexChecker<'s> {
                     ids::ENTRY_AHEAD
                 },
                 Severity::Error,
-                file.entry_location(self.next),
-                facts! { path = &file.path, number = self.next, offset = entry.phy_offset },
+                file.entry_location(self.next_entry),
+                facts! { path = &file.path, number = self.next_entry, offset = entry.phy_offset },
             );
         }
     }
@@ -512,19 +531,19 @@ impl<'s> IndexChecker<'s> {
             self.report_entry_pointing_too_far(entry, findings);
             self.consume_entry(context, entry, findings);
         }
-        if let Some((messages, first_offset)) = self.uncovered {
+        if let Some(first_offset) = self.before_index.first_offset {
             let location = Location::whole(&layout::index_dir(), 0);
-            let facts = facts! { messages = messages, first = first_offset };
+            let facts = facts! { messages = self.before_index.count, first = first_offset };
             findings.add(ids::INDEX_LOST, Severity::Warning, location, facts);
         }
-        if self.unindexed > 0
+        if let Some(first_offset) = self.after_index.first_offset
             && let Some(last_file) = self.files.last()
         {
             findings.add(
                 ids::INDEX_BEHIND,
                 Severity::Warning,
                 Location::before(&last_file.path, last_file.entry_at(last_file.end), 0),
-                facts! { messages = self.unindexed, first = self.first_unindexed },
+                facts! { messages = self.after_index.count, first = first_offset },
             );
         }
         Ok(())
@@ -554,10 +573,21 @@ fn report_empty_file(file: &IndexFile<'_>, findings: &mut FindingCollector) {
 /// The key hashes under which a message is indexed.
 #[derive(Default)]
 struct KeyHashes {
-    /// The hash of the unique key, followed by those of the message keys.
-    wanted: Vec<i32>,
+    /// The hashes of the unique key and the message keys that no entry has matched yet.
+    unmatched: Vec<i32>,
     /// The hash of the tag. It is optional, because only 5.4 and later index tags.
     of_tag: Option<i32>,
+}
+
+impl KeyHashes {
+    /// Removes one occurrence of `hash` from the unmatched hashes. Returns false if there is none.
+    fn remove_unmatched(&mut self, hash: i32) -> bool {
+        let Some(index) = self.unmatched.iter().position(|other| *other == hash) else {
+            return false;
+        };
+        self.unmatched.remove(index);
+        true
+    }
 }
 
 fn key_hashes(message: &LogMessage<'_>) -> KeyHashes {
@@ -571,7 +601,7 @@ fn key_hashes(message: &LogMessage<'_>) -> KeyHashes {
     let of_tag = |tag| index_file::key_hash(java::hash_utf8(java::hash_onto(prefix, "T#"), tag));
     let all = properties.uniq_key().into_iter().chain(properties.keys());
     KeyHashes {
-        wanted: all.map(of_key).collect(),
+        unmatched: all.map(of_key).collect(),
         of_tag: properties.tags().map(of_tag),
     }
 }

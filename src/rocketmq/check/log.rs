@@ -145,7 +145,10 @@ pub(super) fn check_log<'s>(
         end: -1,
     };
     for (number, file) in files.iter().enumerate() {
-        checker.check_size_and_adjacency(file, files.get(number.saturating_add(1)));
+        checker.check_size(file);
+        if let Some(next) = files.get(number.saturating_add(1)) {
+            checker.check_adjacency(file, next);
+        }
         checker
             .check_file(file)
             .map_err(|error| error.in_file(file.path.as_str()))?;
@@ -177,8 +180,8 @@ fn log_files(context: &CheckContext<'_>, layout: &Layout) -> Result<Vec<LogFile>
 }
 
 impl LogChecker<'_, '_> {
-    /// Reports a wrong file size, and a gap or an overlap with the next file.
-    fn check_size_and_adjacency(&mut self, file: &LogFile, next: Option<&LogFile>) {
+    /// Reports a file whose size is not the configured one.
+    fn check_size(&mut self, file: &LogFile) {
         let expected_size = i64::from(self.context.settings.mapped_file_size_commit_log);
         let size = self
             .context
@@ -193,10 +196,12 @@ impl LogChecker<'_, '_> {
                 facts! { path = &file.path, found = size, expected = expected_size },
             );
         }
-        let end = file.start.saturating_add(expected_size);
-        let Some(next) = next.filter(|next| next.start != end) else {
-            return;
-        };
+    }
+
+    /// Reports a gap or an overlap between two consecutive files.
+    fn check_adjacency(&mut self, file: &LogFile, next: &LogFile) {
+        let file_size = i64::from(self.context.settings.mapped_file_size_commit_log);
+        let end = file.start.saturating_add(file_size);
         if next.start > end {
             let missing_path = file.path.parent().join(&layout::file_name(end));
             self.findings.add(
@@ -205,7 +210,7 @@ impl LogChecker<'_, '_> {
                 Location::missing(&missing_path),
                 facts! { path = &missing_path, from = end, to = next.start },
             );
-        } else {
+        } else if next.start < end {
             self.findings.add(
                 ids::LOG_OVERLAP,
                 Severity::Error,
@@ -235,6 +240,7 @@ impl LogChecker<'_, '_> {
             }
             let bytes_left = size.saturating_sub(position);
             let options = self.check_options();
+            // A summary of the record, if there is one, saves reading it again.
             let (result, bytes) = match summaries.at(position) {
                 Some(summary) if let Some(request) = summary.accepted_under(&options) => {
                     (RecordCheckResult::Message(request), summary.texts)
@@ -247,7 +253,7 @@ impl LogChecker<'_, '_> {
                 result,
                 bytes,
             };
-            position = match self.handle_record(file, record, &mut invalid)? {
+            position = match self.check_record(file, record, &mut invalid)? {
                 Some(len) => position.saturating_add(len),
                 None => {
                     let search_from = position.saturating_add(1);
@@ -263,10 +269,11 @@ impl LogChecker<'_, '_> {
         Ok(())
     }
 
-    /// Returns the length of a message or of DLedger's framing, and checks the message. Any other
-    /// bytes begin or continue the range `invalid`, and have no known length.
+    /// Checks one record, and returns its length if it is a message or DLedger's framing. Any other
+    /// bytes begin or continue the range `invalid`. The result is then `None`, and the caller must
+    /// search for the next record.
     #[inline(always)]
-    fn handle_record(
+    fn check_record(
         &mut self,
         file: &LogFile,
         record: CheckedRecord<'_>,
@@ -324,7 +331,8 @@ impl LogChecker<'_, '_> {
         }
     }
 
-    /// Handles an intact message, which is either part of the log or stale.
+    /// Checks an intact message against its queue and the index, unless it is stale. If the message
+    /// shows that the log continues after the range `invalid`, that range is reported and cleared.
     fn check_intact_message(
         &mut self,
         message: &LogMessage<'_>,
@@ -342,9 +350,8 @@ impl LogChecker<'_, '_> {
             self.report_damage(file, range, message.at);
             *invalid = None;
         }
-        if queue_entry == QueueEntryPresence::No
-            && message.request.commit_log_offset != message.offset
-        {
+        let stores_wrong_offset = message.request.commit_log_offset != message.offset;
+        if stores_wrong_offset && queue_entry == QueueEntryPresence::No {
             self.report_adjacent_stale_record(message);
             return Ok(());
         }
@@ -396,7 +403,18 @@ impl LogChecker<'_, '_> {
         self.findings.add(id, Severity::Error, place, facts);
     }
 
-    /// Reports an invalid range that reaches the end of the file.
+    /// Returns true if invalid bytes from the log offset `offset` are a harmless leftover of an
+    /// earlier truncation: the shutdown was clean, and no queue entry points that far. A file of
+    /// the wrong size is damaged in any case.
+    fn is_truncation_leftover(&self, file: &LogFile, file_size: u64, offset: i64) -> bool {
+        let expected_size = i64::from(self.context.settings.mapped_file_size_commit_log);
+        self.context.stopped_cleanly
+            && file.is_last
+            && long_of(file_size) == expected_size
+            && offset >= self.queues.log_end()
+    }
+
+    /// Reports an invalid range that reaches the end of the file, and the stale messages in it.
     fn report_invalid_tail(
         &mut self,
         file: &LogFile,
@@ -405,15 +423,7 @@ impl LogChecker<'_, '_> {
     ) -> Result<(), ReadError> {
         let size = data.size();
         let offset = file.log_offset(invalid.from);
-        // The invalid range is a harmless leftover of an earlier truncation if the shutdown was
-        // clean and no queue entry points that far. This does not hold for a file of the wrong
-        // size, which is damaged in any case.
-        let has_full_size =
-            long_of(size) == i64::from(self.context.settings.mapped_file_size_commit_log);
-        let is_leftover = self.context.stopped_cleanly
-            && file.is_last
-            && has_full_size
-            && offset >= self.queues.log_end();
+        let is_leftover = self.is_truncation_leftover(file, size, offset);
         match invalid.reason {
             InvalidReason::Bad(_) if is_leftover => {
                 let len =
@@ -426,11 +436,13 @@ impl LogChecker<'_, '_> {
             InvalidReason::Bad(_) => {
                 let limit = invalid.stale.as_ref().map_or(size, |stale| stale.from);
                 let data_end = end_of_data_before(data, invalid.from, limit)?;
-                self.report_damage(file, invalid, data_end.max(invalid.from.saturating_add(1)));
+                let non_empty_end = data_end.max(invalid.from.saturating_add(1));
+                self.report_damage(file, invalid, non_empty_end);
             }
             InvalidReason::Zeros if invalid.stale.is_none() => {
                 self.report_data_after_zeros(file, data, invalid.from)?
             }
+            // These are the normal ends of a file. Stale messages are reported below.
             InvalidReason::Zeros | InvalidReason::Blank => {}
         }
         if let Some(stale) = &invalid.stale {
@@ -474,10 +486,12 @@ impl LogChecker<'_, '_> {
     ) -> Result<(), ReadError> {
         let mut window = ReadWindow::scan(data);
         let first_non_zero = |bytes: &[u8]| bytes.iter().position(|byte| *byte != 0);
-        let Some(start) = search(&mut window, zeros_start, data.size(), 1, first_non_zero)? else {
+        let match_len = 1;
+        let size = data.size();
+        let Some(start) = search(&mut window, zeros_start, size, match_len, first_non_zero)? else {
             return Ok(());
         };
-        let len = end_of_data_before(data, start, data.size())?.saturating_sub(start);
+        let len = end_of_data_before(data, start, size)?.saturating_sub(start);
         let severity = if self.context.stopped_cleanly {
             Severity::Info
         } else {
@@ -643,7 +657,8 @@ fn first_zero_and_zero_count(properties: &[u8]) -> Option<(u64, u64)> {
 /// Returns the finding id and the facts for a rejected record.
 fn describe_rejection(reject: &RejectReason) -> (&'static str, Facts) {
     match reject {
-        RejectReason::BodyCrc { stored, computed } => (
+        RejectReason::BodyCrc { stored, computed }
+        | RejectReason::PropertyCrc { stored, computed } => (
             ids::RECORD_CRC,
             facts! { stored = Fact::content(*stored), computed = Fact::content(*computed) },
         ),
@@ -668,10 +683,6 @@ fn describe_rejection(reject: &RejectReason) -> (&'static str, Facts) {
         RejectReason::DupInfo { .. }
         | RejectReason::OffsetField { .. }
         | RejectReason::NothingWritten => (ids::LOG_ZEROS, Facts::new()),
-        RejectReason::PropertyCrc { stored, computed } => (
-            ids::RECORD_CRC,
-            facts! { stored = Fact::content(*stored), computed = Fact::content(*computed) },
-        ),
         RejectReason::PropertyCrcMissing | RejectReason::PropertyCrcZero => {
             (ids::RECORD_CRC_MISSING, Facts::new())
         }

@@ -102,6 +102,7 @@ pub fn validate(
 ) -> Result<CheckReport, BadSetting> {
     let layout = Layout::of(store);
     let mut resolved = options::resolve_options(options, store, &layout)?;
+    // Use the release that recovery simulated, so that both judge records by the same rules.
     if let Ok(release) = Release::parse(&outcome.broker.release) {
         resolved.options.release = release.known;
     }
@@ -121,8 +122,9 @@ pub fn validate(
     let mut collector = FindingCollector::default();
     // If DLedger is enabled but its log was not provided, there is no log to check the queues and
     // the index against.
-    let read_error = if context.settings.dledger_commit_log && layout::dledger_dir(store).is_none()
-    {
+    let lacks_dledger_log =
+        context.settings.dledger_commit_log && layout::dledger_dir(store).is_none();
+    let read_error = if lacks_dledger_log {
         None
     } else {
         check_all_files(&mut context, &layout, &mut collector).err()

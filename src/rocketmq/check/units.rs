@@ -9,7 +9,7 @@
 mod unmatched;
 
 use super::{CheckContext, LogMessage};
-use crate::decode::num::{java_div, long_of, pos_of, usize_of};
+use crate::decode::num::{java_div, long_len, long_of, pos_of, usize_of};
 use crate::decode::{Cursor, java};
 use crate::facts;
 use crate::recovery::finding_collector::FindingCollector;
@@ -28,6 +28,7 @@ use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 use foldhash::fast::FixedState;
 use std::cmp::Ordering;
 use std::collections::HashMap;
+use std::ops::Range;
 
 /// States whether a queue entry points to a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -80,11 +81,9 @@ impl QueueFile<'_> {
             let mut block = vec![0; usize_of(end.saturating_sub(start).saturating_mul(UNIT_U64))];
             self.data
                 .read_exact_at(start.saturating_mul(UNIT_U64), &mut block)?;
-            let queue_offsets = first_queue_offset.saturating_add(long_of(start))..;
-            let entries: Vec<_> = queue_offsets
-                .zip(block.chunks_exact(usize_of(UNIT_U64)))
-                .collect();
-            for (queue_offset, bytes) in entries.into_iter().rev() {
+            let block_queue_offset = first_queue_offset.saturating_add(long_of(start));
+            for (index, bytes) in block.chunks_exact(usize_of(UNIT_U64)).enumerate().rev() {
+                let queue_offset = block_queue_offset.saturating_add(long_len(index));
                 if let Ok(entry) =
                     consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ())
                     && let Some(result) = find(queue_offset, entry)
@@ -108,6 +107,8 @@ struct QueueLag {
 /// The maximum number of ranges in [`CheckedQueue::matched`]. Matches that do not fit are not
 /// recorded, so those entries are examined again after the scan.
 const MAX_MATCHED_RANGES: usize = 4096;
+/// The value of [`QueueChecker::log_end`] if no queue points to a message.
+const NO_QUEUED_MESSAGE: i64 = -1;
 /// The number of entries in one read when a queue is searched backwards.
 const ENTRIES_PER_READ: u64 = 3000;
 
@@ -128,36 +129,28 @@ impl<'s> QueueChecker<'s> {
         layout: &Layout,
         findings: &mut FindingCollector,
     ) -> Result<Self, ReadError> {
+        let log_range = log_range_of_files(context.store, layout);
         let mut checker = Self {
             queues: Vec::new(),
             by_topic: HashMap::default(),
-            log_end: -1,
-            log_start: 0,
+            log_end: NO_QUEUED_MESSAGE,
+            log_start: log_range.start,
             special_queues: RocksDbAndBatchQueues::detect(layout, &context.settings),
         };
-        let mut log_start = i64::MAX;
-        let mut log_files_end = 0;
         for (path, role) in layout.files() {
-            let Some(data) = context.store.get(path) else {
-                continue;
-            };
-            match role {
-                FileRole::CommitLog { start: Some(start) } => {
-                    log_start = log_start.min(*start);
-                    log_files_end = log_files_end.max(start.saturating_add(long_of(data.size())));
-                }
-                FileRole::Queue {
-                    queue,
-                    start: Some(start),
-                } => checker.add_file(queue, path, *start, &**data),
-                _ => {}
+            if let FileRole::Queue {
+                queue,
+                start: Some(start),
+            } = role
+                && let Some(data) = context.store.get(path)
+            {
+                checker.add_file(queue, path, *start, &**data);
             }
         }
-        checker.log_start = if log_start == i64::MAX { 0 } else { log_start };
         for queue in &mut checker.queues {
             queue.files.stable_sort_by_key(|file| file.start);
             queue.check_sizes_and_gaps(context, findings);
-            if let Some(message_end) = queue.last_message_end(log_files_end)? {
+            if let Some(message_end) = queue.last_message_end(log_range.end)? {
                 checker.log_end = checker.log_end.max(message_end);
             }
         }
@@ -318,6 +311,25 @@ impl<'s> QueueChecker<'s> {
             queue.check_unmatched_entries(context, start..end, queue_count, findings)?;
         }
         Ok(())
+    }
+}
+
+/// Returns the log offsets that the log files in `layout` span, or `0..0` if there are none.
+fn log_range_of_files(store: &Store, layout: &Layout) -> Range<i64> {
+    let mut log_start = i64::MAX;
+    let mut log_end = 0;
+    for (path, role) in layout.files() {
+        if let FileRole::CommitLog { start: Some(start) } = role
+            && let Some(data) = store.get(path)
+        {
+            log_start = log_start.min(*start);
+            log_end = log_end.max(start.saturating_add(long_of(data.size())));
+        }
+    }
+    if log_start == i64::MAX {
+        0..log_end
+    } else {
+        log_start..log_end
     }
 }
 
@@ -496,6 +508,7 @@ impl<'s> CheckedQueue<'s> {
     ) -> Result<(), ReadError> {
         let request = message.request;
         let tags_hash = request.properties(message.texts).tags_code();
+        // The tags code of a delayed message is its delivery time.
         let expected = request.deliver_at.unwrap_or(tags_hash);
         // A tags code may instead be the address of an entry in the queue's extension file.
         let extension_offset = queue_ext::extension_offset_from_tags_code(entry.tags_code);
@@ -512,23 +525,34 @@ impl<'s> CheckedQueue<'s> {
         };
 
         let mut facts = facts! { queue = Fact::queue(self.key.label()), number = queue_offset };
-        let mut location = long_field_location(&entry_location, TAGS_CODE_AT);
-        let Some(actual) = actual else {
-            facts.extend(facts! { offset = extension_offset.unwrap_or(0) });
-            findings.add(ids::UNIT_NO_EXTENSION, Severity::Warning, location, facts);
-            return Ok(());
+        let location = match resolved {
+            ResolvedTagsCode::Unit { place, .. } => {
+                long_field_location(&place, EXTENSION_TAGS_CODE_AT)
+            }
+            _ => long_field_location(&entry_location, TAGS_CODE_AT),
         };
-        if let ResolvedTagsCode::Unit { place, .. } = resolved {
-            location = long_field_location(&place, EXTENSION_TAGS_CODE_AT);
-        }
-        let id = if self.key.topic == SCHEDULE_TOPIC {
+        let (id, details) = match actual {
+            None => (
+                ids::UNIT_NO_EXTENSION,
+                facts! { offset = extension_offset.unwrap_or(0) },
+            ),
+            Some(actual) => (
+                self.wrong_tags_code_id(),
+                facts! { found = actual, expected = expected },
+            ),
+        };
+        facts.extend(details);
+        findings.add(id, Severity::Warning, location, facts);
+        Ok(())
+    }
+
+    /// Returns the id of the finding about a wrong tags code in this queue.
+    fn wrong_tags_code_id(&self) -> &'static str {
+        if self.key.topic == SCHEDULE_TOPIC {
             ids::UNIT_DELIVER_TIME
         } else {
             ids::UNIT_TAGS
-        };
-        facts.extend(facts! { found = actual, expected = expected });
-        findings.add(id, Severity::Warning, location, facts);
-        Ok(())
+        }
     }
 
     /// Returns true if `number` is after the last entry that matched a message.

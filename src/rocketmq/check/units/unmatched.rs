@@ -56,6 +56,7 @@ impl CheckedQueue<'_> {
         queue_count: usize,
         findings: &mut FindingCollector,
     ) -> Result<(), ReadError> {
+        // `matched_range_end` uses a binary search.
         self.matched.stable_sort();
         // Copy the file extents, because reading an entry borrows the queue mutably.
         let extents: Vec<(i64, u64)> = self
@@ -76,7 +77,8 @@ impl CheckedQueue<'_> {
             let end = first
                 .saturating_add(long_of(size / UNIT_U64))
                 .min(written_end);
-            let expired = self.classify_entries(context, first..end, &mut scan, findings)?;
+            let expired =
+                self.report_unmatched_entries(context, first..end, &mut scan, findings)?;
             self.report_expired_entries(&expired, scan.log.start, findings);
             context.advance_progress(size);
             let entry_count = pos_of(end.saturating_sub(first));
@@ -87,8 +89,9 @@ impl CheckedQueue<'_> {
     }
 
     /// Reports the unmatched entries at `queue_offsets`. Entries whose messages retention has
-    /// deleted are returned instead.
-    fn classify_entries(
+    /// deleted are returned instead. Once [`MAX_CLASSIFIED_ENTRIES`] have been examined, the rest
+    /// are only counted in `scan`.
+    fn report_unmatched_entries(
         &mut self,
         context: &CheckContext<'_>,
         mut queue_offsets: Range<i64>,
@@ -98,6 +101,7 @@ impl CheckedQueue<'_> {
         let mut expired = EntryTally::default();
         while let Some(queue_offset) = queue_offsets.next() {
             if let Some(matched_end) = self.matched_range_end(queue_offset) {
+                // Skip the matched entries. Only the last is needed, to detect an overlap with it.
                 queue_offsets.start = matched_end.min(queue_offsets.end);
                 let last_matched = queue_offsets.start.saturating_sub(1);
                 scan.previous = self.read_queue_entry(last_matched, scan.queue_count)?;
@@ -111,7 +115,7 @@ impl CheckedQueue<'_> {
                 expired.add(queue_offset, 1);
             } else if scan.classified < MAX_CLASSIFIED_ENTRIES {
                 scan.classified = scan.classified.saturating_add(1);
-                self.classify_entry(context, queue_offset, entry, scan, findings)?;
+                self.report_unmatched_entry(context, queue_offset, entry, scan, findings)?;
             } else {
                 let remaining = pos_of(queue_offsets.end.saturating_sub(queue_offset));
                 scan.unclassified.add(queue_offset, remaining);
@@ -149,7 +153,7 @@ impl CheckedQueue<'_> {
     }
 
     /// Reports what is wrong with the unmatched entry at `queue_offset`.
-    fn classify_entry(
+    fn report_unmatched_entry(
         &self,
         context: &CheckContext<'_>,
         queue_offset: i64,
@@ -181,6 +185,7 @@ impl CheckedQueue<'_> {
             (ids::UNIT_AHEAD, Severity::Error)
         } else if let Some(message) = message_at(context, entry.offset)? {
             let Some((id, actual)) = self.describe_mismatch(queue_offset, entry, &message) else {
+                // The entry is correct, although the log scan did not record it as matched.
                 return Ok(());
             };
             facts.insert("found".into(), actual);
