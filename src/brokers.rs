@@ -181,8 +181,10 @@ impl<'b> BrokerList<'b> {
     ) -> Result<(OpenedStore, Cache), BadRequest> {
         let (mut input, mut findings) = self.expand_archives(input, progress);
         input.record_failed_reads();
+        // The opened store shares this record, so that it includes the reads that fail here.
         let failed_reads = input.failed_reads.clone();
         let folders = self.store_folders(&input);
+        // A saved analysis is opened only if the input has no store.
         if !folders.is_empty() {
             findings.extend(unused_capsule_finding(&input));
         } else if let Some(capsule) = capsule::open::open(&input) {
@@ -296,11 +298,13 @@ impl<'b> BrokerList<'b> {
         if is_split_store {
             store_folders.append(&mut other_folders);
         }
+        // Without a store to detect the broker from, any broker's file is accepted.
         let brokers = match folders {
             [] => self.0.to_vec(),
             _ => vec![self.detect_broker(input, &main)],
         };
-        // Settings from a file that the user supplied take precedence over any file found here.
+        // A file that the user supplied takes precedence. There is then no need to search outside
+        // the input, or to report the other candidates.
         let has_file_settings = options.file_settings.is_some();
         let search = settings_file::SettingsSearch {
             input,
@@ -396,14 +400,10 @@ impl<'b> BrokerList<'b> {
         let has_error = findings
             .iter()
             .any(|finding| finding.severity == Severity::Error);
-        if !has_error
-            && self
-                .0
-                .iter()
-                .any(|broker| broker.is_empty_store(&input, options))
-        {
-            // The input may be a folder above the empty directory, whose name is then not that of a
-            // partition.
+        let is_empty_store = |broker: &&dyn BrokerModel| broker.is_empty_store(&input, options);
+        if !has_error && self.0.iter().any(is_empty_store) {
+            // Drop the input's folders. One of them may be the empty store directory itself, which
+            // must not be taken for a partition.
             return OpenedStore::new(Store::new(input.name()), findings);
         }
         if input.is_empty() && findings.is_empty() {
@@ -447,8 +447,9 @@ impl<'b> BrokerList<'b> {
         findings: Vec<Finding>,
     ) -> OpenedStore {
         let broker = self.detect_broker(input, main);
-        let mut opened =
-            self.open_folder(input, main, std::slice::from_ref(main), options, findings);
+        // The other folders are parts of this store, and must not be reported as further stores.
+        let stores = std::slice::from_ref(main);
+        let mut opened = self.open_folder(input, main, stores, options, findings);
         let Some((mut store, join_finding)) = broker.join_store_folders(input, main, folders)
         else {
             return opened;
@@ -460,10 +461,11 @@ impl<'b> BrokerList<'b> {
             .filter_map(|folder| {
                 owners::check_file_permissions(broker, input, folder, &store, options)
             })
-            .filter(|finding| finding.severity < Severity::Info);
+            .filter(|finding| finding.severity != Severity::Info);
         opened.findings.extend(permission_problems);
         opened.findings.push(join_finding);
 
+        // `open_folder` ran these checks on the main folder only. Repeat them on the joined store.
         let misplaced = misplaced_folders::folder_in_place_of_a_file(broker, &store);
         history::append_new_findings(&mut opened.findings, misplaced.as_slice());
         let unreadable =

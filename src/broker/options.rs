@@ -77,9 +77,11 @@ impl RecoveryOptions {
             .is_some_and(|keys| keys.contains(key))
     }
 
-    /// Returns these options plus the settings from the broker's configuration file. Settings that
-    /// are already set keep their values. If a configuration file was applied before, the settings
-    /// of this one are ignored, because a broker reads only one file.
+    /// Returns these options, with the unset ones filled in from `conf`: settings, topic settings,
+    /// release and startup time.
+    ///
+    /// A broker reads only one settings file. If one was applied before, the settings that `conf`
+    /// took from its file are therefore ignored.
     pub fn with_config(&self, conf: Option<&BrokerConf>) -> Self {
         let mut options = self.clone();
         let Some(conf) = conf else {

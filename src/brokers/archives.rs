@@ -30,8 +30,10 @@ pub(super) fn expand_archives(
 ) -> (Store, Vec<Finding>) {
     let mut findings = Vec::new();
     let mut expanded = extract_embedded_capsules(input);
+    let has_no_store = |files: &Store| find_stores(files).is_empty();
+    // Each round unwraps one archive whose only file may be another archive.
     for _ in 0..MAX_DEPTH {
-        archive::join_split_archives(&mut expanded, &|input| find_stores(input).is_empty());
+        archive::join_split_archives(&mut expanded, &has_no_store);
         let Some((path, file)) = only_archive(&expanded) else {
             return expand_into_folders(expanded, findings, find_stores, progress);
         };
@@ -193,7 +195,8 @@ fn insert_as_subfolder(store: &mut Store, parent: &StorePath, inner: &Store) {
 }
 
 /// Unpacks all archives in place, if they are the folders of one store that were packed one by one.
-/// `archives` are their contents, each with the folder that the archive was in.
+/// `archives` are their contents, each with the folder that the archive was in. Returns `None` if
+/// they overlap, or do not combine into exactly one store.
 fn assemble_store(
     loose: &Store,
     archives: &[(StorePath, Store)],
@@ -223,19 +226,24 @@ fn assemble_store(
     let [root] = stores.as_slice() else {
         return None;
     };
-    // The store must have parts from at least two sources. All loose files count as one.
+    is_packed_in_parts(root, loose, archives).then_some(assembled)
+}
+
+/// Returns true if the store at `root` comes from at least two sources, and no archive has more
+/// than one of its folders. All loose files count as one source.
+fn is_packed_in_parts(root: &StorePath, loose: &Store, archives: &[(StorePath, Store)]) -> bool {
     let has_loose_part = loose.files().any(|(path, _)| path.below(root).is_some());
-    let mut sources = usize::from(has_loose_part);
+    let mut source_count = usize::from(has_loose_part);
     for (parent, contents) in archives {
         let dirs = contents.dirs().map(|dir| parent.join(dir.as_str()));
-        // An archive with several of the store's folders is a store by itself.
         match dirs.filter(|dir| dir.parent() == *root).count() {
             0 => {}
-            1 => sources = sources.saturating_add(1),
-            _ => return None,
+            1 => source_count = source_count.saturating_add(1),
+            // An archive with several of the store's folders is a store by itself.
+            _ => return false,
         }
     }
-    (sources > 1).then_some(assembled)
+    source_count > 1
 }
 
 fn insert_at(store: &mut Store, folder: StorePath, inner: &Store) {

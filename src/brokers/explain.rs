@@ -8,6 +8,7 @@ use crate::recovery::server_log::LogCatalog;
 use crate::recovery::server_log::explain::{self, LogExplanation, LogText};
 use crate::recovery::{Fact, Finding, Progress, Severity, ids};
 use crate::store::{ReadAt, ReadError, Store, StorePath, read_range};
+use std::collections::BTreeSet;
 
 /// In an input with more files, only those that are named like logs are read.
 const MAX_FILES_OF_ANY_NAME: usize = 8;
@@ -60,68 +61,88 @@ impl BrokerList<'_> {
         options: &RecoveryOptions,
         mut findings: Vec<Finding>,
     ) -> Result<ExplainedInput, ReadError> {
-        let mut logs = Vec::new();
-        let is_any_name_allowed = input.len() <= MAX_FILES_OF_ANY_NAME;
-        for (path, file) in input
-            .files()
-            .filter(|(path, _)| may_be_log(path, is_any_name_allowed))
-        {
-            if let Some(file) = server_log::decompress_if_gzip(path, file, &mut findings) {
-                logs.push(read_log(path, &*file).map_err(|error| error.in_file(path.as_str()))?);
-            }
-        }
+        let logs = read_possible_logs(input, &mut findings)?;
+        let Some(writer) = self.detect_log_writer(&logs, options) else {
+            return Ok(ExplainedInput {
+                explanation: None,
+                ignored: names_of(logs),
+                findings,
+            });
+        };
+        let (broker_logs, other_logs): (Vec<_>, Vec<_>) = logs
+            .into_iter()
+            .partition(|log| writer.log_names.contains(&log.name));
+        Ok(ExplainedInput {
+            explanation: Some(explain::explain(writer.name, &writer.catalog, &broker_logs)),
+            ignored: names_of(other_logs),
+            findings,
+        })
+    }
+
+    /// Returns the broker whose known log lines any one of `logs` resembles most, or `None` if they
+    /// resemble none. If the options name a broker, only that one is considered.
+    fn detect_log_writer(self, logs: &[LogText], options: &RecoveryOptions) -> Option<BrokerMatch> {
         let brokers = match self.named_in(options) {
             Some(broker) => vec![broker],
             None => self.0.to_vec(),
         };
-        // The logs are attributed to the broker whose known lines any one of them resembles most.
-        let best_match = brokers
+        brokers
             .into_iter()
-            .filter_map(|broker| BrokerMatch::new(broker, &logs))
-            .max_by_key(|candidate| candidate.scores.iter().copied().max());
-        let mut broker_logs = Vec::new();
-        let mut ignored = Vec::new();
-        for (index, log) in logs.into_iter().enumerate() {
-            match best_match.as_ref().and_then(|best| best.scores.get(index)) {
-                Some(1..) => broker_logs.push(log),
-                _ => ignored.push(log.name),
-            }
-        }
-        let explanation = match best_match {
-            Some(best) if !broker_logs.is_empty() => {
-                Some(explain::explain(best.name, &best.catalog, &broker_logs))
-            }
-            _ => None,
-        };
-        Ok(ExplainedInput {
-            explanation,
-            ignored,
-            findings,
-        })
+            .filter_map(|broker| BrokerMatch::new(broker, logs))
+            .max_by_key(|candidate| candidate.best_score)
     }
 }
 
-/// How much each log resembles the known log lines of one broker.
+/// A broker, and the logs that resemble its known log lines.
 struct BrokerMatch {
     name: &'static str,
     catalog: LogCatalog,
-    /// One score for each log. It is 0 for a log that is not this broker's.
-    scores: Vec<usize>,
+    log_names: BTreeSet<String>,
+    /// The highest resemblance of any one log.
+    best_score: usize,
 }
 
 impl BrokerMatch {
+    /// Returns `None` if none of `logs` resembles the broker's.
     fn new(broker: &dyn BrokerModel, logs: &[LogText]) -> Option<Self> {
         let catalog = broker.known_log_lines()?;
-        let scores = logs
-            .iter()
-            .map(|log| explain::resemblance(&catalog, &log.text))
-            .collect();
-        Some(Self {
+        let mut log_names = BTreeSet::new();
+        let mut best_score = 0;
+        for log in logs {
+            let score = explain::resemblance(&catalog, &log.text);
+            if score > 0 {
+                log_names.insert(log.name.clone());
+                best_score = best_score.max(score);
+            }
+        }
+        (best_score > 0).then(|| Self {
             name: broker.info().name,
             catalog,
-            scores,
+            log_names,
+            best_score,
         })
     }
+}
+
+/// Reads the files of the input that may be logs. A damaged compressed file adds a finding.
+fn read_possible_logs(
+    input: &Store,
+    findings: &mut Vec<Finding>,
+) -> Result<Vec<LogText>, ReadError> {
+    let is_any_name_allowed = input.len() <= MAX_FILES_OF_ANY_NAME;
+    let mut logs = Vec::new();
+    for (path, file) in input.files() {
+        if may_be_log(path, is_any_name_allowed)
+            && let Some(file) = server_log::decompress_if_gzip(path, file, findings)
+        {
+            logs.push(read_log(path, &*file).map_err(|error| error.in_file(path.as_str()))?);
+        }
+    }
+    Ok(logs)
+}
+
+fn names_of(logs: Vec<LogText>) -> Vec<String> {
+    logs.into_iter().map(|log| log.name).collect()
 }
 
 /// Excludes a store's data files, settings and reports, which can contain the texts of a log.

@@ -15,6 +15,9 @@ use crate::store::{ReadError, Store, StorePath};
 const CHECKPOINT_ROWS: u64 = 64;
 const CHECKPOINT_BYTES: u64 = 1 << 20;
 
+/// The byte budget of a search that only its callback or the end of the log stops.
+const UNLIMITED_BUDGET: u64 = u64::MAX;
+
 /// A position in the log from which the search can be repeated, with the number of rows and bytes
 /// before it.
 struct SearchCheckpoint {
@@ -31,7 +34,7 @@ pub struct MessageSearch {
     options: RecoveryOptions,
     checkpoints: Vec<SearchCheckpoint>,
     rows: u64,
-    read: LogScanProgress,
+    progress: LogScanProgress,
 }
 
 impl MessageSearch {
@@ -42,7 +45,7 @@ impl MessageSearch {
             options: options.clone(),
             checkpoints: Vec::new(),
             rows: 0,
-            read: LogScanProgress {
+            progress: LogScanProgress {
                 next: Some(ScanPosition::default()),
                 ..LogScanProgress::default()
             },
@@ -61,7 +64,7 @@ impl MessageSearch {
 
     /// Returns how far the log has been scanned.
     pub fn read(&self) -> LogScanProgress {
-        self.read
+        self.progress
     }
 
     /// Continues the search for about `budget` bytes.
@@ -71,20 +74,21 @@ impl MessageSearch {
         recovered_log: &RecoveredLogState,
         budget: u64,
     ) -> Result<(), ReadError> {
-        let Some(from) = self.read.next else {
+        let Some(from) = self.progress.next else {
             return Ok(());
         };
         // Verifying a checksum reads the entire message body, so do it only if the filter selects
         // invalid messages.
-        let recovered_log = recovered_log.with_sums(self.filter.only == Some(RowCategory::Wrong));
+        let verify_checksums = self.filter.only == Some(RowCategory::Wrong);
+        let recovered_log = recovered_log.with_sums(verify_checksums);
         let mut previous_position = None;
-        self.read = super::model_for(store, &self.options).search_messages(
+        self.progress = super::model_for(store, &self.options).search_messages(
             BrowseContext::of(store, &self.options, &recovered_log),
             &self.filter,
             from,
             budget,
             &mut |position, bytes, hit| {
-                let is_due = self.checkpoints.last().is_none_or(|last| {
+                let is_checkpoint_due = self.checkpoints.last().is_none_or(|last| {
                     self.rows.saturating_sub(last.row) >= CHECKPOINT_ROWS
                         || bytes.saturating_sub(last.bytes) >= CHECKPOINT_BYTES
                 });
@@ -92,7 +96,7 @@ impl MessageSearch {
                 // checkpoint.
                 let starts_batch = previous_position != Some(position);
                 previous_position = Some(position);
-                if starts_batch && is_due {
+                if starts_batch && is_checkpoint_due {
                     self.checkpoints.push(SearchCheckpoint {
                         row: self.rows,
                         at: position,
@@ -129,22 +133,27 @@ impl MessageSearch {
         };
         let mut row = checkpoint.row;
         let mut matching_row = None;
+        // The search continues for as long as the callback returns true.
         super::model_for(store, &self.options).search_messages(
             BrowseContext::of(store, &self.options, recovered_log),
             &self.filter,
             checkpoint.at,
-            u64::MAX,
+            UNLIMITED_BUDGET,
             &mut |_, _, hit| {
+                // An empty row counts as one byte long, so that it can be found.
                 let end = hit.place.offset.saturating_add(hit.place.length.max(1));
-                let ends_before = (&hit.place.file, end) <= target;
-                let contains_byte = !ends_before && (&hit.place.file, hit.begins()) <= target;
-                if contains_byte && matches_inner(hit) && row < self.rows {
-                    matching_row = Some(row);
+                if target < (&hit.place.file, end) {
+                    let is_past_target = target < (&hit.place.file, hit.begins());
+                    if is_past_target {
+                        return false;
+                    }
+                    if matches_inner(hit) {
+                        matching_row = Some(row);
+                        return false;
+                    }
                 }
                 row = row.saturating_add(1);
-                let is_past_target = !ends_before && !contains_byte;
-                let is_done = matching_row.is_some() || is_past_target || row >= self.rows;
-                !is_done
+                row < self.rows
             },
         )?;
         Ok(matching_row)
@@ -172,7 +181,7 @@ impl MessageSearch {
             BrowseContext::of(store, &self.options, recovered_log),
             &self.filter,
             checkpoint.at,
-            u64::MAX,
+            UNLIMITED_BUDGET,
             &mut |_, _, hit| {
                 if row >= from {
                     messages.push(hit.clone());

@@ -69,23 +69,14 @@ fn node_folders(stores: &[StorePath]) -> BTreeSet<StorePath> {
     };
     let parent = |folder: &StorePath| (!folder.as_str().is_empty()).then(|| folder.parent());
     let mut ancestors = std::iter::successors(Some(first.parent()), parent);
-    let contains_all_stores = |folder: &StorePath| {
-        folder.as_str().is_empty() || stores.iter().all(|store| store.below(folder).is_some())
-    };
+    let contains_all_stores =
+        |folder: &StorePath| stores.iter().all(|store| store.below(folder).is_some());
     let common_ancestor = ancestors
         .find(contains_all_stores)
         .unwrap_or_else(|| StorePath::new(""));
     let node_folder_of = |store: &StorePath| {
-        let relative_path = if common_ancestor.as_str().is_empty() {
-            store.as_str()
-        } else {
-            store.below(&common_ancestor)?
-        };
-        relative_path
-            .split('/')
-            .next()
-            .filter(|name| !name.is_empty())
-            .map(|name| common_ancestor.join(name))
+        let name = store.below(&common_ancestor)?.split('/').next()?;
+        (!name.is_empty()).then(|| common_ancestor.join(name))
     };
     stores.iter().filter_map(node_folder_of).collect()
 }

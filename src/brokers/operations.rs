@@ -27,6 +27,7 @@ pub fn recover(
     with_state: bool,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<RecoveryResult, BadRequest> {
+    // A saved analysis has the outcome, but not the broker's state.
     if let Some(evidence) = Evidence::from_capsule_if_options_match(store, options)
         && !with_state
     {
@@ -49,6 +50,7 @@ pub fn recover(
     if is_verdict_without_store(store, outcome) {
         outcome.end = StartupEnd::without_verdict("no-store");
     }
+    // A hazard can prevent startup even though recovery itself succeeds.
     let blocker = outcome.hazards().find(|hazard| hazard.blocks_startup());
     if let Some(finding) = blocker
         && outcome.end.kind == EndKind::Started
@@ -295,6 +297,7 @@ pub fn check_store_with_outcome(
             .earlier_truncations(store, options)
             .unwrap_or_default();
         findings.retain(|finding| !report.findings.iter().any(|known| known.id == finding.id));
+        // The sort below is stable, so these findings come first within their severity.
         report.findings.splice(0..0, findings);
     }
     failed_reads::add_failed_read_findings(store, &mut report.findings);

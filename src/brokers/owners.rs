@@ -25,48 +25,41 @@ pub(super) fn check_file_permissions(
     options: &RecoveryOptions,
 ) -> Option<Finding> {
     let accesses = &input.accesses;
-    let note = |id| Finding::new(id, Severity::Info, None, facts! {});
     let Some(root_ownership) = accesses.get(folder) else {
         return options.user.is_some().then(|| note(ids::OWNERS_UNKNOWN));
     };
-    // Root may access everything, and replaced or uniform owners do not show the broker's user.
-    match options.user {
-        Some(user) if user.uid == ROOT => return None,
-        None if accesses.may_be_replaced => return None,
-        None if accesses.has_uniform_owner_and_mode() => {
-            let owner_may_write =
-                root_ownership.allows_read_and_write(root_ownership.uid, root_ownership.gid);
-            return (accesses.is_read_only_here || !owner_may_write)
-                .then(|| note(ids::STORE_READ_ONLY));
-        }
-        _ => {}
+    if options.user.is_some_and(|user| user.uid == ROOT) {
+        return None;
     }
-    let required_access = broker.required_permissions(store, options);
+    // The broker's user cannot be inferred from owners that were replaced or are all the same.
+    let is_user_inferred = options.user.is_none();
+    if is_user_inferred && accesses.may_be_replaced {
+        return None;
+    }
+    if is_user_inferred && accesses.has_uniform_owner_and_mode() {
+        let owner_may_write =
+            root_ownership.allows_read_and_write(root_ownership.uid, root_ownership.gid);
+        let is_read_only = accesses.is_read_only_here || !owner_may_write;
+        return is_read_only.then(|| note(ids::STORE_READ_ONLY));
+    }
+
     let ownership = |path: &StorePath| match path.as_str() {
         "" => root_ownership,
         relative => accesses
             .get(&folder.join(relative))
             .unwrap_or(root_ownership),
     };
+    let required_access = broker.required_permissions(store, options);
     let mut used_files = files_below(input, folder);
     used_files.retain(|path| required_access(path) != RequiredFileAccess::Unused);
-    let mut written_files = used_files
-        .iter()
-        .filter(|path| required_access(path) != RequiredFileAccess::Read);
-    let owners = written_files.clone().map(ownership);
-    let (uid, gid) = match options.user {
-        Some(user) => (user.uid, infer_broker_gid(user, owners)),
-        None => infer_broker_uid_and_gid(owners)?,
-    };
-    let permissions = Permissions {
+    let permissions = Permissions::of_broker_user(
+        options.user,
         store,
-        use_of: &required_access,
-        access: &ownership,
-        uid,
-        gid,
-    };
-    let is_user_inferred = options.user.is_none();
-    if is_user_inferred && !written_files.any(|path| permissions.may_write(path)) {
+        &used_files,
+        &required_access,
+        &ownership,
+    )?;
+    if is_user_inferred && permissions.denies_all_writes(&used_files) {
         return Some(note(ids::STORE_READ_ONLY));
     }
     if let Some(warning) = permissions.denied_access_finding(&used_files) {
@@ -75,16 +68,52 @@ pub(super) fn check_file_permissions(
     (is_user_inferred && accesses.is_read_only_here).then(|| note(ids::STORE_READ_ONLY))
 }
 
+fn note(id: &str) -> Finding {
+    Finding::new(id, Severity::Info, None, facts! {})
+}
+
 /// What the broker's user may do with the paths of a store.
 struct Permissions<'s> {
     store: &'s Store,
-    use_of: &'s dyn Fn(&StorePath) -> RequiredFileAccess,
-    access: &'s dyn Fn(&StorePath) -> Ownership,
+    required_access: &'s dyn Fn(&StorePath) -> RequiredFileAccess,
+    ownership: &'s dyn Fn(&StorePath) -> Ownership,
     uid: u32,
     gid: u32,
 }
 
-impl Permissions<'_> {
+impl<'s> Permissions<'s> {
+    /// Returns the permissions of `user`, or else of the user that is inferred from the owners of
+    /// the files that the broker writes. Returns `None` if there is neither.
+    fn of_broker_user(
+        user: Option<BrokerUnixUser>,
+        store: &'s Store,
+        used_files: &[StorePath],
+        required_access: &'s dyn Fn(&StorePath) -> RequiredFileAccess,
+        ownership: &'s dyn Fn(&StorePath) -> Ownership,
+    ) -> Option<Self> {
+        let is_written = |path: &&StorePath| required_access(path) != RequiredFileAccess::Read;
+        let owners = used_files.iter().filter(is_written).map(ownership);
+        let (uid, gid) = match user {
+            Some(user) => (user.uid, infer_broker_gid(user, owners)),
+            None => infer_broker_uid_and_gid(owners)?,
+        };
+        Some(Self {
+            store,
+            required_access,
+            ownership,
+            uid,
+            gid,
+        })
+    }
+
+    /// Returns true if the user may write none of the files that the broker writes.
+    fn denies_all_writes(&self, used_files: &[StorePath]) -> bool {
+        used_files
+            .iter()
+            .filter(|path| (self.required_access)(path) != RequiredFileAccess::Read)
+            .all(|path| !self.may_write(path))
+    }
+
     /// Reports those of `files` and their folders for which the broker lacks a permission. Paths
     /// that stop startup take precedence over those that fail later.
     fn denied_access_finding(&self, files: &[StorePath]) -> Option<Finding> {
@@ -101,7 +130,7 @@ impl Permissions<'_> {
         let facts = facts! {
             path = Fact::path(super::display_path(first)),
             count = denied.len(),
-            owner = Fact::word((self.access)(first).uid.to_string()),
+            owner = Fact::word((self.ownership)(first).uid.to_string()),
             user = Fact::word(self.uid.to_string()),
         };
         let location = Location::whole(first, 0);
@@ -109,7 +138,7 @@ impl Permissions<'_> {
     }
 
     fn has_permission(&self, path: &StorePath, allows: fn(Ownership, u32, u32) -> bool) -> bool {
-        match (self.access)(path) {
+        match (self.ownership)(path) {
             // If the broker's user appears to be root, the real user is unknown. Check each path
             // against its own owner instead.
             own if self.uid == ROOT => allows(own, own.uid, own.gid),
@@ -133,14 +162,14 @@ impl Permissions<'_> {
                 0 => self.has_permission(&folder, Ownership::allows_listing),
                 _ => self.may_read(&folder),
             };
-            (self.use_of)(&folder) == RequiredFileAccess::Scanned && !is_open
+            (self.required_access)(&folder) == RequiredFileAccess::Scanned && !is_open
         };
         path_and_ancestors(path).skip(1).enumerate().any(hides)
     }
 
     /// Returns true if startup fails for lack of a permission on `path`.
     fn denies_access_at_startup(&self, path: &StorePath) -> bool {
-        match (self.use_of)(path) {
+        match (self.required_access)(path) {
             RequiredFileAccess::Unused
             | RequiredFileAccess::Scanned
             | RequiredFileAccess::Optional => false,
@@ -162,8 +191,10 @@ impl Permissions<'_> {
     /// Returns true if a broker that has started lacks a permission on `path`.
     fn denies_access_after_startup(&self, path: &StorePath) -> bool {
         use RequiredFileAccess::{Extended, Optional, Saved, Scanned};
-        matches!((self.use_of)(path), Extended | Scanned | Saved | Optional)
-            && !self.may_write(path)
+        matches!(
+            (self.required_access)(path),
+            Extended | Scanned | Saved | Optional
+        ) && !self.may_write(path)
     }
 }
 

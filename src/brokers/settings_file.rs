@@ -8,6 +8,7 @@ use crate::broker::{BrokerConf, BrokerModel};
 use crate::facts;
 use crate::recovery::{Fact, Finding, Severity, ids};
 use crate::sort::StableSort;
+use crate::store::failed_reads::FailedReads;
 use crate::store::surroundings::FolderAbove;
 use crate::store::{NearbyFiles, Store, StorePath};
 use std::cmp::Reverse;
@@ -87,7 +88,8 @@ impl SettingsSearch<'_> {
         if candidates.is_empty() && self.looks_outside {
             candidates = self.search_outside(&mut passed_over);
         }
-        // A slave can fetch what it loses, so taking a master for one would be the worse mistake.
+        // Among files that fit equally well, prefer a master's. A slave can fetch lost messages
+        // again, so mistaking a master for a slave would understate the loss.
         candidates.stable_sort_by_key(|file| (file.fit(), file.evidence.is_slave));
         let mut findings = Vec::new();
         let Some((best, rest)) = candidates.split_first() else {
@@ -119,9 +121,10 @@ impl SettingsSearch<'_> {
         for folder in self.folders_to_search() {
             self.record_unopened(self.input, &folder, "");
             let is_foreign = |file: &Candidate| {
-                // The only node in the input is meant to start with the file that was provided, and
-                // fails if the IDs differ.
+                // A different node ID rules a file out only if the input has other nodes. A single
+                // node is meant to start with the provided file, and then fails on that ID.
                 let is_for_other_node = file.evidence.names_other_node && !other_paths.is_empty();
+                // A file in the store's own folder always applies.
                 folder != self.main && (file.names_other_store || is_for_other_node)
             };
             let files = settings_files.rooted_at(&folder);
@@ -165,6 +168,7 @@ impl SettingsSearch<'_> {
             |folder: &StorePath| format!("{}/{folder}", surroundings.root.trim_end_matches('/'));
         let store_paths: Vec<String> = self.store_folders.iter().map(host_path).collect();
         let depth = |path: &String| components(path).count();
+        // A file names this store if one of its directories agrees with an entire store path.
         let full_agreement = store_paths.iter().map(depth).min().unwrap_or(usize::MAX);
         // Every folder above a shared one counts as shared too.
         let mut is_shared = false;
@@ -173,16 +177,12 @@ impl SettingsSearch<'_> {
             is_shared |= folder.is_shared;
             let mut files = folder.entries.clone();
             files.record_failed_reads();
-            let failed_reads = files.failed_reads.clone();
             let other_paths = neighbours(folder, &store_paths);
+            let failed_reads = files.failed_reads.clone();
             let candidates = self.candidates(files, &folder.path, &store_paths, &other_paths);
+            // An unreadable file in a shared folder is unlikely to be this store's.
             if !is_shared {
-                self.record_unopened(&folder.entries, &StorePath::new(""), &folder.path);
-                for (path, error) in failed_reads.by_file() {
-                    self.input
-                        .failed_reads
-                        .record(&path_in(&folder.path, &path), error);
-                }
+                self.record_unreadable_above(folder, &failed_reads);
             }
             let applies = |file: &Candidate| {
                 let names_this_store = file.agreement >= full_agreement;
@@ -194,11 +194,22 @@ impl SettingsSearch<'_> {
             if !applicable.is_empty() {
                 return applicable;
             }
+            // Unused files are reported only up to the first shared folder.
             if !is_above_shared {
                 passed_over.extend(unused);
             }
         }
         Vec::new()
+    }
+
+    /// Records the settings files of `folder` that could not be opened or read as failed reads of
+    /// the input.
+    fn record_unreadable_above(&self, folder: &FolderAbove, failed_reads: &FailedReads) {
+        self.record_unopened(&folder.entries, &StorePath::new(""), &folder.path);
+        for (path, error) in failed_reads.by_file() {
+            let host_path = path_in(&folder.path, &path);
+            self.input.failed_reads.record(&host_path, error);
+        }
     }
 
     /// Records the settings files of `folder` that could not be opened as failed reads. The paths
@@ -255,6 +266,7 @@ impl SettingsSearch<'_> {
         for directory in &evidence.directories {
             let with_store = agreement(directory, store_paths);
             let with_others = agreement(directory, other_paths);
+            // A directory that is more like another store's is no evidence for this one.
             if with_store >= with_others {
                 best_agreement = best_agreement.max(with_store);
             }

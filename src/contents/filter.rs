@@ -8,6 +8,9 @@ use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::ops::RangeInclusive;
 
+/// The number that a filter sees in place of an unknown partition or timestamp.
+const UNKNOWN: i64 = -1;
+
 /// A text pattern. It matches exactly, except that a leading or trailing `*` matches any text.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TextPattern(String);
@@ -179,7 +182,7 @@ impl Filter {
         matches_pattern(&self.topic, Some(&loss.topic))
             && is_in_range(&self.queue, i64::from(loss.slot.queue_number()))
             && is_in_range(&self.queue_offset, loss.slot.offset())
-            && is_in_range(&self.store_ms, loss.store_timestamp.unwrap_or(-1))
+            && is_in_range(&self.store_ms, loss.store_timestamp.unwrap_or(UNKNOWN))
             && matches_pattern(&self.unique_key, loss.uniq_key.as_deref())
             && matches_pattern(&self.tag, loss.tag.as_deref())
             && self.key.as_ref().is_none_or(has_key)
@@ -206,10 +209,10 @@ impl Filter {
         };
         self.matches_category(row, Some(record))
             && matches_pattern(&self.topic, Some(&record.topic))
-            && is_in_range(&self.queue, record.partition.map_or(-1, i64::from))
+            && is_in_range(&self.queue, record.partition.map_or(UNKNOWN, i64::from))
             && is_in_range(&self.queue_offset, record.offset)
             && self.matches_position(row)
-            && is_in_range(&self.store_ms, record.time_ms.unwrap_or(-1))
+            && is_in_range(&self.store_ms, record.time_ms.unwrap_or(UNKNOWN))
             && matches_pattern(&self.codec, record.batch.codec.as_deref())
             && is_in_range(&self.producer, record.batch.producer_id)
             && self.key.as_ref().is_none_or(matches_key)

@@ -86,12 +86,13 @@ impl SlaveTruncationAction {
         if slave_epochs.is_empty() {
             return Some(Self::Unasked);
         }
-        // The controller only ever increases the epoch.
+        // The new master gets an epoch above all known ones, because epochs only increase.
         let latest = slave_epochs.last().max(master_replica.epochs.last());
         let next_epoch = latest.map_or(1, |(epoch, _)| epoch.saturating_add(1));
         let master_epochs = master_replica.as_master(master_end, next_epoch);
         let consistent_point = |end| slave_epochs.consistent_point(slave_end, &master_epochs, end);
-        // The second point applies once the master has stored new messages.
+        // The slave truncates to the last offset on which the epochs agree. That is `offset` if it
+        // connects at once, and `later_offset` once the master's log has grown.
         let (Some(offset), Some(later_offset)) =
             (consistent_point(master_end), consistent_point(i64::MAX))
         else {
@@ -237,7 +238,7 @@ impl NodePairComparison {
             }
             let &(group, topic, queue_id) = key;
             // If a node was given only as a consumer offset file, its queue ends are unknown. Use
-            // the other node's queue end instead.
+            // the other node's queue end instead, and no limit if that is unknown too.
             let known_left_end = left.queue_end(topic, queue_id);
             let known_right_end = right.queue_end(topic, queue_id);
             let left_end = known_left_end.or(known_right_end).unwrap_or(i64::MAX);

@@ -82,8 +82,8 @@ impl Aliases {
         table
     }
 
-    /// Redacts or restores every name in a recovery result. Its rendered sentences contain names
-    /// too, so they are cleared.
+    /// Redacts or restores every name in a recovery result. Its rendered sentences, its advice and
+    /// the broker's state contain names too, so they are removed.
     pub fn replace_in_outcome(&mut self, outcome: &mut Outcome) {
         // Every field is listed, so that a new one does not compile until it is considered here.
         let Outcome {

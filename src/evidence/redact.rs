@@ -38,14 +38,14 @@ impl Evidence {
             outcome,
             losses,
             plans,
-            checked,
-            positions,
+            checked: check_report,
+            positions: consumer_offsets,
             inputs: _,
             lost_topics,
-            first_hour,
+            first_hour: retention_findings,
         } = self;
         aliases.replace_in_outcome(outcome);
-        for finding in findings.iter_mut().chain(first_hour) {
+        for finding in findings.iter_mut().chain(retention_findings) {
             aliases.replace_in_finding(finding);
         }
         for topic in lost_topics.iter_mut().flatten() {
@@ -57,10 +57,10 @@ impl Evidence {
         for plan in plans.iter_mut().flatten() {
             apply_aliases_to_plan(plan, aliases);
         }
-        if let Some(report) = checked {
+        if let Some(report) = check_report {
             apply_aliases_to_check_report(report, aliases);
         }
-        if let Some(offsets) = positions {
+        if let Some(offsets) = consumer_offsets {
             apply_aliases_to_offsets(offsets, aliases);
         }
     }

@@ -52,7 +52,7 @@ pub fn compare(
 ) -> Result<ReplicaComparison, Explanation> {
     let mut comparison = ReplicaComparison::default();
     let logs = start_nodes(nodes, &mut comparison, progress)?;
-    let names: BTreeSet<&String> = logs.iter().flat_map(|(copies, _)| copies.keys()).collect();
+    let names: BTreeSet<&String> = logs.iter().flat_map(|node| node.copies.keys()).collect();
     let mut on_entry = progress_reporter(nodes, progress);
     let mut has_shared_log = false;
     let mut results = Vec::new();
@@ -74,21 +74,23 @@ pub fn compare(
     if !has_shared_log {
         return Err(Explanation::new("nothing-shared", facts! {}));
     }
-    // Break ties between equally good copies of a log by preferring the node that has a worse copy
-    // in the fewest other logs. One node then leads all logs where possible.
-    let worse_copies: Vec<usize> = (0..nodes.len())
-        .map(|node| {
-            compared_logs
-                .clone()
-                .filter(|log| log.is_outranked(node))
-                .count()
-        })
-        .collect();
+    let worse_copies = count_worse_copies(nodes.len(), compared_logs);
     comparison.logs = results
         .iter()
         .filter_map(|(name, result)| result.to_compared_log(name, &worse_copies))
         .collect();
     Ok(comparison)
+}
+
+/// Counts for each node the logs of which another node has a better copy. Among equally good copies
+/// of a log, the node with the lowest count leads, so that one node leads all logs where possible.
+fn count_worse_copies<'c>(
+    node_count: usize,
+    logs: impl Iterator<Item = &'c CopiesComparison> + Clone,
+) -> Vec<usize> {
+    (0..node_count)
+        .map(|node| logs.clone().filter(|log| log.is_outranked(node)).count())
+        .collect()
 }
 
 /// Returns a callback that counts the bytes of each entry, and reports progress at intervals.
@@ -125,7 +127,10 @@ fn group_by_log_id(copies: Vec<ReplicaCopy<'_>>) -> Vec<Vec<ReplicaCopy<'_>>> {
 }
 
 /// The logs of one node, and the end offset of each after startup.
-type NodeLogs = (LogCopies, BTreeMap<String, i64>);
+struct NodeLogs {
+    copies: LogCopies,
+    ends: BTreeMap<String, i64>,
+}
 
 /// Simulates the startup of each node, adds the node to `comparison` and returns its logs. It fails
 /// if the nodes cannot be replicas.
@@ -136,7 +141,7 @@ fn start_nodes(
 ) -> Result<Vec<NodeLogs>, Explanation> {
     let mut logs = Vec::new();
     let mut first_family = None;
-    for node in nodes {
+    for (index, node) in nodes.iter().enumerate() {
         let recovery = recover_node(node, progress)?;
         let Outcome { broker, end, .. } = &recovery.outcome;
         let family = first_family.get_or_insert_with(|| broker.family.clone());
@@ -147,18 +152,26 @@ fn start_nodes(
             };
             return Err(Explanation::new("other-broker", facts));
         }
-        for earlier in nodes.iter().take(logs.len()) {
+        for earlier in nodes.iter().take(index) {
             ensure_same_group([(&earlier.name, &earlier.store), (&node.name, &node.store)])?;
         }
         let salvager = salvager_for(&node.store, &node.request).map_err(unread)?;
-        let ends = end.gets_ready().then(|| salvager.log_ends(&recovery));
+        let starts = end.gets_ready();
+        let ends = if starts {
+            salvager.log_ends(&recovery)
+        } else {
+            BTreeMap::new()
+        };
+        // All nodes run the same broker, so each gives the same value.
         comparison.has_partitions = broker.has_records();
         comparison.nodes.push(ComparedNode {
             name: node.name.clone(),
-            starts: ends.is_some(),
+            starts,
         });
-        let copies = salvager.log_copies(&node.store, &node.request);
-        logs.push((copies.map_err(unread)?, ends.unwrap_or_default()));
+        let copies = salvager
+            .log_copies(&node.store, &node.request)
+            .map_err(unread)?;
+        logs.push(NodeLogs { copies, ends });
     }
     Ok(logs)
 }
@@ -188,7 +201,7 @@ fn copies_of_log<'l>(
     nodes: &[ComparedNode],
 ) -> Vec<ReplicaCopy<'l>> {
     let mut replicas = Vec::new();
-    for (index, ((copies, ends), node)) in logs.iter().zip(nodes).enumerate() {
+    for (index, (NodeLogs { copies, ends }, node)) in logs.iter().zip(nodes).enumerate() {
         if let Some(copy) = copies.get(name) {
             let kept_end = node.starts.then(|| ends.get(name).copied().unwrap_or(0));
             replicas.push((ReplicaStats::new(index, copy.info(), kept_end), &**copy));
@@ -326,12 +339,7 @@ impl ReplicaStats {
     /// follower fetches only the entries after the end of its own log.
     fn catches_up_with(&self, leader: &Self) -> bool {
         let mut end = self.end_once_started();
-        if let Some(fork) = leader
-            .lacks
-            .get(&self.node)
-            .and_then(|lacks| lacks.fork.as_ref())
-            .filter(|fork| fork.offset < end)
-        {
+        if let Some(fork) = leader.fork_with(self).filter(|fork| fork.offset < end) {
             if !(self.info.is_elected && fork.is_between_epochs) {
                 return false;
             }
@@ -345,6 +353,11 @@ impl ReplicaStats {
                 .lacks
                 .get(&leader.node)
                 .is_none_or(|lacks| lacks.first >= end)
+    }
+
+    /// Returns where the copy `other` diverges from this one.
+    fn fork_with(&self, other: &Self) -> Option<&LogDivergence> {
+        self.lacks.get(&other.node)?.fork.as_ref()
     }
 }
 
@@ -386,6 +399,7 @@ impl CopiesComparison {
         on_entry: &mut dyn FnMut(&LogEntry),
     ) -> Result<Self, ReadError> {
         let (replicas, copies): (Vec<_>, Vec<_>) = copies.into_iter().unzip();
+        // Each node compacts on its own, so an entry below this offset may rightly be missing.
         let compacted_to = replicas
             .iter()
             .map(|replica| replica.info.compacted_to)
@@ -411,23 +425,34 @@ impl CopiesComparison {
                 if let Some(replica) = comparison.replicas.get_mut(index) {
                     replica.record_file_of(entry);
                 }
-                // A twin is the same entry on the nearest earlier node that has it.
-                let twin = cursors
-                    .clone()
-                    .take(index)
-                    .rfind(|(earlier, _)| earlier.has_entry(entry));
-                if let Some((earlier, &earlier_node)) = twin
-                    && let Some(twin_entry) = earlier.entry_at(offset)
-                {
-                    comparison.compare_bytes((earlier_node, node), twin_entry, entry);
-                }
+                let earlier_copies = cursors.clone().take(index);
+                let has_twin = comparison.compare_with_twin(node, entry, earlier_copies);
                 if offset >= compacted_to {
-                    comparison.compare_entry(node, entry, twin.is_some(), &reader);
+                    comparison.compare_entry(node, entry, has_twin, &reader);
                 }
             }
         }
         comparison.record_damage(reader.copies, compacted_to);
         Ok(comparison)
+    }
+
+    /// Compares `entry` of `node` with its twin, which is the same entry on the nearest earlier
+    /// node that has it. Returns false if there is no twin.
+    fn compare_with_twin<'c, 'l: 'c>(
+        &mut self,
+        node: usize,
+        entry: &LogEntry,
+        mut earlier_copies: impl DoubleEndedIterator<Item = (&'c ReplicaLogCursor<'l>, &'c usize)>,
+    ) -> bool {
+        let Some((cursor, &twin_node)) =
+            earlier_copies.rfind(|(cursor, _)| cursor.has_entry(entry))
+        else {
+            return false;
+        };
+        if let Some(twin) = cursor.entry_at(entry.offset) {
+            self.compare_bytes((twin_node, node), twin, entry);
+        }
+        true
     }
 
     /// Takes each copy's damage and last entry from the cursor that has read it.
@@ -549,11 +574,13 @@ impl CopiesComparison {
         let status_of =
             |node: usize| match self.replicas.iter().find(|replica| replica.node == node) {
                 Some(replica) => compare_replica_with_leader(replica, leader),
+                // A node without a copy of this log has nothing to catch up on.
                 None => ReplicaLogStatus {
                     catches_up: true,
                     ..ReplicaLogStatus::default()
                 },
             };
+        let node_count = worse_copies.len();
         Some(ComparedLog {
             name: name.to_owned(),
             best: self
@@ -564,7 +591,7 @@ impl CopiesComparison {
                 .collect(),
             leader: leader.node,
             diverges_at: self.diverges_at,
-            nodes: (0..worse_copies.len()).map(status_of).collect(),
+            nodes: (0..node_count).map(status_of).collect(),
             elected: leader.info.is_elected,
             metadata: leader.info.is_metadata,
             altered: self.altered.count,
@@ -575,34 +602,14 @@ impl CopiesComparison {
 
 /// Returns the state of one copy relative to the leader's, and what must be done about it.
 fn compare_replica_with_leader(replica: &ReplicaStats, leader: &ReplicaStats) -> ReplicaLogStatus {
-    let fork = leader
-        .lacks
-        .get(&replica.node)
-        .and_then(|lacks| lacks.fork.as_ref());
-    let is_leader = replica.node == leader.node;
-    let is_complete = replica.startup_keeps_all_entries();
-    let catches_up = if is_leader {
-        is_complete
+    let fork = leader.fork_with(replica);
+    let (catches_up, fix) = if replica.node == leader.node {
+        (replica.startup_keeps_all_entries(), leader_fix(leader))
     } else {
-        replica.catches_up_with(leader)
-    };
-    let equals_leader = is_complete && fork.is_none() && !replica.lacks.contains_key(&leader.node);
-    let fix = if is_leader {
-        let lacks_shared_history = replica
-            .lacks
-            .values()
-            .any(MissingEntries::begin_before_fork);
-        if is_complete && !lacks_shared_history {
-            ReplicaFix::None
-        } else {
-            ReplicaFix::Repair
-        }
-    } else if equals_leader {
-        ReplicaFix::None
-    } else if catches_up {
-        ReplicaFix::Fetch
-    } else {
-        ReplicaFix::Replace
+        (
+            replica.catches_up_with(leader),
+            follower_fix(replica, leader),
+        )
     };
     ReplicaLogStatus {
         start: Some(replica.info.start),
@@ -616,5 +623,30 @@ fn compare_replica_with_leader(replica: &ReplicaStats, leader: &ReplicaStats) ->
         forked: fork.map_or(0, |fork| fork.messages),
         master: replica.info.is_master,
         fix,
+    }
+}
+
+/// A leader fetches from no other node, so it needs a repair if startup truncates its log or if it
+/// lacks entries of the shared history.
+fn leader_fix(leader: &ReplicaStats) -> ReplicaFix {
+    let lacks_shared_history = leader.lacks.values().any(MissingEntries::begin_before_fork);
+    if leader.startup_keeps_all_entries() && !lacks_shared_history {
+        ReplicaFix::None
+    } else {
+        ReplicaFix::Repair
+    }
+}
+
+/// Returns what `follower` needs in order to end up with the leader's log.
+fn follower_fix(follower: &ReplicaStats, leader: &ReplicaStats) -> ReplicaFix {
+    let equals_leader = follower.startup_keeps_all_entries()
+        && leader.fork_with(follower).is_none()
+        && !follower.lacks.contains_key(&leader.node);
+    if equals_leader {
+        ReplicaFix::None
+    } else if follower.catches_up_with(leader) {
+        ReplicaFix::Fetch
+    } else {
+        ReplicaFix::Replace
     }
 }

@@ -29,6 +29,7 @@ pub(crate) fn plan_repair_from_replicas(
     let mut budget = MAX_COPIED_BYTES;
     let group = group_of(store)?;
     for replica in store.replicas.iter() {
+        // A node of another broker group or cluster is not a replica.
         if first_conflict(&group, &group_of(replica)?).is_some() {
             continue;
         }
@@ -79,15 +80,8 @@ fn fillable_gaps(
         .max(info.compacted_to)
         .max(source.info().compacted_to);
     let mut reader = LockstepLogReader::new([target.items()?, source.items()?])?;
-    let mut collector = GapCollector {
-        budget,
-        gaps: Vec::new(),
-        current: LogGap::default(),
-        current_bytes: 0,
-    };
-    let mut has_common_entry = false;
+    let mut collector = GapCollector::new(budget);
     let mut ends_in_damage = false;
-    let mut may_have_forked = false;
     while let Some(offset) = reader.advance()? {
         let [target_cursor, source_cursor] = reader.copies.as_slice() else {
             break;
@@ -101,34 +95,21 @@ fn fillable_gaps(
             if overlapping.is_some_and(|entry| !entry.is_filler) {
                 // The logs have diverged, so discard the current gap: its entries may already
                 // belong to the other node's different history.
-                collector.current.entries.clear();
+                collector.discard_gap();
                 break;
             }
             collector.add_missing_entry(missing);
         } else if let Some(entry) = target_cursor.entry_at(offset) {
-            has_common_entry |= source_entry.is_some();
-            // A producer can send the same batch again to a new leader, so equal entries of
-            // different epochs are a fork too. A later entry of one epoch shows that it was damage.
-            if let Some(source_entry) = source_entry {
-                may_have_forked = source_entry.epoch != entry.epoch;
-            }
-            if may_have_forked {
-                collector.current.entries.clear();
-            }
-            collector.end_gap(Some(entry));
+            collector.add_present_entry(entry, source_entry);
         }
     }
     // Fill the gap at the end of the log only if it starts with damage, or if the node will not
     // fetch the missing entries by itself.
     let fetches_by_itself = info.is_follower || info.is_metadata;
-    if !may_have_forked && (ends_in_damage || !fetches_by_itself) {
+    if ends_in_damage || !fetches_by_itself {
         collector.end_gap(None);
     }
-    Ok(if has_common_entry {
-        collector.gaps
-    } else {
-        Vec::new()
-    })
+    Ok(collector.finish())
 }
 
 /// Groups consecutive missing entries into gaps, and keeps the gaps that fit into a budget.
@@ -137,9 +118,23 @@ struct GapCollector<'b> {
     gaps: Vec<LogGap>,
     current: LogGap,
     current_bytes: u64,
+    has_common_entry: bool,
+    /// True if the two copies of the latest common entry have different epochs.
+    may_have_forked: bool,
 }
 
-impl GapCollector<'_> {
+impl<'b> GapCollector<'b> {
+    fn new(budget: &'b mut u64) -> Self {
+        Self {
+            budget,
+            gaps: Vec::new(),
+            current: LogGap::default(),
+            current_bytes: 0,
+            has_common_entry: false,
+            may_have_forked: false,
+        }
+    }
+
     fn add_missing_entry(&mut self, entry: &LogEntry) {
         self.current_bytes = self.current_bytes.saturating_add(entry.place.length);
         if self.current_bytes <= *self.budget {
@@ -147,7 +142,23 @@ impl GapCollector<'_> {
         }
     }
 
-    /// Ends the current gap before the entry `next`, or at the end of the log.
+    /// Ends the current gap at an `entry` that the target has. `source_entry` is the source's copy.
+    fn add_present_entry(&mut self, entry: &LogEntry, source_entry: Option<&LogEntry>) {
+        if let Some(source_entry) = source_entry {
+            self.has_common_entry = true;
+            // A producer can send the same batch again to a new leader, so equal entries of
+            // different epochs are a fork too. A later entry of one epoch shows that it was damage.
+            self.may_have_forked = source_entry.epoch != entry.epoch;
+        }
+        self.end_gap(Some(entry));
+    }
+
+    fn discard_gap(&mut self) {
+        self.current.entries.clear();
+    }
+
+    /// Ends the current gap before the entry `next`, or at the end of the log. The gap is dropped
+    /// if the logs may have forked, or if it exceeds the budget.
     fn end_gap(&mut self, next: Option<&LogEntry>) {
         let following = LogGap {
             previous: next.cloned(),
@@ -155,12 +166,22 @@ impl GapCollector<'_> {
         };
         let mut gap = std::mem::replace(&mut self.current, following);
         let bytes = std::mem::take(&mut self.current_bytes);
-        if !gap.entries.is_empty()
+        if !self.may_have_forked
+            && !gap.entries.is_empty()
             && let Some(budget_left) = self.budget.checked_sub(bytes)
         {
             *self.budget = budget_left;
             gap.next = next.cloned();
             self.gaps.push(gap);
+        }
+    }
+
+    /// Returns the gaps, or none if no common entry shows that the two logs share a history.
+    fn finish(self) -> Vec<LogGap> {
+        if self.has_common_entry {
+            self.gaps
+        } else {
+            Vec::new()
         }
     }
 }

@@ -114,49 +114,65 @@ impl<H: Host> RequestHandler<H> {
     /// attached to the request.
     pub fn answer(&mut self, request: Request, text: &str) -> Result<(), String> {
         match request {
-            Request::Open { build, .. } => {
-                if build != BUILD {
-                    // Send this worker's build id. The page then detects the version mismatch, and
-                    // tells the user.
-                    self.send(&Response::Ready {
-                        build: BUILD.to_owned(),
-                    });
-                }
-                self.open = None;
-                self.zero_tails = None;
-            }
+            Request::Open { build, .. } => self.reset_for_new_input(&build),
             // The host itself stores the added files, so there is nothing to do here.
             Request::Add { .. } => {}
             Request::Recover { asked: options } => self.open_and_recover(options)?,
-            Request::Glance { asked: options } => {
-                if let Some(preview) = brokers::preview_from_listing(self.host.dropped()?, &options)
-                {
-                    self.send(&Response::Foreseen(Box::new(preview)));
-                }
-            }
-            Request::Hear => {
-                let ForwardedResponse::Part(chunk) =
-                    serde_json::from_str(text).map_err(|error| error.to_string())?;
-                chunk.merge_into(&mut self.received_outcome);
-            }
+            Request::Glance { asked: options } => self.send_listing_preview(&options)?,
+            Request::Hear => self.receive_outcome_chunk(text)?,
             Request::Learn {
                 asked: options,
                 losses,
-            } => {
-                let received = self
-                    .received_outcome
-                    .take()
-                    .ok_or("no outcome was received")?;
-                let outcome = Outcome { losses, ..received };
-                self.open_with_options(&options, OpenPurpose::Query)?
-                    .set_outcome_from_other_worker(outcome, &options);
-            }
+            } => self.adopt_received_outcome(&options, losses)?,
             Request::Ask { id, question } => self.answer_question(id, question)?,
             Request::ZeroTails(tails) => {
                 self.zero_tails = Some(tails);
                 self.import_trailing_zero_offsets();
             }
         }
+        Ok(())
+    }
+
+    /// Forgets the open store. If the page is of another build, it is sent this worker's build id,
+    /// so that it detects the mismatch and tells the user.
+    fn reset_for_new_input(&mut self, page_build: &str) {
+        if page_build != BUILD {
+            self.send(&Response::Ready {
+                build: BUILD.to_owned(),
+            });
+        }
+        self.open = None;
+        self.zero_tails = None;
+    }
+
+    /// Sends a preview of the startup, if the names and sizes of the files give one.
+    fn send_listing_preview(&self, options: &RecoveryOptions) -> Result<(), String> {
+        if let Some(preview) = brokers::preview_from_listing(self.host.dropped()?, options) {
+            self.send(&Response::Foreseen(Box::new(preview)));
+        }
+        Ok(())
+    }
+
+    /// Adds one chunk to the recovery result that the page forwards from another worker.
+    fn receive_outcome_chunk(&mut self, json: &str) -> Result<(), String> {
+        let ForwardedResponse::Part(chunk) =
+            serde_json::from_str(json).map_err(|error| error.to_string())?;
+        chunk.merge_into(&mut self.received_outcome);
+        Ok(())
+    }
+
+    /// Makes the forwarded recovery result the one that questions are answered from.
+    fn adopt_received_outcome(
+        &mut self,
+        options: &RecoveryOptions,
+        losses: Option<LossCount>,
+    ) -> Result<(), String> {
+        let received = self
+            .received_outcome
+            .take()
+            .ok_or("no outcome was received")?;
+        let session = self.open_with_options(options, OpenPurpose::Query)?;
+        session.set_outcome_from_other_worker(Outcome { losses, ..received }, options);
         Ok(())
     }
 
@@ -187,24 +203,16 @@ impl<H: Host> RequestHandler<H> {
         }
     }
 
-    /// Does the work that must precede the answer to a question.
+    /// Does the work that must precede the answer to a question: verifies assumed zeros, announces
+    /// long reads to the host, and counts the losses.
     fn prepare_for(&mut self, question: &Question) -> Result<(), String> {
         // The current result may assume zeros in preallocated file space. Verify them before an
         // export, which cannot be corrected later.
-        if matches!(
-            question,
-            Question::Json
-                | Question::Report(_)
-                | Question::Capsule { .. }
-                | Question::Link
-                | Question::Messages(_)
-                | Question::Script { .. }
-                | Question::Archive { .. }
-                | Question::LossLines { .. }
-        ) {
+        if is_export(question) {
             self.finish_verification()?;
         }
         match question {
+            // These simulate further recoveries, or read entire files.
             Question::Beside(_)
             | Question::Plans
             | Question::PlansNow
@@ -226,7 +234,9 @@ impl<H: Host> RequestHandler<H> {
             throttled_progress(self.host.clone(), move |Progress { bytes, of }| {
                 Response::Answering { id, bytes, of }
             });
-        let (answer, file) = match question {
+        let mut file = None;
+        // The comparisons of nodes open the input themselves. The rest concern the open store.
+        let answer = match question {
             Question::OtherNode {
                 ours,
                 asked: options,
@@ -234,35 +244,31 @@ impl<H: Host> RequestHandler<H> {
                 let theirs =
                     nodes::read_node_offsets(self.host.dropped()?, &options, &mut report_progress);
                 let pair = theirs.and_then(|theirs| nodes::compare_nodes(&ours, &theirs));
-                (Answer::OtherNode(pair.map(Box::new)), None)
+                Answer::OtherNode(pair.map(Box::new))
             }
-            Question::Replicas => {
-                // Each replica has its own settings file, so only the broker release is taken from
-                // the open store's options.
-                let release = self
-                    .open
-                    .as_ref()
-                    .and_then(|session| session.analysis.options().release.clone());
-                let options = RecoveryOptions {
-                    release,
-                    ..RecoveryOptions::default()
-                };
-                let input = self.host.dropped()?;
-                let comparison =
-                    salvage::compare_nodes_in_input(input, &options, &mut report_progress);
-                (Answer::Replicas(comparison.map(Box::new)), None)
-            }
+            Question::Replicas => self.compare_replicas(&mut report_progress)?,
             store_question => {
                 let now = self.host.now();
-                let mut file = None;
                 let session = self.current_store()?;
-                let answer =
-                    session.answer(store_question, now, &mut file, &mut report_progress)?;
-                (answer.shortened(), file)
+                session
+                    .answer(store_question, now, &mut file, &mut report_progress)?
+                    .shortened()
             }
         };
         self.host.post(&Response::Answered { id, answer }, file);
         Ok(())
+    }
+
+    /// Compares all nodes in the input. Each has its own settings file, so only the broker release
+    /// is taken from the open store's options.
+    fn compare_replicas(&self, progress: &mut dyn FnMut(Progress)) -> Result<Answer, String> {
+        let session = self.open.as_ref();
+        let options = RecoveryOptions {
+            release: session.and_then(|session| session.analysis.options().release.clone()),
+            ..RecoveryOptions::default()
+        };
+        let comparison = salvage::compare_nodes_in_input(self.host.dropped()?, &options, progress);
+        Ok(Answer::Replicas(comparison.map(Box::new)))
     }
 
     /// Returns the open store. If none is open, opens the best candidate among the input files.
@@ -291,9 +297,10 @@ impl<H: Host> RequestHandler<H> {
                 && self.host.has_idle_time()
                 && let Some(previous) = &self.open
             {
+                let include_assumed = false;
                 self.zero_tails = Some(Box::new(TrailingZeroOffsets {
                     asked: previous.analysis.options().clone(),
-                    starts: previous.cache.trailing_zero_offsets(false),
+                    starts: previous.cache.trailing_zero_offsets(include_assumed),
                     verified: true,
                 }));
             }
@@ -321,17 +328,18 @@ impl<H: Host> RequestHandler<H> {
             .map_err(|error| error.to_string())?;
         let edited =
             edit::apply(&opened.store, &options.edits).map_err(|error| error.to_string())?;
-        let after_lab = lab::apply_actions(&edited, options, &options.actions)
+        let after_actions = lab::apply_actions(&edited, options, &options.actions)
             .map_err(|error| error.to_string())?;
-        let input = std::mem::replace(&mut opened.store, after_lab.store);
+        let input = std::mem::replace(&mut opened.store, after_actions.store);
         opened.findings.extend(edit_findings(options));
         self.send(&Response::Opened(Box::new(store_summary(&opened))));
         let mut analysis = Analysis::new(opened, options, AssessmentScope::default());
         if !options.has_no_store_edits() {
+            // Losses are counted against this store, so it must include any simulated writes.
             let baseline = if options.actions.is_empty() {
                 input.clone()
             } else {
-                after_lab.held
+                after_actions.held
             };
             analysis = analysis.with_unedited_store(baseline);
         }
@@ -340,9 +348,10 @@ impl<H: Host> RequestHandler<H> {
 
     /// Recovers the open store, and sends the page a preview, the result, the losses and the
     /// retention hazards, each as soon as it is known.
-    fn recover_and_send_results(&mut self, options: RecoveryOptions) -> Result<(), String> {
+    fn recover_and_send_results(&mut self, requested: RecoveryOptions) -> Result<(), String> {
         let session = self.open.as_mut().ok_or(NOTHING_OPEN)?;
-        session.analysis.restart(&options);
+        session.analysis.restart(&requested);
+        // The analysis adds the broker's settings file to the requested options.
         let options = session.analysis.options().clone();
         if let Some(preview) = brokers::preview_startup(session.analysis.store(), &options) {
             let response = Response::Foreseen(Box::new(preview));
@@ -366,6 +375,7 @@ impl<H: Host> RequestHandler<H> {
         if is_small {
             self.count_losses();
         } else {
+            // A large log is read in full only when the user opens the list of losses.
             let (losses, sentence) =
                 session.count_losses_skipping_unaffected_files(&mut report_progress);
             self.report_verification();
@@ -431,6 +441,21 @@ fn edit_findings(options: &RecoveryOptions) -> impl Iterator<Item = Finding> {
         .into_iter()
         .filter(|(_, count)| *count > 0)
         .map(|(id, count)| Finding::new(id, Severity::Info, None, facts! { n = count }))
+}
+
+/// Returns true if the user takes the answer away, as a file or a link.
+fn is_export(question: &Question) -> bool {
+    matches!(
+        question,
+        Question::Json
+            | Question::Report(_)
+            | Question::Capsule { .. }
+            | Question::Link
+            | Question::Messages(_)
+            | Question::Script { .. }
+            | Question::Archive { .. }
+            | Question::LossLines { .. }
+    )
 }
 
 fn store_summary(opened: &OpenedStore) -> StoreSummary {

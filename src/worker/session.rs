@@ -60,6 +60,8 @@ pub struct StoreSession {
 const MAX_SUB_STEPS: u32 = 1000;
 /// The number of topics in the summary above the table of lost messages.
 const MAX_LOST_TOPICS: usize = 50;
+/// The URL of a download in an answer. The page fills it in when it receives the file.
+const PENDING_URL: String = String::new();
 
 impl StoreSession {
     /// Creates the session of a store that has not been recovered yet.
@@ -282,8 +284,7 @@ impl StoreSession {
         })
     }
 
-    /// Answers a request for an export, and passes any other question on to the browsing state. The
-    /// page fills in the empty download URLs.
+    /// Answers a request for an export, and passes any other question on to the browsing state.
     fn answer_export_or_browse<F: Write + Default>(
         &mut self,
         question: Question,
@@ -294,15 +295,15 @@ impl StoreSession {
         Ok(match question {
             Question::LossLines { filter, lines } => Answer::LossLines(attach(file, |out| {
                 self.export_losses(&filter, lines, out, progress)?;
-                Ok(String::new())
+                Ok(PENDING_URL)
             })),
             Question::Script {
                 plan,
-                as_it_is,
+                as_it_is: unrepaired,
                 language,
             } => Answer::Script(attach(file, |zip| {
-                let script = self.export_script(&plan, &as_it_is, language, zip, progress)?;
-                Ok((script, String::new()))
+                let script = self.export_script(&plan, &unrepaired, language, zip, progress)?;
+                Ok((script, PENDING_URL))
             })),
             Question::Archive { steps } => Answer::Archive(attach(file, |tar| {
                 self.export_edited_store_as_tar(&steps, now, tar, progress)
@@ -312,7 +313,7 @@ impl StoreSession {
             })),
             Question::Messages(selection) => Answer::Messages(attach(file, |out| {
                 let summary = self.export_messages(&selection, out, progress)?;
-                Ok((String::new(), summary))
+                Ok((PENDING_URL, summary))
             })),
             Question::Link => {
                 let with_names = false;
@@ -471,17 +472,13 @@ impl StoreSession {
         // The browser does not reveal the store's path on disk, so the repair script is generated
         // without a path.
         let location = None;
-        let script = salvage::copy_layout(
-            self.analysis.store(),
-            self.analysis.options(),
-            plan,
-            location,
-        )
-        .and_then(|layout| {
+        let store = self.analysis.store();
+        let layout = salvage::copy_layout(store, self.analysis.options(), plan, location)
+            .map_err(|error| error.to_string())?;
+        let script =
             script::script_for_layout(plan, unrepaired, location, &layout, language, progress)
-        })
-        .map_err(|error| error.to_string())?
-        .with_notice(self.edited_notice(language));
+                .map_err(|error| error.to_string())?
+                .with_notice(self.edited_notice(language));
         script::write_script_zip(&script, plan, zip).map_err(|error| error.to_string())?;
         Ok(script)
     }
@@ -563,7 +560,7 @@ impl StoreSession {
         let mut report_progress = |bytes| progress(Progress { bytes, of });
         let now_s = now.unsigned_abs() / 1000;
         write_tar(&store, now_s, tar, &mut report_progress).map_err(|error| error.to_string())?;
-        Ok(String::new())
+        Ok(PENDING_URL)
     }
 
     /// Returns the notice that the store was edited, which is put at the top of exports. Returns
@@ -590,7 +587,7 @@ impl StoreSession {
             None => packed.write(capsule)?,
         }
         let names = (!packed.table.is_empty()).then(|| packed.table_as_json());
-        Ok((String::new(), names))
+        Ok((PENDING_URL, names))
     }
 
     /// Returns the fields of the record at `location`, and `length` bytes from `from` or else from
@@ -601,18 +598,14 @@ impl StoreSession {
         from: Option<u64>,
         length: u64,
     ) -> Result<InspectedBytes, ReadError> {
-        let no_such_file = |location: &Location| ReadError {
+        let no_such_file = || ReadError {
             file: location.file.as_str().to_owned(),
             offset: location.offset,
             len: location.length,
             why: "there is no such file".to_owned(),
         };
-        let store = self
-            .snapshot(location.image)
-            .ok_or_else(|| no_such_file(&location))?;
-        let file = store
-            .get(&location.file)
-            .ok_or_else(|| no_such_file(&location))?;
+        let store = self.snapshot(location.image).ok_or_else(no_such_file)?;
+        let file = store.get(&location.file).ok_or_else(no_such_file)?;
         let fields = self
             .broker()
             .decode_fields_at(store, self.analysis.options(), &location)?;

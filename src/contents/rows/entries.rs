@@ -36,16 +36,15 @@ impl QueueOrIndexEntryList {
         let mut piece_start = 0u64;
         for piece in &self.pieces {
             let piece_end = piece_start.saturating_add(piece.count);
-            let low = from.max(piece_start);
-            let high = to.min(piece_end);
-            if low < high {
-                let skipped = low.saturating_sub(piece_start);
+            let overlap_start = from.max(piece_start);
+            let overlap_end = to.min(piece_end);
+            if overlap_start < overlap_end {
+                let skipped_rows = overlap_start.saturating_sub(piece_start);
+                let skipped_bytes = skipped_rows.saturating_mul(piece.step);
                 pieces.push(FileEntryRange {
-                    start: piece
-                        .start
-                        .saturating_add(skipped.saturating_mul(piece.step)),
-                    first: piece.first.saturating_add(long_of(skipped)),
-                    count: high.saturating_sub(low),
+                    start: piece.start.saturating_add(skipped_bytes),
+                    first: piece.first.saturating_add(long_of(skipped_rows)),
+                    count: overlap_end.saturating_sub(overlap_start),
                     ..piece.clone()
                 });
             }

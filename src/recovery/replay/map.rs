@@ -273,7 +273,7 @@ impl LaneState {
         // The first rebuild of a queue or index file starts at the first rebuilt message. A later
         // rebuild continues from the current end.
         let continues_rebuild = how == LaneMove::Rebuilt && self.rebuilt > 0;
-        let from = if continues_rebuild { self.end } else { from };
+        let start = if continues_rebuild { self.end } else { from };
         self.end = to;
         self.known = true;
         match how {
@@ -283,19 +283,20 @@ impl LaneState {
             LaneMove::Rebuilt => {
                 self.rebuilt = self.rebuilt.saturating_add(added_entries);
                 totals.rebuilt = totals.rebuilt.saturating_add(added_entries);
+                // An empty lane has a negative start, and now begins at the rebuilt entries.
                 if self.lane.log_start < 0 {
-                    self.lane.log_start = from.log_offset.max(0);
+                    self.lane.log_start = start.log_offset.max(0);
                 }
             }
-            // A truncation adds a negative number of entries.
             LaneMove::Cut | LaneMove::Destroyed => {
-                self.cut = self.cut.saturating_sub(added_entries);
-                totals.cut = totals.cut.saturating_sub(added_entries);
+                let removed_entries = from.entries.saturating_sub(to.entries);
+                self.cut = self.cut.saturating_add(removed_entries);
+                totals.cut = totals.cut.saturating_add(removed_entries);
             }
         }
         let range = EntryLogRange {
-            from: from.log_offset.min(to.log_offset),
-            to: from.log_offset.max(to.log_offset),
+            from: start.log_offset.min(to.log_offset),
+            to: start.log_offset.max(to.log_offset),
             entries: added_entries.saturating_abs(),
             how,
         };

@@ -333,7 +333,7 @@ impl TraceRecorder {
     /// messages, `tally` says how often each rule applied to them.
     ///
     /// After `STEPS_PER_RULE` steps of one rule, the log lines are dropped, and a step that changes
-    /// nothing only raises the count of the previous one.
+    /// nothing and has no tally only raises the count of that rule's last step.
     pub fn step_with_log(
         &mut self,
         rule: &'static Rule,

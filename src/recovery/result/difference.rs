@@ -106,8 +106,8 @@ pub fn verdict_differences(left: &Outcome, right: &Outcome) -> Vec<ComparedVerdi
     compared
 }
 
-/// Pairs up the overall results of two startups (end, offsets, byte totals, entry counts and silent
-/// harm), including the equal parts.
+/// Pairs up the overall results of two startups, including the equal parts: how they end, their
+/// offsets and timestamps, byte totals, entry counts and hazards.
 pub fn compare_verdict_fields(left: &Outcome, right: &Outcome) -> Vec<ComparedVerdictField> {
     let mut fields = vec![ComparedVerdictField::End {
         left: left.end.kind,
@@ -127,14 +127,21 @@ pub fn compare_verdict_fields(left: &Outcome, right: &Outcome) -> Vec<ComparedVe
 
     let left_amounts = log_amounts_by_category(&left.ledger);
     let right_amounts = log_amounts_by_category(&right.ledger);
-    for ((category, left), (_, right)) in zip(left_amounts, right_amounts) {
-        let part = category.to_owned();
-        fields.push(ComparedVerdictField::Ledger { part, left, right });
+    for ((category, left_amount), (_, right_amount)) in zip(left_amounts, right_amounts) {
+        fields.push(ComparedVerdictField::Ledger {
+            part: category.to_owned(),
+            left: left_amount,
+            right: right_amount,
+        });
     }
 
-    for ((name, left), (_, right)) in zip(entry_counts(&left.counts), entry_counts(&right.counts)) {
-        let count = name.to_owned();
-        fields.push(ComparedVerdictField::Count { count, left, right });
+    let counts = zip(entry_counts(&left.counts), entry_counts(&right.counts));
+    for ((name, left_count), (_, right_count)) in counts {
+        fields.push(ComparedVerdictField::Count {
+            count: name.to_owned(),
+            left: left_count,
+            right: right_count,
+        });
     }
 
     let left_hazards = affected_messages_by_hazard(left);

@@ -380,25 +380,20 @@ impl LossCount {
         if !loss.fate.is_loss() {
             return;
         }
-        let is_user_message = loss.is_user_message();
-        for (count, applies) in [
-            (&mut self.readable, loss.readable),
-            (&mut self.readable_other, loss.readable && !is_user_message),
-            (&mut self.internal, loss.internal),
-            (&mut self.aborted, loss.kind == Some(LossKind::Aborted)),
-            (
-                &mut self.consumed,
-                is_user_message && loss.consumed == Some(true),
-            ),
-            (&mut self.refetched, loss.refetched),
-            (
-                &mut self.refetched_other,
-                loss.refetched && !is_user_message,
-            ),
-        ] {
+        let add_if = |applies: bool, count: &mut u64| {
             if applies {
                 *count = count.saturating_add(messages);
             }
+        };
+        add_if(loss.readable, &mut self.readable);
+        add_if(loss.refetched, &mut self.refetched);
+        add_if(loss.internal, &mut self.internal);
+        add_if(loss.kind == Some(LossKind::Aborted), &mut self.aborted);
+        if loss.is_user_message() {
+            add_if(loss.consumed == Some(true), &mut self.consumed);
+        } else {
+            add_if(loss.readable, &mut self.readable_other);
+            add_if(loss.refetched, &mut self.refetched_other);
         }
         self.debug_assert_parts_fit();
     }

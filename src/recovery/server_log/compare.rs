@@ -106,8 +106,8 @@ impl ExpectedLine<'_> {
     }
 }
 
-/// Compares `log` with the lines that `outcome` predicts. Lines that match neither a prediction nor
-/// one of `patterns` are ignored.
+/// Compares the last startup in `log` with the lines that `outcome` predicts. Any other line is
+/// reported if it matches one of the `patterns` for past events, and is otherwise ignored.
 pub fn compare_server_log(
     outcome: &Outcome,
     patterns: &[PastEventLogPattern],
@@ -115,6 +115,7 @@ pub fn compare_server_log(
 ) -> ServerLogCheck {
     let mut expected = expected_lines_by_template(outcome);
     let parsed_lines: Vec<ParsedLine> = log.lines().map(layout::parse_log_line).collect();
+    // If the beginning of the startup is not in the log, all lines are compared.
     let startup_index = last_startup_index(outcome, &parsed_lines).unwrap_or(0);
 
     let mut check = ServerLogCheck::default();
@@ -178,27 +179,9 @@ fn last_startup_index(outcome: &Outcome, lines: &[ParsedLine]) -> Option<usize> 
 /// Matches a logged message against the expected lines that start with the same words, and marks
 /// the one that it uses up. Returns `None` if the simulation prints no line of this kind.
 fn match_expected_line(candidates: &mut [ExpectedLine<'_>], message: &str) -> Option<LineMatch> {
-    for tolerance in [LineMatchTolerance::Exact, LineMatchTolerance::Values] {
-        let matching = candidates
-            .iter_mut()
-            .filter(|expected| !expected.is_matched || expected.is_repeated())
-            .find(|expected| expected.matches(message, tolerance));
-        let Some(expected) = matching else {
-            continue;
-        };
-        expected.is_matched = true;
-        let step = expected.step;
-        // Accept different numbers in a line that is logged repeatedly, because the simulation
-        // keeps the text of only the first few repeats.
-        if tolerance == LineMatchTolerance::Exact || expected.is_repeated() {
-            return Some(LineMatch::Same { step });
-        }
-        return Some(LineMatch::Other {
-            step,
-            expected: expected.line.text.clone(),
-        });
+    if let Some(line_match) = match_recorded_text(candidates, message) {
+        return Some(line_match);
     }
-
     // The simulation only counts the later repeats of a line. Accept up to that many further lines,
     // even if they name other files.
     let is_same_kind =
@@ -216,6 +199,31 @@ fn match_expected_line(candidates: &mut [ExpectedLine<'_>], message: &str) -> Op
         .iter()
         .any(is_same_kind)
         .then_some(LineMatch::Alone)
+}
+
+/// Matches a message against the expected lines whose text the simulation kept, and marks the one
+/// that it uses up. An exact match is preferred to one with other numbers.
+fn match_recorded_text(candidates: &mut [ExpectedLine<'_>], message: &str) -> Option<LineMatch> {
+    let position_within = |tolerance| {
+        candidates.iter().position(|expected| {
+            let is_available = !expected.is_matched || expected.is_repeated();
+            is_available && expected.matches(message, tolerance)
+        })
+    };
+    let exact_index = position_within(LineMatchTolerance::Exact);
+    let index = exact_index.or_else(|| position_within(LineMatchTolerance::Values))?;
+    let expected = candidates.get_mut(index)?;
+    expected.is_matched = true;
+    let step = expected.step;
+    // Accept different numbers in a line that is logged repeatedly, because the simulation keeps
+    // the text of only the first few repeats.
+    if exact_index.is_some() || expected.is_repeated() {
+        return Some(LineMatch::Same { step });
+    }
+    Some(LineMatch::Other {
+        step,
+        expected: expected.line.text.clone(),
+    })
 }
 
 /// Matches a line against the patterns for earlier events.

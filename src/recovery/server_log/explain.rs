@@ -92,7 +92,7 @@ pub(crate) fn explain(broker: &str, catalog: &LogCatalog, logs: &[LogText]) -> L
         for_each_entry(&log.text, log.first_line, &mut |entry| {
             scan.process_entry(entry)
         });
-        unknown_warnings = unknown_warnings.saturating_add(scan.warnings);
+        unknown_warnings = unknown_warnings.saturating_add(scan.unknown_warnings);
         events.extend(scan.finish());
         if log.first_line > 1 {
             partly_read.push((log.name.clone(), log.first_line));
@@ -138,7 +138,7 @@ struct Event {
     subject: String,
     needs: Vec<String>,
     /// The number of startups that had begun when the line was logged.
-    startup: u64,
+    startup_number: u64,
 }
 
 impl Event {
@@ -165,8 +165,8 @@ struct LogScan<'c> {
     events: Vec<Event>,
     /// The latest event, which the next line may reinterpret.
     pending: Option<Event>,
-    warnings: u64,
-    startup: u64,
+    unknown_warnings: u64,
+    startup_number: u64,
     last_successful_startup: u64,
     seen: BTreeSet<&'static str>,
     previous: BTreeMap<String, &'static str>,
@@ -180,8 +180,8 @@ impl<'c> LogScan<'c> {
             partition: Fragment::parse(" partition={partition}, dir="),
             events: Vec::new(),
             pending: None,
-            warnings: 0,
-            startup: 0,
+            unknown_warnings: 0,
+            startup_number: 0,
             last_successful_startup: 0,
             seen: BTreeSet::new(),
             previous: BTreeMap::new(),
@@ -193,39 +193,53 @@ impl<'c> LogScan<'c> {
         let contains_any =
             |markers: &[&str]| markers.iter().any(|marker| entry.text.contains(marker));
         if contains_any(self.catalog.begins) {
-            self.startup = self.startup.saturating_add(1);
+            self.startup_number = self.startup_number.saturating_add(1);
             self.seen.clear();
             self.previous.clear();
         }
-        let is_uncaught = contains_any(&[self.catalog.main_method, "Exception in thread"]);
-        let is_bare_exception = entry.level == Level::None && entry.has_exception;
         match self.explain_entry(entry) {
-            // The console shows an uncaught exception directly after an unrelated line.
-            Some(known) if known.impact == Impact::Harmless && known.id != OTHER => {
-                let is_below_error = matches!(entry.level, Level::Info | Level::Warning);
-                if is_uncaught
-                    && is_below_error
-                    && let Some(trace) = entry.trace_alone()
-                {
-                    self.process_entry(&trace);
-                }
-            }
-            Some(_) => {}
-            None if entry.level == Level::Error => self.add_unknown(entry, 0),
-            None if is_uncaught || is_bare_exception => {
-                self.add_unknown(entry, entry.trace.unwrap_or(0));
-            }
-            None if entry.level == Level::Warning => {
-                self.warnings = self.warnings.saturating_add(1);
-            }
-            None => {}
+            Some(known) => self.process_unrelated_trace(entry, known),
+            None => self.record_unknown_entry(entry),
         }
         if contains_any(self.catalog.succeeds) {
-            self.last_successful_startup = self.startup;
+            self.last_successful_startup = self.startup_number;
         }
     }
 
-    /// Records the event for a known entry, and returns the catalog line that it matches.
+    /// Returns true if `entry` has the stack trace of an exception that ended its thread.
+    fn has_uncaught_exception(&self, entry: &Entry) -> bool {
+        entry.text.contains(self.catalog.main_method) || entry.text.contains("Exception in thread")
+    }
+
+    /// Processes the stack trace of a harmless entry as an entry of its own. The console shows an
+    /// uncaught exception directly after an unrelated line, so the two look like one entry.
+    fn process_unrelated_trace(&mut self, entry: &Entry, known: &KnownLine) {
+        let is_harmless = known.impact == Impact::Harmless && known.id != OTHER;
+        let is_below_error = matches!(entry.level, Level::Info | Level::Warning);
+        if is_harmless
+            && is_below_error
+            && self.has_uncaught_exception(entry)
+            && let Some(trace) = entry.trace_alone()
+        {
+            self.process_entry(&trace);
+        }
+    }
+
+    /// Records an error or an exception that the catalog lacks. A warning is only counted.
+    fn record_unknown_entry(&mut self, entry: &Entry) {
+        const FIRST_LINE: usize = 0;
+        let is_bare_exception = entry.level == Level::None && entry.has_exception;
+        if entry.level == Level::Error {
+            self.add_unknown(entry, FIRST_LINE);
+        } else if is_bare_exception || self.has_uncaught_exception(entry) {
+            self.add_unknown(entry, entry.trace.unwrap_or(FIRST_LINE));
+        } else if entry.level == Level::Warning {
+            self.unknown_warnings = self.unknown_warnings.saturating_add(1);
+        }
+    }
+
+    /// Returns the catalog line that `entry` matches, and records its event unless the line only
+    /// gives context.
     fn explain_entry(&mut self, entry: &Entry) -> Option<&'c KnownLine> {
         let CatalogMatch {
             known,
@@ -233,6 +247,8 @@ impl<'c> LogScan<'c> {
             facts,
             subject,
         } = self.match_catalog(entry)?;
+        // The conditions of later lines depend on these. `OTHER` is no specific rule or finding, so
+        // it does not replace the subject's previous line.
         self.seen.insert(known.id);
         if known.id != OTHER {
             self.previous.insert(subject.clone(), known.id);
@@ -240,7 +256,7 @@ impl<'c> LogScan<'c> {
         if known.impact == Impact::Context {
             return Some(known);
         }
-        self.blame_pending_event(known, &facts);
+        self.escalate_pending_event(known, &facts);
 
         let mut event = self.new_event(entry, line_index, known.id, known.impact);
         event.line.texts.clone_from(&known.texts);
@@ -281,7 +297,7 @@ impl<'c> LogScan<'c> {
 
     /// Turns the latest event into a warning, if it looked harmless and `known` shows that it was
     /// not.
-    fn blame_pending_event(&mut self, known: &KnownLine, facts: &Facts) {
+    fn escalate_pending_event(&mut self, known: &KnownLine, facts: &Facts) {
         if let Some((id, text)) = known.blames
             && let Some(blamed) = &mut self.pending
             && blamed.line.id == id
@@ -339,7 +355,7 @@ impl<'c> LogScan<'c> {
             impact,
             subject: String::new(),
             needs: Vec::new(),
-            startup: self.startup,
+            startup_number: self.startup_number,
         }
     }
 
@@ -382,7 +398,7 @@ impl<'c> LogScan<'c> {
         // A later startup ends a failure, but it does not bring back lost data.
         for event in &mut self.events {
             if event.line.severity == Severity::Error
-                && event.startup < self.last_successful_startup
+                && event.startup_number < self.last_successful_startup
             {
                 event.line.severity = Severity::Info;
                 event.line.texts.push("explain.overcome".to_owned());

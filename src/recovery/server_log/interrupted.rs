@@ -41,6 +41,7 @@ pub(crate) fn find_interrupted_recoveries(
     for line in log.lines() {
         let contains_any = |parts: &[&str]| parts.iter().any(|part| line.contains(part));
         if contains_any(markers.begins) {
+            // Each attempt counts as interrupted until the log shows its end.
             interrupted.count = interrupted.count.saturating_add(1);
             current = Some(Attempt {
                 began_ms: time_of_day_ms(line),
@@ -54,6 +55,7 @@ pub(crate) fn find_interrupted_recoveries(
         // A broker that is stopped while it loads also logs errors, which are not the cause.
         let fails_by_itself = !attempt.is_signalled && contains_any(markers.fails);
         if fails_by_itself || contains_any(markers.ends) {
+            // This recovery was not interrupted, so the earlier attempts no longer matter.
             interrupted = InterruptedRecoveries::default();
             current = None;
         } else if contains_any(markers.signalled) {

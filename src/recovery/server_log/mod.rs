@@ -144,6 +144,7 @@ pub fn fill_template(template: &str, values: &Facts) -> (String, Vec<RedactableN
     while let Some((literal, after_brace)) = rest.split_once('{') {
         filled.push_str(literal);
         let Some((name, after_placeholder)) = after_brace.split_once('}') else {
+            // An unclosed brace is dropped, and the text after it is kept.
             rest = after_brace;
             break;
         };

@@ -288,6 +288,7 @@ impl<K: ReleaseRuleSet> DetectedVersion<K> {
                 continue;
             }
             candidates = remaining;
+            // The hint excluded a release, so it is tighter than any earlier lower bound.
             if let VersionBound::Since(line) = hint.bound {
                 since = Some(line);
             }
