@@ -184,7 +184,7 @@ impl IntegrityCheck<'_> {
     }
 
     /// Checks a batch's checksum and records, and that it does not begin below `expected_offset`.
-    /// Returns `None` if the batch cannot be trusted.
+    /// Returns `None` if the checksum is wrong or the header is too incomplete to read records.
     fn check_batch(
         &mut self,
         path: &StorePath,
@@ -194,29 +194,31 @@ impl IntegrityCheck<'_> {
     ) -> Result<Option<BatchSpan>, ReadError> {
         let last_offset = batch.last_offset(path).unwrap_or(batch.offset);
         let location = || Location::before(path, batch.position, batch.size);
-        let facts_with_reason = |reason: &'static str| {
+        let batch_facts = || {
             facts! {
                 path = path,
                 at = batch.position,
                 offset = batch.offset,
                 last = last_offset,
-                why = reason,
+                why = "",
             }
         };
         if none_if_thrown(batches.ensure_valid(batch))?.is_none() {
-            self.report_error(ids::K_CHECKSUM, location(), facts_with_reason(""));
+            self.report_error(ids::K_CHECKSUM, location(), batch_facts());
             return Ok(None);
         }
         let Some(decoded) = none_if_thrown(batches.records(batch))? else {
             return Ok(None);
         };
         if let Some(error) = decoded.fault {
-            self.report_error(ids::K_RECORDS, location(), facts_with_reason(error.why()));
+            let mut facts = batch_facts();
+            facts.insert("why".into(), error.why().into());
+            self.report_error(ids::K_RECORDS, location(), facts);
         }
         let first_record = decoded.records.first();
         let first_offset = first_record.map_or(batch.offset, |record| record.offset);
         if first_offset < expected_offset {
-            let mut facts = facts_with_reason("");
+            let mut facts = batch_facts();
             facts.insert("expected".into(), expected_offset.into());
             facts.insert("first".into(), first_offset.into());
             self.report_error(ids::K_OFFSET_BACK, location(), facts);
@@ -250,7 +252,8 @@ impl IntegrityCheck<'_> {
         totals.covered_bytes = totals.covered_bytes.saturating_add(covered_bytes);
     }
 
-    /// Checks the three indexes of a segment against its batches.
+    /// Checks the three indexes of a segment. Only a missing offset index is reported: old releases
+    /// have no time index, and a segment without aborted transactions has no transaction index.
     fn check_indexes(
         &mut self,
         log_path: &StorePath,
@@ -330,20 +333,22 @@ impl IntegrityCheck<'_> {
     }
 
     fn check_time_index(&mut self, path: &StorePath, bytes: &[u8]) {
-        let mut before = (i64::MIN, i32::MIN);
-        for (no, entry) in bytes.chunks(12).enumerate() {
+        let mut previous = (i64::MIN, i32::MIN);
+        for (slot, entry) in bytes.chunks(usize_of(TIME_ENTRY)).enumerate() {
             if entry.iter().all(|byte| *byte == 0) {
                 break;
             }
-            let at = u64_of(no).saturating_mul(TIME_ENTRY);
+            let position = u64_of(slot).saturating_mul(TIME_ENTRY);
             let mut cursor = Cursor::whole(entry);
-            let read = cursor.i64().and_then(|time| Ok((time, cursor.i32()?)));
+            let parsed = cursor.i64().and_then(|time| Ok((time, cursor.i32()?)));
             self.totals.entries = self.totals.entries.saturating_add(1);
-            match read {
-                Ok(now) if now.0 > before.0 && now.1 >= before.1 => before = now,
+            match parsed {
+                Ok(current) if current.0 > previous.0 && current.1 >= previous.1 => {
+                    previous = current
+                }
                 _ => {
-                    let facts = facts! { path = path, at = at };
-                    let place = Location::before(path, at, u64_of(entry.len()));
+                    let facts = facts! { path = path, at = position };
+                    let place = Location::before(path, position, u64_of(entry.len()));
                     self.findings
                         .add(ids::K_TIME_INDEX, Severity::Error, place, facts);
                 }

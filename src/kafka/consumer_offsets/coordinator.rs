@@ -39,7 +39,7 @@ pub(super) struct OffsetCommit {
     /// The commit's own expiry time, which releases up to 2.0 store.
     expires_at: Option<i64>,
     /// The offset of the commit's record in `__consumer_offsets`.
-    pub record: i64,
+    pub record_offset: i64,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -60,7 +60,7 @@ pub(super) struct RejectedRecord(pub &'static str);
 /// The coordinator's state for one partition of `__consumer_offsets`, built record by record.
 #[derive(Debug)]
 pub(super) struct CoordinatorState {
-    pub by: GroupCoordinatorBehavior,
+    pub behavior: GroupCoordinatorBehavior,
     commits: BTreeMap<CommitKey, OffsetCommit>,
     /// The commits of open transactions, by producer id.
     pending: BTreeMap<i64, BTreeMap<CommitKey, OffsetCommit>>,
@@ -68,10 +68,10 @@ pub(super) struct CoordinatorState {
 }
 
 impl CoordinatorState {
-    /// Creates an empty state. `by` selects which release's group coordinator is simulated.
-    pub fn new(by: GroupCoordinatorBehavior) -> Self {
+    /// Creates an empty state. `behavior` selects which release's group coordinator is simulated.
+    pub fn new(behavior: GroupCoordinatorBehavior) -> Self {
         Self {
-            by,
+            behavior,
             commits: BTreeMap::new(),
             pending: BTreeMap::new(),
             groups: BTreeMap::new(),
@@ -99,7 +99,7 @@ impl CoordinatorState {
         readers.map(read).collect()
     }
 
-    /// Applies the records of a batch.
+    /// Applies the records of a batch, or ends a transaction if the batch is a marker.
     pub fn apply_batch(
         &mut self,
         batch: &LocatedBatchHeader,
@@ -110,6 +110,7 @@ impl CoordinatorState {
             return self.end_transaction(producer_id, records);
         }
         let is_kafka_4 = self.is_kafka_4();
+        // Kafka 4 goes by the producer id alone, and earlier releases by the transactional flag.
         let is_in_transaction = if is_kafka_4 {
             batch.is_v2() && producer_id != NO_PRODUCER_ID
         } else {
@@ -131,7 +132,7 @@ impl CoordinatorState {
     }
 
     fn is_kafka_4(&self) -> bool {
-        self.by == GroupCoordinatorBehavior::Shards
+        self.behavior == GroupCoordinatorBehavior::Shards
     }
 
     /// Applies a transaction marker. A commit makes the producer's pending offsets visible, unless
@@ -165,7 +166,7 @@ impl CoordinatorState {
         }
         for (commit_key, commit) in pending_commits {
             let current = self.commits.get(&commit_key);
-            if current.is_none_or(|current| current.record < commit.record) {
+            if current.is_none_or(|current| current.record_offset < commit.record_offset) {
                 self.commits.insert(commit_key, commit);
             }
         }
@@ -185,8 +186,8 @@ impl CoordinatorState {
         };
         // A key that is too short for a type counts as one of an unknown type.
         let record_type = Cursor::whole(key_bytes).i16().unwrap_or(i16::MIN);
-        if !self.by.knows_record_type(record_type) {
-            if self.by.skips_unknown_records() {
+        if !self.behavior.knows_record_type(record_type) {
+            if self.behavior.skips_unknown_records() {
                 return Ok(());
             }
             return Err(RejectedRecord(
@@ -197,17 +198,18 @@ impl CoordinatorState {
             group_record::read(key_bytes, record.value.as_deref())
                 .ok_or(RejectedRecord("a key that ends too early"))?;
         let value_fields = self.accepted_value_fields(name, value)?;
+        // The newer record types name this field `groupId`.
         let group = schema::text(&key, "group")
             .or_else(|| schema::text(&key, "groupId"))
             .ok_or(RejectedRecord("a key without a group"))?
             .to_owned();
         match (name, value_fields) {
-            ("OffsetCommit", fields) => {
-                let commit_key = parse_commit_key(group, &key)?;
-                match fields.map(|fields| parse_commit(&fields, ordering_offset)) {
-                    Some(commit) => self.store_commit(commit_key, commit, transaction),
-                    None => self.delete_commit(&commit_key, transaction),
-                }
+            ("OffsetCommit", Some(fields)) => {
+                let commit = parse_commit(&fields, ordering_offset);
+                self.store_commit(parse_commit_key(group, &key)?, commit, transaction);
+            }
+            ("OffsetCommit", None) => {
+                self.delete_commit(&parse_commit_key(group, &key)?, transaction);
             }
             ("GroupMetadata", Some(fields)) => {
                 self.groups.insert(group, GroupState::from_record(&fields));
@@ -229,7 +231,7 @@ impl CoordinatorState {
         let fields = match value {
             GroupValue::Tombstone => return Ok(None),
             GroupValue::Decoded { version, members }
-                if version <= self.by.newest_value_version() =>
+                if version <= self.behavior.newest_value_version() =>
             {
                 members
             }
@@ -286,15 +288,18 @@ impl CoordinatorState {
         &self,
         key: &CommitKey,
         commit: &OffsetCommit,
-        now: i64,
-        retention: i64,
+        now_ms: i64,
+        retention_ms: i64,
     ) -> bool {
-        match self.by {
-            GroupCoordinatorBehavior::Offsets => now.wrapping_sub(commit.committed_at) > retention,
+        // The arithmetic wraps on overflow, as it does in Java.
+        match self.behavior {
+            GroupCoordinatorBehavior::Offsets => {
+                now_ms.wrapping_sub(commit.committed_at) > retention_ms
+            }
             GroupCoordinatorBehavior::OffsetsAndGroups
             | GroupCoordinatorBehavior::PerCommitExpiry => {
-                let default_expiry = commit.committed_at.wrapping_add(retention);
-                commit.expires_at.unwrap_or(default_expiry) < now
+                let default_expiry = commit.committed_at.wrapping_add(retention_ms);
+                commit.expires_at.unwrap_or(default_expiry) < now_ms
             }
             GroupCoordinatorBehavior::Manager
             | GroupCoordinatorBehavior::ManagerSkippingUnknown
@@ -303,8 +308,8 @@ impl CoordinatorState {
                     return false;
                 };
                 match commit.expires_at {
-                    Some(expiry) => now >= expiry,
-                    None => now.wrapping_sub(retention_start) >= retention,
+                    Some(expiry) => now_ms >= expiry,
+                    None => now_ms.wrapping_sub(retention_start) >= retention_ms,
                 }
             }
         }
@@ -354,7 +359,7 @@ fn parse_commit_key(group: String, key: &Members) -> Result<CommitKey, RejectedR
     })
 }
 
-fn parse_commit(members: &Members, record: i64) -> OffsetCommit {
+fn parse_commit(members: &Members, record_offset: i64) -> OffsetCommit {
     const NONE: i64 = -1;
     let number = |name| schema::number(members, name);
     let epoch = number("leaderEpoch").and_then(|epoch| i32::try_from(epoch).ok());
@@ -363,7 +368,7 @@ fn parse_commit(members: &Members, record: i64) -> OffsetCommit {
         leader_epoch: epoch.filter(|epoch| *epoch >= 0),
         committed_at: number("commitTimestamp").unwrap_or(NONE),
         expires_at: number("expireTimestamp").filter(|end| *end != NONE),
-        record,
+        record_offset,
     }
 }
 

@@ -27,8 +27,8 @@ fn partition_name_argument(topic: &str, partition: i32) -> Fact {
 /// Reports a partition of `__consumer_offsets` that the coordinator fails to load. `before` holds
 /// the commits in the partition's intact batches, and is used to count the affected groups.
 pub(super) fn report_load_failure(
-    notes: &mut FindingCollector,
-    by: GroupCoordinatorBehavior,
+    findings: &mut FindingCollector,
+    behavior: GroupCoordinatorBehavior,
     dir: &StorePath,
     failed: &CoordinatorFailure,
     before: &BTreeMap<CommitKey, OffsetCommit>,
@@ -37,11 +37,11 @@ pub(super) fn report_load_failure(
     let place = failed.place.clone();
     let place = place.unwrap_or_else(|| Location::whole(dir, 0));
     let facts = facts! { path = dir, at = place.offset, why = failed.why, groups = groups.len() };
-    let id = match by {
+    let id = match behavior {
         GroupCoordinatorBehavior::Shards => ids::K_GROUPS_NOT_SERVED,
         _ => ids::K_GROUPS_NOT_LOADED,
     };
-    notes.add(id, Severity::Error, place, facts);
+    findings.add(id, Severity::Error, place, facts);
 }
 
 /// Returns true for findings about conditions that predate this startup. They are listed after
@@ -85,7 +85,17 @@ pub(super) fn report_lost_or_expiring_commits(
     dir: &StorePath,
     rows: &[GroupProgress],
 ) {
-    let location = || Location::whole(dir, 0);
+    report_rewound_commits(findings, dir, rows);
+    report_lost_commits(findings, dir, rows);
+    report_expiring_commits(findings, dir, rows);
+}
+
+/// Reports the groups that fall back to an older commit, and so receive messages again.
+fn report_rewound_commits(
+    findings: &mut FindingCollector,
+    dir: &StorePath,
+    rows: &[GroupProgress],
+) {
     let redelivered_messages = |row: &GroupProgress| row.next.again.map(|span| span.messages);
     for (group, totals) in totals_by_group(rows, redelivered_messages) {
         let facts = facts! {
@@ -94,16 +104,21 @@ pub(super) fn report_lost_or_expiring_commits(
             partitions = totals.partitions,
             messages = totals.messages,
         };
-        findings.add(ids::K_COMMITS_CUT, Severity::Warning, location(), facts);
+        let location = Location::whole(dir, 0);
+        findings.add(ids::K_COMMITS_CUT, Severity::Warning, location, facts);
     }
+}
+
+/// Reports the groups that are left without a committed offset in some partition.
+fn report_lost_commits(findings: &mut FindingCollector, dir: &StorePath, rows: &[GroupProgress]) {
     // Only partitions are counted for a lost commit, so each row adds no messages.
     let lost_commit = |row: &GroupProgress| (row.next.why.id == "k-no-position").then_some(0);
     for (group, totals) in totals_by_group(rows, lost_commit) {
         let facts =
             facts! { group = Fact::group(group), path = dir, partitions = totals.partitions };
-        findings.add(ids::K_POSITIONS_GONE, Severity::Warning, location(), facts);
+        let location = Location::whole(dir, 0);
+        findings.add(ids::K_POSITIONS_GONE, Severity::Warning, location, facts);
     }
-    report_expiring_commits(findings, dir, rows);
 }
 
 /// Reports the groups whose committed offsets expire. A group that then resets to the log start
@@ -145,18 +160,21 @@ fn count_if_expiring(row: &GroupProgress, name: &str) -> Option<u64> {
 
 /// Reports that some partitions of `__consumer_offsets` are on other brokers, so groups may be
 /// missing from the result.
-pub(super) fn report_remote_groups(notes: &mut FindingCollector, offsets_logs: &[ServedPartition]) {
+pub(super) fn report_remote_groups(
+    findings: &mut FindingCollector,
+    offsets_logs: &[ServedPartition],
+) {
     let numbers = offsets_logs.iter().map(|log| i64::from(log.name.partition));
     let least = numbers.max().map_or(1, |last| last.saturating_add(1));
     if long_len(offsets_logs.len()) < least {
         let facts = facts! { partitions = offsets_logs.len() };
         let place = Location::whole(&StorePath::new(layout::GROUPS_TOPIC), 0);
-        notes.add(ids::K_GROUPS_ELSEWHERE, Severity::Info, place, facts);
+        findings.add(ids::K_GROUPS_ELSEWHERE, Severity::Info, place, facts);
     }
 }
 
 /// Reports committed offsets that are outside their partition's offset range.
-pub(super) fn report_out_of_range_commits(notes: &mut FindingCollector, rows: &[GroupProgress]) {
+pub(super) fn report_out_of_range_commits(findings: &mut FindingCollector, rows: &[GroupProgress]) {
     for row in rows {
         let (id, severity) = match row.next.why.id.as_str() {
             "k-before-log" => (ids::K_POSITION_BEFORE_LOG, Severity::Warning),
@@ -171,7 +189,7 @@ pub(super) fn report_out_of_range_commits(notes: &mut FindingCollector, rows: &[
             partition_name_argument(&row.topic, row.queue_id),
         );
         let dir = StorePath::new(&format!("{}-{}", row.topic, row.queue_id));
-        notes.add(id, severity, Location::whole(&dir, 0), facts);
+        findings.add(id, severity, Location::whole(&dir, 0), facts);
     }
 }
 
@@ -226,13 +244,13 @@ pub(super) fn report_hanging_transactions<'l>(
 
 /// Reports `-stray` partitions, whose files exist but are not served.
 pub(super) fn report_stray_partitions<'l>(
-    notes: &mut FindingCollector,
+    findings: &mut FindingCollector,
     logs: impl Iterator<Item = &'l ServedPartition>,
 ) {
     for log in logs.filter(|log| log.name.mark == DirSuffix::Stray) {
         let records = log.end.saturating_sub(log.start);
         let facts = facts! { path = &log.dir, records = records };
-        notes.add(
+        findings.add(
             ids::K_STRAY,
             Severity::Warning,
             Location::whole(&log.dir, 0),

@@ -75,6 +75,7 @@ pub(super) fn load_as_coordinator(
     let Err(error) = replay_log_into_coordinator(&mut state, &mut last_batch, broker, log) else {
         return Ok((state, None));
     };
+    // An I/O error is ours. Any other error is one that the real coordinator would have too.
     let (location, reason) = match error {
         LoadError::Exception(BrokerException::Read(error)) => return Err(error),
         LoadError::Exception(
@@ -143,7 +144,8 @@ fn replay_log_into_coordinator(
             }
             decode_and_apply(state, &mut batches, &batch, path)?;
             next_offset = batch.last_offset(path)?.wrapping_add(1);
-            if state.by == GroupCoordinatorBehavior::Shards {
+            // Only a 4.x coordinator saves its state while loading.
+            if state.behavior == GroupCoordinatorBehavior::Shards {
                 save_points.record_loaded_batch(next_offset, log_end)?;
             }
         }
@@ -189,9 +191,9 @@ fn decode_and_apply(
 /// Replays every intact batch of the unmodified segments, including those after damage.
 pub(super) fn replay_intact_batches<'s>(
     segments: impl Iterator<Item = &'s SegmentFile<'s>>,
-    by: GroupCoordinatorBehavior,
+    behavior: GroupCoordinatorBehavior,
 ) -> Result<CoordinatorState, ReadError> {
-    let mut groups = CoordinatorState::new(by);
+    let mut groups = CoordinatorState::new(behavior);
     for segment in segments {
         let mut batches = segment.batches(0);
         let mut reader = segment.random_access_reader();

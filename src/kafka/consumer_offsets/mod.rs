@@ -19,13 +19,15 @@ use super::analysis::consumer::{
     LoadedBroker, ServedPartition, batch_timestamp_at_offset, last_stable_offset,
 };
 use super::analysis::losses::CommittedOffsetRanges;
-use super::analysis::stray::FINDING_IDS;
+use super::analysis::stray;
 use super::contents::walk::{SegmentFile, list_segment_files};
 use super::format::layout::{DirSuffix, GROUPS_TOPIC, parse_dir_name};
 use super::release::GroupCoordinatorBehavior;
 use super::startup::StartupContext;
 use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::contents::consumer_offsets::{ConsumerOffsets, GroupProgress, LogEnds, QueueEnds};
+use crate::contents::consumer_offsets::{
+    ConsumerOffsets, GroupProgress, LogEnds, NextDelivery, QueueEnds,
+};
 use crate::recovery::Finding;
 use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::result::effects::ReplicationRole;
@@ -66,13 +68,15 @@ pub fn consumer_offsets(
     incidents::report_stray_partitions(&mut analysis.findings, loaded_broker.partitions.iter());
     incidents::report_hanging_transactions(&mut analysis.findings, analysis.logs.values(), &topics);
 
+    // Recovery's findings about stray partitions are repeated, because they affect consumers.
     let mut findings: Vec<Finding> = outcome
         .findings
         .iter()
-        .filter(|finding| FINDING_IDS.contains(&finding.id.as_str()))
+        .filter(|finding| stray::FINDING_IDS.contains(&finding.id.as_str()))
         .cloned()
         .collect();
     findings.extend(analysis.findings.finish());
+    // The problems that this startup causes come first.
     findings.stable_sort_by_key(incidents::predates_this_startup);
     Ok(ConsumerOffsets {
         topics,
@@ -82,8 +86,8 @@ pub fn consumer_offsets(
     })
 }
 
-/// Reads the committed offsets from every intact batch of `__consumer_offsets`, including those
-/// that startup truncates.
+/// Returns the lowest and the highest offset that groups have committed for each partition. It
+/// reads every intact batch of `__consumer_offsets`, including those that startup truncates.
 pub(crate) fn committed_offset_ranges(
     original: &Store,
     options: &RecoveryOptions,
@@ -95,10 +99,13 @@ pub(crate) fn committed_offset_ranges(
             .is_some_and(|name| name.topic == GROUPS_TOPIC)
     });
     let mut ranges = CommittedOffsetRanges::new();
-    for partition in segments.chunk_by(|left, right| left.path.parent() == right.path.parent()) {
-        let state = load::replay_intact_batches(partition.iter(), behavior)?;
+    for partition_segments in
+        segments.chunk_by(|left, right| left.path.parent() == right.path.parent())
+    {
+        let state = load::replay_intact_batches(partition_segments.iter(), behavior)?;
         for (key, commit) in state.commits() {
             let offset = commit.offset;
+            // A negative value means that the group has no offset.
             if offset < 0 {
                 continue;
             }
@@ -114,7 +121,7 @@ pub(crate) fn committed_offset_ranges(
 struct ConsumerOffsetAnalysis<'s> {
     broker: StartupContext<'s>,
     logs: BTreeMap<(String, i32), ServedPartition>,
-    at: Option<i64>,
+    startup_time: Option<i64>,
     /// The retention time of committed offsets, in milliseconds.
     retention: i64,
     /// The partitions that startup truncates.
@@ -149,7 +156,7 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
         Self {
             broker: context,
             logs: logs.collect(),
-            at: startup_time,
+            startup_time,
             retention: loaded_broker
                 .settings
                 .offsets_retention_ms(&loaded_broker.policy),
@@ -157,6 +164,7 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
             findings: FindingCollector::default(),
         }
     }
+
     /// Returns the offsets that each partition serves, together with its former range if recovery
     /// changed it.
     fn partition_offset_ranges(
@@ -202,15 +210,20 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
         &mut self,
         input_segments: &[SegmentFile<'_>],
     ) -> Result<Vec<GroupProgress>, ReadError> {
-        let offsets_logs = self.logs.range((GROUPS_TOPIC.to_owned(), i32::MIN)..);
-        let offsets_logs = offsets_logs.take_while(|((topic, _), _)| topic == GROUPS_TOPIC);
-        let offsets_logs: Vec<ServedPartition> = offsets_logs.map(|(_, log)| log.clone()).collect();
+        // The logs are cloned, because loading one needs both it and `self` to be mutable.
+        let offsets_logs: Vec<ServedPartition> = self
+            .logs
+            .values()
+            .filter(|log| log.name.topic == GROUPS_TOPIC)
+            .cloned()
+            .collect();
         incidents::report_remote_groups(&mut self.findings, &offsets_logs);
         let mut rows = Vec::new();
         for mut log in offsets_logs {
             let dir = log.dir.clone();
-            let segments = input_segments.iter();
-            let segments = segments.filter(|segment| segment.path.parent() == dir);
+            let segments = input_segments
+                .iter()
+                .filter(|segment| segment.path.parent() == dir);
             let partition_rows = self.rows_for_offsets_partition(&mut log, segments)?;
             incidents::report_lost_or_expiring_commits(
                 &mut self.findings,
@@ -234,6 +247,7 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
     ) -> Result<Vec<GroupProgress>, ReadError> {
         let behavior = self.broker.policy.coordinator;
         let (state, failure) = load::load_as_coordinator(&mut self.broker, log)?;
+        // The input is replayed only to find lost commits, so skip that if none can be lost.
         let may_lose_commits = failure.is_some() || self.truncated.contains(log.dir.as_str());
         let input_state = if may_lose_commits {
             load::replay_intact_batches(input_segments, behavior)?
@@ -252,31 +266,43 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
         }
         // A 4.x coordinator that fails to load answers no requests.
         let is_served = failure.is_none() || behavior != GroupCoordinatorBehavior::Shards;
+        let serving_state = is_served.then_some(&state);
 
         let mut rows = Vec::new();
         for key in self.reported_commit_keys(&state, &input_state) {
             let commit = state.commits().get(&key);
-            let lost_commit = input_commits
-                .get(&key)
-                .filter(|input| commit.is_none_or(|commit| commit.record < input.record));
+            let lost_commit = input_commits.get(&key).filter(|input| {
+                commit.is_none_or(|commit| commit.record_offset < input.record_offset)
+            });
             let mut row = self.group_progress_row(&key, commit, lost_commit)?;
-            let consumed_log = self.logs.get(&(key.topic.clone(), key.partition));
-            if consumed_log.is_some_and(|log| log.is_stray) {
-                row.next = resume::next_delivery_for_stray_partition();
-            } else if !is_served {
-                row.next = resume::next_delivery_without_coordinator();
-            } else if let Some((commit, now)) = commit.zip(self.at)
-                && state.is_expired(&key, commit, now, self.retention)
-            {
-                row.next = resume::next_delivery_after_commit_expiry(
-                    row.next,
-                    commit.offset,
-                    consumed_log,
-                );
-            }
+            row.next = self.effective_next_delivery(row.next, &key, serving_state);
             rows.push(row);
         }
         Ok(rows)
+    }
+
+    /// Returns `next`, unless the group cannot resume there: its partition is stray, its commit
+    /// expires, or its `coordinator` is `None` because it answers no requests.
+    fn effective_next_delivery(
+        &self,
+        next: NextDelivery,
+        key: &CommitKey,
+        coordinator: Option<&CoordinatorState>,
+    ) -> NextDelivery {
+        let log = self.logs.get(&(key.topic.clone(), key.partition));
+        if log.is_some_and(|log| log.is_stray) {
+            return resume::next_delivery_for_stray_partition();
+        }
+        let Some(coordinator) = coordinator else {
+            return resume::next_delivery_without_coordinator();
+        };
+        if let Some(commit) = coordinator.commits().get(key)
+            && let Some(now) = self.startup_time
+            && coordinator.is_expired(key, commit, now, self.retention)
+        {
+            return resume::next_delivery_after_commit_expiry(next, commit.offset, log);
+        }
+        next
     }
 
     /// Returns the keys of the commits in either state, and of the local partitions that the groups
@@ -303,21 +329,22 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
         lost_commit: Option<&OffsetCommit>,
     ) -> Result<GroupProgress, ReadError> {
         let committed_offset = commit.map(|commit| commit.offset);
-        let log = self.logs.get_mut(&(key.topic.clone(), key.partition));
+        let mut log = self.logs.get_mut(&(key.topic.clone(), key.partition));
         let log_end = log.as_ref().map(|log| log.end);
         let lag = log_end
             .zip(committed_offset)
             .map(|(end, offset)| end.saturating_sub(offset));
-        let mut last_time = None;
+        let last_consumed_offset = committed_offset.map(|offset| offset.saturating_sub(1));
+        let last_consumed_time = match (last_consumed_offset, log.as_deref_mut()) {
+            (Some(offset), Some(log)) if (log.start..log.end).contains(&offset) => {
+                batch_timestamp_at_offset(&mut self.broker, log, offset)?
+            }
+            _ => None,
+        };
         let next = match (commit, log) {
             (None, log) => resume::next_delivery_without_commit(log.as_deref(), lost_commit),
             (Some(_), None) => resume::next_delivery_on_other_broker(),
             (Some(commit), Some(log)) => {
-                let last_consumed_offset = commit.offset.saturating_sub(1);
-                if (log.start..log.end).contains(&last_consumed_offset) {
-                    last_time =
-                        batch_timestamp_at_offset(&mut self.broker, log, last_consumed_offset)?;
-                }
                 resume::resume_point(&mut self.broker, log, commit, lost_commit)?
             }
         };
@@ -328,7 +355,7 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
             broker_offset: log_end,
             consumer_offset: committed_offset,
             diff: lag,
-            last_time,
+            last_time: last_consumed_time,
             is_clients_own: false,
             log_offset: None,
             kept: None,

@@ -37,17 +37,11 @@ pub(super) fn resume_point(
         let facts = facts! { offset = fetch_offset };
         return Ok(next_delivery_with_unknown_offset("k-stops", facts));
     };
+    // The group had already consumed up to the lost commit, and receives those records again.
     let consumed_end = lost_commit.map_or(fetch_offset, |lost| lost.offset.min(log.end));
-    let redelivered = if consumed_end > fetch_offset {
-        Some(message_span_with_timestamps(
-            broker,
-            log,
-            fetch_offset,
-            consumed_end,
-        )?)
-    } else {
-        None
-    };
+    let redelivered = (consumed_end > fetch_offset)
+        .then(|| message_span_with_timestamps(broker, log, fetch_offset, consumed_end))
+        .transpose()?;
     let explanation = if fetch_offset < commit.offset {
         let facts = facts! { offset = commit.offset, end = fetch_offset };
         Explanation::new("k-cut-back", facts)

@@ -116,7 +116,8 @@ fn dump_batch(
     Ok(())
 }
 
-/// Returns the header fields of a batch, up to the first one for which Kafka would throw.
+/// Returns the header fields of a batch. At the first one for which Kafka would throw, it adds an
+/// `error` member and leaves out the rest.
 fn batch_json(
     batches: &mut BatchReader<'_>,
     batch: &LocatedBatchHeader,
@@ -138,18 +139,32 @@ fn batch_json(
         none_if_thrown(batches.base_offset(batch))?
     };
     let bytes = batches.bytes(batch)?.to_vec();
-    let completed = base.and_then(|base| {
-        put("base", base.into());
-        if batch.is_v2() {
-            emit_v2_batch_fields(batch, &bytes, batches.has_unknown_zstd(batch), &mut put)
-        } else {
-            emit_legacy_message_fields(batch, &bytes, batches.is_legacy(), &mut put)
+    let has_all_fields = match base {
+        Some(base) => {
+            put("base", base.into());
+            emit_format_fields(batches, batch, &bytes, &mut put).is_some()
         }
-    });
-    if completed.is_none() {
+        None => false,
+    };
+    if !has_all_fields {
         put("error", "exception".into());
     }
     Ok(Json::Object(members))
+}
+
+/// Passes the fields that depend on the batch's format to `put`. Stops and returns `None` at the
+/// first field for which Kafka would throw.
+fn emit_format_fields(
+    batches: &BatchReader<'_>,
+    batch: &LocatedBatchHeader,
+    bytes: &[u8],
+    put: &mut impl FnMut(&str, Json),
+) -> Option<()> {
+    if batch.is_v2() {
+        emit_v2_batch_fields(batch, bytes, batches.has_unknown_zstd(batch), put)
+    } else {
+        emit_legacy_message_fields(batch, bytes, batches.is_legacy(), put)
+    }
 }
 
 fn timestamp_type_name(attributes: i16) -> &'static str {
@@ -161,7 +176,7 @@ fn timestamp_type_name(attributes: i16) -> &'static str {
 }
 
 /// Passes the header fields of a v2 batch to `put`. Stops and returns `None` at the first field for
-/// which Kafka would throw.
+/// which Kafka would throw. `has_unknown_codec` is true for zstd in a release that predates it.
 fn emit_v2_batch_fields(
     batch: &LocatedBatchHeader,
     bytes: &[u8],
@@ -198,6 +213,7 @@ fn emit_v2_batch_fields(
     put("txn", (attributes & batch::TRANSACTIONAL != 0).into());
     put("control", (attributes & batch::CONTROL != 0).into());
     if attributes & batch::DELETE_HORIZON != 0 {
+        // With this flag, the base timestamp field holds the delete horizon.
         put("deleteHorizon", in_memory.base_timestamp().ok()?.into());
     }
     Some(())

@@ -10,10 +10,10 @@ use crate::broker::RecoveryOptions;
 use crate::contents::rows::{
     EntryRow, Explanation, FileEntryRange, QueueOrIndexEntryList, RecoveredLogState, TargetMessage,
 };
-use crate::decode::num::{long_of, pos_of, usize_of};
+use crate::decode::num::{long_of, usize_of};
 use crate::decode::{FieldRow, FieldTree, Value};
 use crate::facts;
-use crate::kafka::format::batch::{CONTROL, NO_TIMESTAMP};
+use crate::kafka::format::batch::NO_TIMESTAMP;
 use crate::kafka::format::index::AbortedTxn;
 use crate::kafka::format::layout;
 use crate::kafka::ids;
@@ -39,7 +39,9 @@ pub fn list(
     let (columns, files): (&[&str], _) = match (kind, IndexFileKind::from_path(&path)) {
         (LaneKind::Index, Some((index_kind, _))) => (index_kind.columns(), vec![path]),
         (LaneKind::Index, None) => (&[], Vec::new()),
-        _ => (&PARTITION_COLUMNS, partition_index_paths(store, &path)),
+        (LaneKind::Queue | LaneKind::Log, _) => {
+            (&PARTITION_COLUMNS, partition_index_paths(store, &path))
+        }
     };
     let mut pieces = Vec::new();
     let mut first_number = 0;
@@ -109,6 +111,7 @@ pub fn for_each_entry(
         let Some(mut reader) = EntryReader::open(store, range) else {
             continue;
         };
+        // Each entry is checked for order against its predecessor, even the first of the range.
         let mut previous = reader.entry_before_range()?;
         let mut segment = segments.segment(&range.file.parent(), reader.base);
         for index in 0..range.count {
@@ -209,7 +212,31 @@ fn check_against_log(
     })
 }
 
-/// Returns an entry's fields, one for each column of the list.
+/// Returns true if `entry` may follow `previous`. Offsets must increase in an offset index. In a
+/// time index, timestamps must increase and offsets must not decrease.
+fn is_in_order(previous: &IndexEntry, entry: &IndexEntry) -> bool {
+    use IndexEntry::{Offset, Time};
+    match (*previous, *entry) {
+        (
+            Offset {
+                offset: previous_offset,
+                ..
+            },
+            Offset { offset, .. },
+        ) => previous_offset < offset,
+        (
+            Time {
+                timestamp: previous_timestamp,
+                offset: previous_offset,
+            },
+            Time { timestamp, offset },
+        ) => previous_timestamp < timestamp && previous_offset <= offset,
+        _ => true,
+    }
+}
+
+/// Returns an entry's fields, one for each column of the list. They are empty if `entry` is `None`,
+/// because the file ends within it.
 fn index_entry_column_values(
     list: &QueueOrIndexEntryList,
     entry: Option<&IndexEntry>,
@@ -225,10 +252,12 @@ fn index_entry_column_values(
         });
     };
     match entry {
-        None => list
-            .columns
-            .iter()
-            .for_each(|column| put(column, empty_cell())),
+        None => {
+            for column in &list.columns {
+                put(column, empty_cell());
+            }
+        }
+        // A partition's table mixes the entries of its offset and time indexes.
         Some(entry) if list.kind == LaneKind::Queue => {
             put_partition_columns(entry, &location.file, put)
         }
@@ -316,28 +345,15 @@ impl SegmentBatchLookup<'_> {
         previous: Option<&IndexEntry>,
         base: i64,
     ) -> Result<IndexEntryCheckResult, ReadError> {
-        match (*entry, previous.copied()) {
-            (IndexEntry::Offset { offset, position }, previous) => {
-                let is_ascending = match previous {
-                    Some(IndexEntry::Offset {
-                        offset: previous_offset,
-                        ..
-                    }) => previous_offset < offset,
-                    _ => true,
-                };
+        let is_ascending = previous.is_none_or(|previous| is_in_order(previous, entry));
+        match *entry {
+            IndexEntry::Offset { offset, position } => {
                 self.check_offset_entry(offset, position, is_ascending)
             }
-            (IndexEntry::Time { timestamp, offset }, previous) => {
-                let is_ascending = match previous {
-                    Some(IndexEntry::Time {
-                        timestamp: previous_timestamp,
-                        offset: previous_offset,
-                    }) => previous_timestamp < timestamp && previous_offset <= offset,
-                    _ => true,
-                };
+            IndexEntry::Time { timestamp, offset } => {
                 self.check_time_entry(timestamp, offset, is_ascending)
             }
-            (IndexEntry::Aborted(txn), _) => self.check_aborted_entry(&txn, base),
+            IndexEntry::Aborted(txn) => self.check_aborted_entry(&txn, base),
         }
     }
 
@@ -350,18 +366,17 @@ impl SegmentBatchLookup<'_> {
         position: i32,
         is_ascending: bool,
     ) -> Result<IndexEntryCheckResult, ReadError> {
-        let batch = if position < 0 {
-            None
-        } else {
-            self.valid_batch_at(pos_of(position.into()))?
+        let batch = match u64::try_from(position) {
+            Ok(position) => self.valid_batch_at(position)?,
+            Err(_) => None,
         };
         let Some(batch) = batch else {
             let facts = facts! { position = position };
             return Ok(IndexEntryCheckResult::invalid_entry(ids::K_NO_BATCH, facts));
         };
         let ends_append = self.append_ends_at(&batch, offset)?;
-        let names_batch = offset == batch.base || (offset > batch.base && ends_append);
-        let wrong = if !names_batch {
+        let offset_matches = offset == batch.base || (offset > batch.base && ends_append);
+        let defect = if !offset_matches {
             let facts = facts! { offset = offset, base = batch.base, last = batch.last };
             Some(Explanation::new("k-entry-offset", facts))
         } else if !is_ascending {
@@ -369,11 +384,20 @@ impl SegmentBatchLookup<'_> {
         } else {
             self.truncation_warning(&batch)
         };
-        Ok(IndexEntryCheckResult {
-            target: Some(self.target(&batch)),
+        Ok(self.result_with_target(&batch, defect))
+    }
+
+    /// Returns the result for an entry that points to `batch`.
+    fn result_with_target(
+        &self,
+        batch: &BatchWithOffsets,
+        defect: Option<Explanation>,
+    ) -> IndexEntryCheckResult {
+        IndexEntryCheckResult {
+            target: Some(self.target(batch)),
             note: None,
-            wrong,
-        })
+            wrong: defect,
+        }
     }
 
     /// Returns true if `first`, or a batch soon after it, has `offset` as its last offset.
@@ -398,16 +422,14 @@ impl SegmentBatchLookup<'_> {
         is_ascending: bool,
     ) -> Result<IndexEntryCheckResult, ReadError> {
         let Some(indexed) = self.batch_containing(offset)? else {
-            return Ok(IndexEntryCheckResult::invalid_entry(
-                "k-no-offset",
-                facts! { offset = offset },
-            ));
+            let facts = facts! { offset = offset };
+            return Ok(IndexEntryCheckResult::invalid_entry("k-no-offset", facts));
         };
         let max_timestamp = indexed
             .batch
             .max_timestamp(self.path)
             .unwrap_or(NO_TIMESTAMP);
-        let wrong = if max_timestamp != timestamp {
+        let defect = if max_timestamp != timestamp {
             let facts = facts! { says = timestamp, latest = max_timestamp };
             Some(Explanation::new("k-entry-time", facts))
         } else if !is_ascending {
@@ -415,15 +437,11 @@ impl SegmentBatchLookup<'_> {
         } else {
             self.truncation_warning(&indexed)
         };
-        Ok(IndexEntryCheckResult {
-            target: Some(self.target(&indexed)),
-            note: None,
-            wrong,
-        })
+        Ok(self.result_with_target(&indexed, defect))
     }
 
-    /// Checks a transaction index entry, whose last offset must be a control batch of the same
-    /// producer.
+    /// Checks a transaction index entry. It must have version 0, and its last offset must be a
+    /// control batch of the same producer in the segment that starts at `base`.
     fn check_aborted_entry(
         &mut self,
         txn: &AbortedTxn,
@@ -441,22 +459,15 @@ impl SegmentBatchLookup<'_> {
             let facts = facts! { offset = txn.last_offset };
             return Ok(IndexEntryCheckResult::invalid_entry("k-no-offset", facts));
         };
-        let header = &indexed.batch.header;
-        let is_control = |attributes| attributes & CONTROL != 0;
-        let is_marker = indexed.batch.is_v2()
-            && header.attributes().is_ok_and(is_control)
-            && header.producer_id() == Ok(txn.producer_id);
-        let wrong = if is_marker {
+        let batch = &indexed.batch;
+        let is_marker = batch.is_control() && batch.header.producer_id() == Ok(txn.producer_id);
+        let defect = if is_marker {
             self.truncation_warning(&indexed)
         } else {
             let facts = facts! { offset = txn.last_offset, producer = txn.producer_id };
             Some(Explanation::new("k-txn-marker", facts))
         };
-        Ok(IndexEntryCheckResult {
-            target: Some(self.target(&indexed)),
-            note: None,
-            wrong,
-        })
+        Ok(self.result_with_target(&indexed, defect))
     }
 }
 

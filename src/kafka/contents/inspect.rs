@@ -88,7 +88,10 @@ fn batch_fields(
     let size = batch.as_ref().map_or(left.min(4096), |batch| batch.size);
     let mut bytes = vec![0; usize_of(size.min(left))];
     file.read_exact_at(at, &mut bytes)?;
-    let (mut tree, is_complete) = header_fields(&bytes, at);
+    let HeaderFields {
+        mut tree,
+        is_complete,
+    } = header_fields(&bytes, at);
     if !is_complete || batch.is_none() {
         tree.stopped = Some("incomplete batch".to_owned());
         return Ok(tree);
@@ -102,44 +105,68 @@ fn batch_fields(
     Ok(tree)
 }
 
-/// Decodes the header of a batch or legacy message and verifies its checksum. The flag is true if
-/// the batch is complete.
-pub(crate) fn header_fields(bytes: &[u8], position: u64) -> (FieldTree, bool) {
+/// The decoded header of a batch or legacy message.
+pub(crate) struct HeaderFields {
+    pub tree: FieldTree,
+    /// False if the bytes end before the batch does.
+    is_complete: bool,
+}
+
+/// Decodes the header of a batch or legacy message, and verifies its checksum if it is complete.
+pub(crate) fn header_fields(bytes: &[u8], position: u64) -> HeaderFields {
     let is_v2 = bytes
         .get(MAGIC_POSITION)
         .is_some_and(|magic| RECORD_BATCH_MAGICS.contains(magic));
     let mut tree = FieldTree::new(if is_v2 { "record batch" } else { "message" }, position);
     let header = BatchHeader::new(bytes);
-    let is_complete = if is_v2 {
+    let has_all_fields = if is_v2 {
         header.visit_fields(&mut tree).is_ok()
     } else {
         legacy::read_fields(&mut Cursor::whole(bytes), &mut tree).is_ok()
     };
-    let stated_length = header.length().map_or(-1, i64::from);
-    let stated_size = stated_length.saturating_add(long_of(batch::LOG_OVERHEAD));
-    let is_torn = stated_size > long_len(bytes.len());
+    let is_torn = header.length().is_ok_and(|length| {
+        let stated_size = i64::from(length).saturating_add(long_of(batch::LOG_OVERHEAD));
+        stated_size > long_len(bytes.len())
+    });
     // The checksum of a torn batch cannot match, so verifying it would say nothing about the
     // remaining bytes.
-    if !is_complete || is_torn {
-        return (tree, false);
+    let is_complete = has_all_fields && !is_torn;
+    if !is_complete {
+        return HeaderFields { tree, is_complete };
     }
-    let (stored, computed) = if is_v2 {
-        let records_len = u64_of(bytes.len()).saturating_sub(batch::HEADER_U64);
-        tree.rows.push(FieldRow {
-            name: "records".to_owned(),
-            start: position.saturating_add(batch::HEADER_U64),
-            len: records_len,
-            value: Value::Bytes(records_len),
-        });
-        (header.crc().unwrap_or(0), batch::computed_crc(bytes))
+    if is_v2 {
+        append_records_field(&mut tree, bytes, position);
+        flag_crc_mismatch(
+            &mut tree,
+            header.crc().unwrap_or(0),
+            batch::computed_crc(bytes),
+        );
     } else {
         let message = legacy_message(bytes);
-        (message.crc().unwrap_or(0), message.computed_crc())
-    };
+        flag_crc_mismatch(
+            &mut tree,
+            message.crc().unwrap_or(0),
+            message.computed_crc(),
+        );
+    }
+    HeaderFields { tree, is_complete }
+}
+
+/// Appends one field that covers all records of the v2 batch at `position`.
+fn append_records_field(tree: &mut FieldTree, batch_bytes: &[u8], position: u64) {
+    let len = u64_of(batch_bytes.len()).saturating_sub(batch::HEADER_U64);
+    tree.rows.push(FieldRow {
+        name: "records".to_owned(),
+        start: position.saturating_add(batch::HEADER_U64),
+        len,
+        value: Value::Bytes(len),
+    });
+}
+
+fn flag_crc_mismatch(tree: &mut FieldTree, stored: u32, computed: u32) {
     if stored != computed {
         tree.set("crc", Value::Differs { stored, computed });
     }
-    (tree, true)
 }
 
 /// Returns the batch that contains byte `offset` and its position, reading forward from `from`. If
@@ -193,11 +220,11 @@ fn text_lines_as_fields(file: &dyn ReadAt) -> Result<FieldTree, ReadError> {
     file.read_exact_at(0, &mut bytes)?;
     let mut tree = FieldTree::new("text", 0);
     let mut at = 0u64;
-    for (no, line) in bytes.split_inclusive(|byte| *byte == b'\n').enumerate() {
+    for (index, line) in bytes.split_inclusive(|byte| *byte == b'\n').enumerate() {
         let len = u64_of(line.len());
         let text = String::from_utf8_lossy(line).trim_end().to_owned();
         tree.rows.push(FieldRow {
-            name: format!("line {}", no.saturating_add(1)),
+            name: format!("line {}", index.saturating_add(1)),
             start: at,
             len,
             value: Value::Text(text),
@@ -207,16 +234,17 @@ fn text_lines_as_fields(file: &dyn ReadAt) -> Result<FieldTree, ReadError> {
     Ok(tree)
 }
 
-/// Returns the batches within `bytes` of `around`, which is a byte position in the concatenation of
+/// Returns the batches within `radius` bytes of `center`, which is a byte position in the
+/// concatenation of
 /// all segment files.
 pub fn records(
     store: &Store,
     outcome: &Outcome,
-    around: i64,
-    bytes: u64,
+    center: i64,
+    radius: u64,
 ) -> Result<Vec<LogRecordSpan>, ReadError> {
-    let from = around.saturating_sub(long_of(bytes));
-    let to = around.saturating_add(long_of(bytes));
+    let from = center.saturating_sub(long_of(radius));
+    let to = center.saturating_add(long_of(radius));
     let mut spans = Vec::new();
     for segment in &outcome.map.files {
         let segment_end = segment.start.saturating_add(long_of(segment.size));
@@ -250,7 +278,7 @@ fn collect_batches_in_byte_range(
         kind,
         label,
     };
-    let (position, kind) = loop {
+    let (tail_start, tail_kind) = loop {
         let position = batches.position();
         if position > *range.end() {
             return Ok(());
@@ -267,16 +295,21 @@ fn collect_batches_in_byte_range(
                 let label = batch_label(&segment.path, &batch);
                 spans.push(span(position, batch.size, kind, label));
             }
+            // Any bytes that remain are too few for the batch that they begin.
             Ok(None) => break (position, RecordKind::Torn),
             Err(BrokerException::Read(error)) => return Err(error),
             Err(_) => break (position, RecordKind::Unknown),
         }
     };
-    let remaining = file.size().saturating_sub(position);
-    if remaining > 0 {
-        let is_zeros = end_of_data(file, position)? == position;
-        let kind = if is_zeros { RecordKind::Zeros } else { kind };
-        spans.push(span(position, remaining, kind, String::new()));
+    let tail_len = file.size().saturating_sub(tail_start);
+    if tail_len > 0 {
+        let is_zeros = end_of_data(file, tail_start)? == tail_start;
+        let kind = if is_zeros {
+            RecordKind::Zeros
+        } else {
+            tail_kind
+        };
+        spans.push(span(tail_start, tail_len, kind, String::new()));
     }
     Ok(())
 }

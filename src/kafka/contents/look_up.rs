@@ -99,7 +99,7 @@ impl FetchTracer<'_> {
     }
 
     /// Reproduces `UnifiedLog.read`: begins in the last segment whose base offset is at or below
-    /// `offset`, and continues until a segment has a batch.
+    /// `offset`, and continues until a segment has a batch. Returns the status of the fetch.
     fn fetch_by_offset(
         &mut self,
         segments: &[Segment<'_>],
@@ -211,8 +211,8 @@ impl FetchTracer<'_> {
         Ok(true)
     }
 
-    /// Adds a step to the fetch trace for each batch that the scan skipped between positions `from`
-    /// and `to`.
+    /// Traces the batches between positions `from` and `to`, which the scan for `offset` skipped.
+    /// The first [`MAX_LISTED_BATCHES`] get a step each, and one more step counts the rest.
     fn trace_skipped_batches(
         &mut self,
         log: &SegmentFile<'_>,

@@ -60,7 +60,8 @@ impl InternalRecordKind {
     }
 }
 
-/// Appends the decoded internal records of a batch to `tree`.
+/// Appends the first [`MAX_SHOWN_RECORDS`] internal records of a batch to `tree`, and a count of
+/// the rest. Appends nothing if the broker could not read the batch.
 pub(crate) fn append_internal_records(
     tree: &mut FieldTree,
     batches: &mut BatchReader<'_>,
@@ -73,6 +74,7 @@ pub(crate) fn append_internal_records(
     let Some(bytes) = none_if_thrown(batches.bytes(batch))? else {
         return Ok(());
     };
+    // The records of a compressed or legacy batch all point to its entire payload.
     let spans = record_byte_ranges(batch, bytes, records.len())
         .unwrap_or_else(|| vec![payload_byte_range(batch); records.len()]);
     for (record, &(start, len)) in records.iter().zip(&spans).take(MAX_SHOWN_RECORDS) {

@@ -18,10 +18,10 @@ use crate::contents::rows::{
     Batch, BatchRecord, Explanation, InternalRecord, LogScanProgress, MessageDetails, MessageRow,
     PayloadPart, RecoveredLogState, RowContent, ScanPosition, TextPrefix,
 };
-use crate::decode::num::{long_of, u64_of};
+use crate::decode::num::{long_len, long_of, u64_of};
 use crate::decode::{FieldRow, FieldTree, Value, hex};
 use crate::facts;
-use crate::kafka::format::batch::{CONTROL, TRANSACTIONAL};
+use crate::kafka::format::batch::{CONTROL, NO_PRODUCER_ID, TRANSACTIONAL};
 use crate::kafka::format::layout;
 use crate::kafka::format::layout::DirSuffix;
 use crate::kafka::format::record::{DecodedRecords, Record};
@@ -50,27 +50,25 @@ pub fn search(
     let total_bytes = sizes.clone().fold(0, u64::saturating_add);
     let mut bytes_before = sizes.take(from.file).fold(0, u64::saturating_add);
     let mut budget_left = budget;
-    for (file, segment) in segments.iter().enumerate().skip(from.file) {
+    for (index, segment) in segments.iter().enumerate().skip(from.file) {
         let builder = RecordRowBuilder {
             path: segment.path,
             start: diagram.segment_start_position(segment.path),
-            known: recovered,
+            recovered,
             filter,
         };
-        let resume_at = if file == from.file { from.pos } else { 0 };
-        let mut emit_row = |pos, row: &MessageRow| {
-            on_match(
-                ScanPosition { file, pos },
-                bytes_before.saturating_add(pos),
-                row,
-            )
+        let resume_at = if index == from.file { from.pos } else { 0 };
+        let scan_position = |pos| ScanPosition { file: index, pos };
+        let mut emit_row = |position, row: &MessageRow| {
+            let scanned_bytes = bytes_before.saturating_add(position);
+            on_match(scan_position(position), scanned_bytes, row)
         };
-        if let Some(pos) =
-            builder.search_segment(store, segment, resume_at, &mut budget_left, &mut emit_row)?
-        {
+        let stopped_at =
+            builder.search_segment(store, segment, resume_at, &mut budget_left, &mut emit_row)?;
+        if let Some(position) = stopped_at {
             return Ok(LogScanProgress {
-                next: Some(ScanPosition { file, pos }),
-                bytes: bytes_before.saturating_add(pos),
+                next: Some(scan_position(position)),
+                bytes: bytes_before.saturating_add(position),
                 of: total_bytes,
             });
         }
@@ -88,7 +86,7 @@ struct RecordRowBuilder<'r> {
     path: &'r StorePath,
     /// The segment's byte position in the concatenation of all segment files.
     start: Option<i64>,
-    known: &'r RecoveredLogState,
+    recovered: &'r RecoveredLogState,
     filter: &'r Filter,
 }
 
@@ -109,6 +107,7 @@ impl RecordRowBuilder<'_> {
         else {
             return Ok(None);
         };
+        // A new scan skips ahead through the index. A resumed one is already at a batch boundary.
         let start = if resume_at == 0 && *range.start() > 0 {
             indexed_batch_start(store, self.path, *range.start())?
         } else {
@@ -123,9 +122,10 @@ impl RecordRowBuilder<'_> {
             }
             let mut emit = |row: &MessageRow| emit_row(position, row);
             let (wants_more, length) = match segment.next_item(&mut batches, &mut finder)? {
-                SegmentItem::Batch(batch) if batch.end() <= *range.start() => (true, batch.size),
                 SegmentItem::Batch(batch) => {
-                    let wants_more = self.emit_batch_rows(&mut batches, &batch, &mut emit)?;
+                    let is_before_range = batch.end() <= *range.start();
+                    let wants_more =
+                        is_before_range || self.emit_batch_rows(&mut batches, &batch, &mut emit)?;
                     (wants_more, batch.size)
                 }
                 SegmentItem::Gap(location) => {
@@ -163,7 +163,7 @@ impl RecordRowBuilder<'_> {
         MessageRow {
             place,
             log_offset,
-            fate: self.known.fate(log_offset),
+            fate: self.recovered.fate(log_offset),
             what,
             wrong,
         }
@@ -177,9 +177,10 @@ impl RecordRowBuilder<'_> {
     ) -> Result<MessageRow, ReadError> {
         let end = end_of_data(file, place.offset);
         let end = end.map_err(|error| error.in_file(self.path.as_str()))?;
-        let (word, wrong) = match end == place.offset {
-            true => ("zeros", Vec::new()),
-            false => ("no-batch", vec![Explanation::new("gap", facts! {})]),
+        let (word, wrong) = if end == place.offset {
+            ("zeros", Vec::new())
+        } else {
+            ("no-batch", vec![Explanation::new("gap", facts! {})])
         };
         Ok(self.build_row(place, RowContent::End(word.to_owned()), wrong))
     }
@@ -231,7 +232,7 @@ impl RecordRowBuilder<'_> {
         batches: &mut BatchReader<'_>,
         batch: &LocatedBatchHeader,
     ) -> Result<Vec<Explanation>, ReadError> {
-        if !self.known.sums {
+        if !self.recovered.sums {
             return Ok(Vec::new());
         }
         let failure = match batches.ensure_valid(batch) {
@@ -304,7 +305,6 @@ pub(crate) fn batch_summary(
     batches: &mut BatchReader<'_>,
     batch: &LocatedBatchHeader,
 ) -> Result<Batch, ReadError> {
-    const NO_PRODUCER_ID: i64 = -1;
     const NO_PRODUCER_EPOCH: i16 = -1;
     // Releases before 0.11 have no base offset field, and decompressing a message to find its first
     // offset could throw.
@@ -405,6 +405,7 @@ fn record_details(
         return Ok(None);
     };
     let records = records_with_locations(&mut batches, &batch, segment.path)?;
+    // Compressed records share their bytes, so only the inner index tells them apart.
     let exact_match = records.iter().find(|(_, candidate)| match location.inner {
         Some(_) => candidate.inner == location.inner,
         None => candidate.offset.saturating_add(candidate.length) > location.offset,
@@ -447,7 +448,7 @@ fn advance_to_byte(
 
 /// Appends the header fields of the batch at `position`, each with the prefix `batch.`.
 fn append_batch_header(fields: &mut FieldTree, batch_bytes: &[u8], position: u64) {
-    let (header, _) = inspect::header_fields(batch_bytes, position);
+    let header = inspect::header_fields(batch_bytes, position).tree;
     fields
         .rows
         .extend(header.rows.into_iter().map(|row| FieldRow {
@@ -478,7 +479,8 @@ fn key_or_value_for_display(name: &str, payload: Option<&[u8]>) -> PayloadPart {
     }
 }
 
-/// Returns the record's own fields, and the decoded contents if it is an internal record.
+/// Returns the record's own fields, its decoded contents if it is an internal record, and the
+/// position of its batch. A negative timestamp or sequence means none, and is left out.
 fn fields_of_record(
     path: &StorePath,
     batch: &LocatedBatchHeader,
@@ -509,7 +511,7 @@ fn fields_of_record(
     put("key", size_or_null(record.key.as_deref()));
     put("value", size_or_null(record.value.as_deref()));
     if !record.headers.is_empty() {
-        put("headers", Value::Int(long_of(u64_of(record.headers.len()))));
+        put("headers", Value::Int(long_len(record.headers.len())));
     }
     let internal_record = InternalRecordKind::from_batch(path, batch)
         .and_then(|record_kind| record_kind.decode(record));

@@ -130,10 +130,24 @@ impl SegmentBatchLookup<'_> {
     /// Returns the position at which to begin searching for `offset`: the indexed position if it is
     /// correct, and otherwise 0.
     fn search_start_position(&mut self, offset: i64) -> Result<u64, ReadError> {
-        let base = layout::offset_from_name(self.path.name()).unwrap_or(0);
-        let path = layout::segment_file_path(&self.path.parent(), base, layout::INDEX, "");
-        let Some(file) = self.store.get(&path) else {
+        let Some(position) = self.indexed_position(offset)? else {
             return Ok(0);
+        };
+        let is_correct = self
+            .valid_batch_at(position)?
+            .is_some_and(|batch| batch.base <= offset);
+        Ok(if is_correct { position } else { 0 })
+    }
+
+    /// Finds the position of the last index entry at or below `offset` by binary search. Before the
+    /// first entry, that is the start of the segment. Returns `None` if the index is missing or
+    /// ends within an entry that the search needs.
+    fn indexed_position(&self, offset: i64) -> Result<Option<u64>, ReadError> {
+        let base = layout::offset_from_name(self.path.name()).unwrap_or(0);
+        let path =
+            layout::segment_file_path(&self.path.parent(), base, layout::INDEX, layout::NO_SUFFIX);
+        let Some(file) = self.store.get(&path) else {
+            return Ok(None);
         };
         let mut low = 0;
         let mut high = written_entry_count(self.store, &path, IndexFileKind::Offsets)?;
@@ -142,7 +156,7 @@ impl SegmentBatchLookup<'_> {
             let middle = low.midpoint(high);
             let entry_start = middle.saturating_mul(OFFSET_ENTRY);
             if entry_start.saturating_add(OFFSET_ENTRY) > file.size() {
-                return Ok(0);
+                return Ok(None);
             }
             let mut bytes = [0; OFFSET_ENTRY_LEN];
             file.read_exact_at(entry_start, &mut bytes)
@@ -158,10 +172,7 @@ impl SegmentBatchLookup<'_> {
                 _ => high = middle,
             }
         }
-        let is_correct = self
-            .valid_batch_at(nearest)?
-            .is_some_and(|batch| batch.base <= offset);
-        Ok(if is_correct { nearest } else { 0 })
+        Ok(Some(nearest))
     }
 
     /// Describes the batch that an index entry points to: its location, its label and whether

@@ -123,13 +123,41 @@ struct BatchToExport<'b> {
     transaction: Option<&'static str>,
 }
 
+impl BatchToExport<'_> {
+    /// Returns the count in a v2 header, or else the number of offsets that the batch spans.
+    fn record_count(&self) -> u64 {
+        match self.header.header.count() {
+            Ok(count) if self.header.is_v2() => pos_of(count.into()),
+            _ => self.range.last.abs_diff(self.range.first).saturating_add(1),
+        }
+    }
+
+    /// Returns the amount to add to each record's offset. No checksum protects the base offset of a
+    /// v2 batch, so the scan may have corrected it from the batch's neighbours.
+    fn offset_correction(&self) -> i64 {
+        if self.header.is_v2() {
+            self.range.first.wrapping_sub(self.header.offset)
+        } else {
+            0
+        }
+    }
+}
+
+/// The offsets that select and annotate the exported records, by partition.
+struct PartitionOffsets<'p> {
+    /// The lost offsets, or `None` if the export is not limited to them.
+    lost: Option<BTreeMap<StorePath, OffsetSet>>,
+    log_starts: BTreeMap<&'p StorePath, i64>,
+    committed: losses::CommittedOffsetRanges,
+}
+
 struct Exporter<'e> {
     store: &'e Store,
     read_mode: SegmentReadMode,
     coordinator: TransactionCoordinatorLog<'e>,
     filter: Option<&'e Filter>,
     recovered: RecoveredLogState,
-    axis: SegmentDiagramLayout,
+    diagram: SegmentDiagramLayout,
     emit_line: &'e mut dyn FnMut(&str),
     progress: &'e mut dyn FnMut(Progress),
     read: Progress,
@@ -152,9 +180,10 @@ pub(super) fn export(
         |loaded| loaded.policy,
     );
     let mut summary = ExportSummary::default();
-    let mut lost: BTreeMap<StorePath, OffsetSet> = BTreeMap::new();
+    let mut lost_offsets = BTreeMap::new();
     if selection.only_lost {
-        let select = &mut |loss| add_loss_to_export_selection(&mut lost, &mut summary, &loss);
+        let select =
+            &mut |loss| add_loss_to_export_selection(&mut lost_offsets, &mut summary, &loss);
         advisor::scan_losses(store, recovery, options, select, progress)?;
     }
     let committed = consumer_offsets::committed_offset_ranges(store, options, policy.coordinator)?;
@@ -163,13 +192,19 @@ pub(super) fn export(
         Some(loaded) if !selection.only_lost => log_start_offsets(loaded),
         _ => BTreeMap::new(),
     };
+    let offsets = PartitionOffsets {
+        lost: selection.only_lost.then_some(lost_offsets),
+        log_starts,
+        committed,
+    };
+    let has_filter = selection.filter != Filter::default();
     let mut exporter = Exporter {
         store,
         read_mode: policy.read_mode,
         coordinator: TransactionCoordinatorLog::new(store),
-        filter: Some(&selection.filter).filter(|filter| **filter != Filter::default()),
+        filter: has_filter.then_some(&selection.filter),
         recovered: RecoveredLogState::of(&recovery.outcome),
-        axis: SegmentDiagramLayout::new(store),
+        diagram: SegmentDiagramLayout::new(store),
         emit_line,
         progress,
         read: Progress {
@@ -179,21 +214,7 @@ pub(super) fn export(
         summary,
     };
     for (name, dir) in user_partitions(store) {
-        let segments = losses::input_segments(store, policy.read_mode, dir)?;
-        let truncated = truncated_segments(store, dir)?;
-        exporter.export_segments(&SegmentsToExport::out_of_service(&name, &truncated))?;
-        if name.mark == DirSuffix::Stray {
-            exporter.export_segments(&SegmentsToExport::out_of_service(&name, &segments))?;
-        } else if !selection.only_lost || lost.contains_key(dir) {
-            exporter.export_segments(&SegmentsToExport {
-                name: &name,
-                segments: &segments,
-                offsets: lost.get(dir),
-                start: log_starts.get(dir).copied().unwrap_or(0),
-                committed: committed.get(dir.as_str()).map(|offsets| *offsets.start()),
-                is_out_of_service: false,
-            })?;
-        }
+        exporter.export_partition(&name, dir, &offsets)?;
     }
     Ok(exporter.summary)
 }
@@ -247,6 +268,35 @@ fn user_partitions(store: &Store) -> Vec<(PartitionDirName, &StorePath)> {
 }
 
 impl Exporter<'_> {
+    /// Exports the segments that an earlier truncation left in a partition, and then its current
+    /// ones. Segments that the broker no longer serves are exported regardless of `offsets`.
+    fn export_partition(
+        &mut self,
+        name: &PartitionDirName,
+        dir: &StorePath,
+        offsets: &PartitionOffsets<'_>,
+    ) -> Result<(), ReadError> {
+        let segments = losses::input_segments(self.store, self.read_mode, dir)?;
+        let truncated = truncated_segments(self.store, dir)?;
+        self.export_segments(&SegmentsToExport::out_of_service(name, &truncated))?;
+        if name.mark == DirSuffix::Stray {
+            return self.export_segments(&SegmentsToExport::out_of_service(name, &segments));
+        }
+        let lost = offsets.lost.as_ref();
+        if lost.is_some_and(|lost| !lost.contains_key(dir)) {
+            return Ok(());
+        }
+        let committed_range = offsets.committed.get(dir.as_str());
+        self.export_segments(&SegmentsToExport {
+            name,
+            segments: &segments,
+            offsets: lost.and_then(|lost| lost.get(dir)),
+            start: offsets.log_starts.get(dir).copied().unwrap_or(0),
+            committed: committed_range.map(|range| *range.start()),
+            is_out_of_service: false,
+        })
+    }
+
     /// Exports the selected records of `source`, except markers and aborted records. If all offsets
     /// are selected, it also counts the damaged ranges that it skips.
     fn export_segments(&mut self, source: &SegmentsToExport<'_>) -> Result<(), ReadError> {
@@ -260,19 +310,37 @@ impl Exporter<'_> {
             read_mode,
             &self.coordinator,
         )?;
+        let selected_ranges = runs
+            .iter()
+            .filter(|run| source.selects_any(run.first.first, run.last))
+            .flat_map(|run| run.ranges(source.segments, read_mode));
+        let skipped = self.export_ranges(source, selected_ranges, &history)?;
+        if source.offsets.is_none() {
+            let count = skipped.count(source.segments)?;
+            self.summary.damaged_ranges = self.summary.damaged_ranges.saturating_add(count);
+        }
+        Ok(())
+    }
+
+    /// Exports the selected batches among `ranges`, except markers and aborted batches. Returns
+    /// what it skipped because of damage.
+    fn export_ranges(
+        &mut self,
+        source: &SegmentsToExport<'_>,
+        ranges: impl Iterator<Item = Result<KnownOffsetRange, ReadError>>,
+        history: &TransactionHistory,
+    ) -> Result<SkippedRanges, ReadError> {
         // A damaged log can hold the same offsets twice.
         let mut exported = OffsetSet::default();
         let mut reader: Option<BatchReader<'_>> = None;
         let mut skipped = SkippedRanges::default();
-        let selected_runs = runs
-            .iter()
-            .filter(|run| source.selects_any(run.first.first, run.last));
-        for range in selected_runs.flat_map(|run| run.ranges(source.segments, read_mode)) {
+        for range in ranges {
             let range = range?;
             let (OffsetEvidence::Batch(path, header) | OffsetEvidence::Neighbours(path, header)) =
                 &range.by
             else {
-                if !matches!(range.by, OffsetEvidence::Gap(None)) && range.last >= source.start {
+                let is_damage = !matches!(range.by, OffsetEvidence::Gap(None));
+                if is_damage && range.last >= source.start {
                     skipped.add_damaged_offsets();
                 }
                 continue;
@@ -289,7 +357,7 @@ impl Exporter<'_> {
                 Some(TransactionOutcome::Committed) | None => None,
             };
             if reader.as_ref().is_none_or(|reader| reader.path() != path) {
-                reader = source.open_segment(path, read_mode);
+                reader = source.open_segment(path, self.read_mode);
             }
             let Some(reader) = &mut reader else { continue };
             let batch = BatchToExport {
@@ -300,11 +368,7 @@ impl Exporter<'_> {
             self.export_batch(source, reader, &batch, &exported)?;
             exported.add(range.first, range.last);
         }
-        if source.offsets.is_none() {
-            let count = skipped.count(source.segments)?;
-            self.summary.damaged_ranges = self.summary.damaged_ranges.saturating_add(count);
-        }
-        Ok(())
+        Ok(skipped)
     }
 
     fn report_progress(&mut self, bytes: u64) {
@@ -321,36 +385,22 @@ impl Exporter<'_> {
         batch: &BatchToExport<'_>,
         exported: &OffsetSet,
     ) -> Result<(), ReadError> {
-        let BatchToExport {
-            header,
-            range,
-            transaction,
-        } = *batch;
-        let is_due = |offset| offset >= source.start && !exported.contains(offset);
+        let header = batch.header;
+        let is_pending = |offset| offset >= source.start && !exported.contains(offset);
         let decoded = decode_batch_records(reader, header)?;
-        if decoded.fault.is_some() && is_due(range.last) {
-            let expected = match header.header.count() {
-                Ok(count) if header.is_v2() => pos_of(count.into()),
-                _ => range.last.abs_diff(range.first).saturating_add(1),
-            };
-            let missing = expected
-                .saturating_sub(u64_of(decoded.records.len()))
-                .max(1);
+        if decoded.fault.is_some() && is_pending(batch.range.last) {
+            // A decode error affects at least one record, whatever the header says.
+            let decoded_count = u64_of(decoded.records.len());
+            let missing = batch.record_count().saturating_sub(decoded_count).max(1);
             self.summary.undecoded = self.summary.undecoded.saturating_add(missing);
         }
-        // Shift the record offsets if the scan corrected the batch's base offset from its
-        // neighbours. No checksum protects that field.
-        let shift = if header.is_v2() {
-            range.first.wrapping_sub(header.offset)
-        } else {
-            0
-        };
+        let shift = batch.offset_correction();
         for mut record in decoded.records {
             record.offset = record.offset.wrapping_add(shift);
             let is_wanted =
-                is_due(record.offset) && source.selects_any(record.offset, record.offset);
+                is_pending(record.offset) && source.selects_any(record.offset, record.offset);
             if is_wanted && self.passes_filter(source, reader, header, &record)? {
-                self.write_record_json(source, reader.path(), header, &record, transaction);
+                self.write_record_json(source, reader.path(), batch, &record);
             }
         }
         Ok(())
@@ -368,7 +418,7 @@ impl Exporter<'_> {
             return Ok(true);
         };
         let log_offset = self
-            .axis
+            .diagram
             .segment_start_position(reader.path())
             .map(|start| start.saturating_add(long_of(batch.position)));
         let row = MessageRow {
@@ -393,19 +443,22 @@ impl Exporter<'_> {
         Ok(filter.matches_record(&row, bytes))
     }
 
-    /// Writes one record as a line of JSON, and counts it in the summary. `transaction` is the
-    /// state of its transaction, if that is undecided.
+    /// Writes one record as a line of JSON, and counts it in the summary. A record that cannot be
+    /// serialized counts as undecoded.
     fn write_record_json(
         &mut self,
         source: &SegmentsToExport<'_>,
         path: &StorePath,
-        batch: &LocatedBatchHeader,
+        batch: &BatchToExport<'_>,
         record: &Record,
-        transaction: Option<&'static str>,
     ) {
         let to_base64 =
             |bytes: &Option<Vec<u8>>| bytes.as_ref().map(|bytes| BASE64_STANDARD.encode(bytes));
-        let headers = record.headers.iter();
+        let headers = record.headers.iter().map(|(key, value)| ExportedHeader {
+            key: String::from_utf8_lossy(key),
+            value: to_base64(value),
+        });
+        let codec = batch_compression_codec(batch.header).unwrap_or(Codec::None);
         let exported = ExportedRecord {
             topic: &source.name.topic,
             partition: source.name.partition,
@@ -413,14 +466,9 @@ impl Exporter<'_> {
             timestamp: Some(record.timestamp).filter(|time| *time >= 0),
             key: to_base64(&record.key),
             value: to_base64(&record.value),
-            headers: headers
-                .map(|(key, value)| ExportedHeader {
-                    key: String::from_utf8_lossy(key),
-                    value: to_base64(value),
-                })
-                .collect(),
-            compression: batch_compression_codec(batch).unwrap_or(Codec::None).name(),
-            transaction,
+            headers: headers.collect(),
+            compression: codec.name(),
+            transaction: batch.transaction,
             consumed: source.committed.map(|committed| record.offset < committed),
             file: source.is_out_of_service.then_some(path.as_str()),
         };
@@ -430,7 +478,7 @@ impl Exporter<'_> {
         };
         (self.emit_line)(&json);
         self.summary.exported = self.summary.exported.saturating_add(1);
-        if transaction.is_some() {
+        if batch.transaction.is_some() {
             self.summary.undecided = self.summary.undecided.saturating_add(1);
         }
     }

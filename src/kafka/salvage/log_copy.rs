@@ -129,8 +129,8 @@ impl LogCopy for PartitionReplica {
     }
 
     /// Returns the edits that copy the batches missing in `gap` from the replica `source`. The
-    /// indexes of each changed segment are deleted, so that startup rebuilds them, including the
-    /// transaction index. Returns `None` if the batches do not fit into this node's segments.
+    /// offset and time indexes of each changed segment are deleted, which makes startup rebuild all
+    /// three indexes. Returns `None` if the batches do not fit into this node's segments.
     fn fill(&self, gap: &LogGap, source: &Store) -> Result<Option<Vec<Edit>>, ReadError> {
         let Some(writes) = self.read_missing_batches(gap, source)? else {
             return Ok(None);
@@ -145,6 +145,7 @@ impl LogCopy for PartitionReplica {
                 .filter(|next| next.place.file == segment.path);
             match next_in_segment {
                 Some(next) if !fits_before(gap, end, next) => return Ok(None),
+                // No intact batch follows in this segment, so the bytes after the copy are damage.
                 None if segment.file.size() > end => edits.push(Edit::Truncate {
                     path: segment.path.clone(),
                     length: end,
@@ -157,8 +158,12 @@ impl LogCopy for PartitionReplica {
                 bytes: HexBytes(write.bytes),
             });
             for extension in [layout::INDEX, layout::TIME_INDEX] {
-                let index =
-                    layout::segment_file_path(&segment.path.parent(), segment.base, extension, "");
+                let index = layout::segment_file_path(
+                    &segment.path.parent(),
+                    segment.base,
+                    extension,
+                    layout::NO_SUFFIX,
+                );
                 edits.push(Edit::delete(index));
             }
         }
@@ -175,7 +180,8 @@ struct SegmentWrite<'s> {
 
 impl PartitionReplica {
     /// Reads the batches of `gap` from the replica `source`, and groups them by this node's
-    /// segments. Returns `None` if a batch belongs before the first segment.
+    /// segments. Returns `None` if a batch belongs before the first segment, or if `source` lacks
+    /// its file.
     fn read_missing_batches(
         &self,
         gap: &LogGap,
@@ -241,15 +247,16 @@ fn to_log_item(range: KnownOffsetRange) -> LogEntryOrDamage {
     };
     let header = &batch.header;
     let end = range.last.saturating_add(1);
-    let (crc, records) = if batch.is_v2() {
-        (header.crc(), header.count().map_or(0, i64::from))
+    let (crc, record_count, epoch) = if batch.is_v2() {
+        let record_count = header.count().map_or(0, i64::from);
+        (
+            header.crc(),
+            record_count,
+            header.leader_epoch().unwrap_or(0),
+        )
     } else {
-        (header.legacy_crc(), end.saturating_sub(range.first))
-    };
-    let epoch = if batch.is_v2() {
-        header.leader_epoch().unwrap_or(0)
-    } else {
-        0
+        // A legacy message has neither a record count nor a leader epoch.
+        (header.legacy_crc(), end.saturating_sub(range.first), 0)
     };
     LogEntryOrDamage::Entry(LogEntry {
         offset: range.first,
@@ -257,17 +264,17 @@ fn to_log_item(range: KnownOffsetRange) -> LogEntryOrDamage {
         messages: if batch.is_control() {
             0
         } else {
-            pos_of(records)
+            pos_of(record_count)
         },
         // The hash has the size in its upper half and the checksum in its lower half.
         hash: u64::from(crc.unwrap_or(0)) | batch.size.wrapping_shl(u32::BITS),
-        // The checksum covers everything else, except the offset and the length.
+        // The checksum does not cover the leader epoch, so that is compared separately.
         unprotected_hash: epoch.cast_unsigned().into(),
         epoch: epoch.into(),
         time_ms: header.max_timestamp().unwrap_or(0),
         // Recognize a filler batch from a repair: it is empty or a marker, and lacks the leader
         // epoch that every real batch has.
-        is_filler: epoch < 0 && (records == 0 || batch.is_control()),
+        is_filler: epoch < 0 && (record_count == 0 || batch.is_control()),
         place: Location::before(path, batch.position, batch.size),
     })
 }

@@ -21,13 +21,13 @@ use std::collections::{BTreeMap, BTreeSet};
 const LOG_DIRS: &str = "log.dirs";
 const METADATA_LOG_DIR: &str = "metadata.log.dir";
 
-/// Divides a plan among the node's directories, and returns the path settings that point the
-/// broker to the repaired copy.
+/// Divides a plan among the node's directories, and returns the path settings that point the broker
+/// to the repaired copy. `input_path` is where the input is on its host, if that is known.
 pub(super) fn copy_layout<'s>(
     store: &'s Store,
     options: &RecoveryOptions,
     plan: &Plan,
-    location: Option<&str>,
+    input_path: Option<&str>,
 ) -> Result<CopyLayout<'s>, ReadError> {
     let directories = if store.directories.is_empty() {
         CopyLayout::of_one_directory(store, plan).directories
@@ -36,29 +36,32 @@ pub(super) fn copy_layout<'s>(
     };
     let configured = ConfiguredDirectories::from_options(options);
     let mut settings = match &configured {
-        Some(configured) => configured.new_log_dirs(&directories, location),
+        Some(configured) => configured.new_log_dirs(&directories, input_path),
         None => inferred_log_dirs(store, &directories)?,
     };
-    let metadata_index = directories
+    let index_by_files = directories
         .iter()
         .position(|directory| directory.is_copied && has_metadata(directory.files));
     // The setting must follow its directory even if the directory has lost its metadata log.
-    let metadata_index = metadata_index.or_else(|| {
-        let index = configured?.metadata_directory(&directories, location)?;
+    let index_by_setting = || {
+        let index = configured?.metadata_directory(&directories, input_path)?;
         directories.get(index)?.is_copied.then_some(index)
-    });
-    settings.extend(metadata_index.map(|directory| PathSetting::Value {
-        name: METADATA_LOG_DIR.to_owned(),
-        entries: vec![copy_of(directory)],
-        is_inferred: false,
-    }));
+    };
+    if let Some(metadata_index) = index_by_files.or_else(index_by_setting) {
+        settings.push(PathSetting::Value {
+            name: METADATA_LOG_DIR.to_owned(),
+            entries: vec![copy_of(metadata_index)],
+            is_inferred: false,
+        });
+    }
     Ok(CopyLayout {
         directories,
         settings,
     })
 }
 
-/// Gives each step of a plan for a joined store to the directories whose files it changes.
+/// Gives each step of a plan for a joined store to the directories whose files it changes, and
+/// marks the directories that must be copied.
 fn divide_steps<'s>(store: &'s Store, plan: &Plan) -> Result<Vec<PlannedDirectory<'s>>, ReadError> {
     let mut directories: Vec<_> = store
         .directories
@@ -76,13 +79,16 @@ fn divide_steps<'s>(store: &'s Store, plan: &Plan) -> Result<Vec<PlannedDirector
     for step in &steps {
         let Some(path) = step.path() else { continue };
         let top_name = top_level_name(path);
+        // Each directory has its own version of these files, which the joined store shows as one.
         let is_checkpoint = CHECKPOINTS.contains(&top_name.as_str());
         if is_checkpoint || top_name.as_str() == layout::CLEAN_SHUTDOWN_FILE {
             add_shared_file_steps(&mut directories, &edit::apply(store, &steps)?, path)?;
             continue;
         }
-        let owner = owners_after_rename.get(&top_name).copied();
-        let owner = owner.unwrap_or_else(|| owner_of(&top_name, &directories));
+        let owner = owners_after_rename
+            .get(&top_name)
+            .copied()
+            .unwrap_or_else(|| owner_of(&top_name, &directories));
         if let Edit::Rename { to, .. } = step {
             owners_after_rename.insert(top_level_name(to), owner);
         }
@@ -132,29 +138,38 @@ fn shared_file_step(
         let is_empty_checkpoint = is_empty && CHECKPOINTS.contains(&path.as_str());
         return Ok(if is_empty_checkpoint { None } else { deletion });
     };
-    let entries_of_directory = |store: &Store| {
-        let entries = read_offset_checkpoint(store, path)?.into_iter();
-        let is_in_directory = |(topic, number, _): &(String, i32, i64)| {
-            directory.is_dir(&StorePath::new(&format!("{topic}-{number}")))
-        };
-        Some(entries.filter(is_in_directory).collect::<BTreeSet<_>>())
+    let own_entries_in = |store: &Store| {
+        read_offset_checkpoint(store, path).map(|entries| entries_of(directory, entries))
     };
-    Ok(
-        match (
-            entries_of_directory(directory),
-            entries_of_directory(repaired),
-        ) {
-            (Some(old), Some(new)) if old == new => None,
-            (None, Some(new)) if new.is_empty() => deletion,
-            _ if deletion.is_none() && !is_data(directory) => None,
-            // An offset into the merged file means nothing in a directory's own file. Kafka ignores
-            // the lines of other directories.
-            _ => Some(Edit::Create {
-                path: path.clone(),
-                bytes: HexBytes(read_small_file(&**file)?),
-            }),
-        },
-    )
+    match (own_entries_in(directory), own_entries_in(repaired)) {
+        (Some(old), Some(new)) if old == new => return Ok(None),
+        // The directory's own file is missing or corrupt, and it needs no entries.
+        (None, Some(new)) if new.is_empty() => return Ok(deletion),
+        _ => {}
+    }
+    // A directory that only holds the metadata log gets no new file.
+    if directory.get(path).is_none() && !is_log_dir(directory) {
+        return Ok(None);
+    }
+    // Replace the entire file, because a position in the merged file means nothing in the
+    // directory's own. Kafka ignores the lines of other directories.
+    Ok(Some(Edit::Create {
+        path: path.clone(),
+        bytes: HexBytes(read_small_file(&**file)?),
+    }))
+}
+
+/// Returns the checkpoint entries (topic, partition, offset) of the partitions in `directory`.
+fn entries_of(
+    directory: &Store,
+    entries: impl IntoIterator<Item = (String, i32, i64)>,
+) -> BTreeSet<(String, i32, i64)> {
+    entries
+        .into_iter()
+        .filter(|(topic, number, _)| {
+            directory.is_dir(&StorePath::new(&format!("{topic}-{number}")))
+        })
+        .collect()
 }
 
 fn top_level_name(path: &StorePath) -> StorePath {
@@ -165,11 +180,15 @@ fn top_level_name(path: &StorePath) -> StorePath {
 /// joined store shows the files of the directory with the metadata log in preference to those of
 /// the others.
 fn owner_of(name: &StorePath, directories: &[PlannedDirectory<'_>]) -> usize {
-    let find = |test: &dyn Fn(&Store) -> bool| directories.iter().position(|one| test(one.files));
+    let find = |test: &dyn Fn(&Store) -> bool| {
+        directories
+            .iter()
+            .position(|directory| test(directory.files))
+    };
     let has = |files: &Store| files.is_dir(name) || files.get(name).is_some();
     find(&|files| has(files) && has_metadata(files))
         .or_else(|| find(&has))
-        .or_else(|| find(&is_data))
+        .or_else(|| find(&is_log_dir))
         .unwrap_or(0)
 }
 
@@ -179,7 +198,7 @@ fn has_metadata(files: &Store) -> bool {
 
 /// Returns true if the files show that a directory is in `log.dirs`, and does not only hold the
 /// metadata log.
-fn is_data(files: &Store) -> bool {
+fn is_log_dir(files: &Store) -> bool {
     let is_partition = |dir: &StorePath| {
         dir.as_str() != layout::METADATA_DIR
             && !dir.as_str().contains('/')
@@ -210,7 +229,7 @@ fn inferred_log_dirs(
     directories: &[PlannedDirectory<'_>],
 ) -> Result<Vec<PathSetting>, ReadError> {
     let all = || directories.iter().enumerate();
-    let data = || all().filter(|(_, directory)| is_data(directory.files));
+    let data = || all().filter(|(_, directory)| is_log_dir(directory.files));
     let mut replaced: Vec<usize> = all()
         .filter_map(|(index, directory)| directory.is_copied.then_some(index))
         .collect();
@@ -263,7 +282,7 @@ struct ConfiguredDirectories<'r> {
     paths: Vec<&'r str>,
     log_dir_count: usize,
     /// The index of the path that holds the metadata log in KRaft mode.
-    metadata: usize,
+    metadata_entry: usize,
     has_metadata_setting: bool,
 }
 
@@ -277,23 +296,17 @@ impl<'r> ConfiguredDirectories<'r> {
         let list = setting(LOG_DIRS).or_else(|| setting("log.dir"))?;
         let mut paths: Vec<&str> = split_list(list).filter(|path| !path.is_empty()).collect();
         let log_dir_count = paths.len();
-        if paths.is_empty() || list.contains("${") {
+        let uses_config_provider = list.contains("${");
+        if paths.is_empty() || uses_config_provider {
             return None;
         }
         let metadata_path = setting(METADATA_LOG_DIR);
         // Without that setting, the metadata log is in the first log directory.
-        let mut metadata = 0;
-        if let Some(metadata_path) = metadata_path {
-            let is_same = |path: &&str| components(path).eq(components(metadata_path));
-            metadata = paths.iter().position(is_same).unwrap_or(log_dir_count);
-            if metadata == log_dir_count {
-                paths.push(metadata_path);
-            }
-        }
+        let metadata_entry = metadata_path.map_or(0, |path| find_or_append(&mut paths, path));
         Some(Self {
             paths,
             log_dir_count,
-            metadata,
+            metadata_entry,
             has_metadata_setting: metadata_path.is_some(),
         })
     }
@@ -304,9 +317,9 @@ impl<'r> ConfiguredDirectories<'r> {
     fn new_log_dirs(
         &self,
         directories: &[PlannedDirectory<'_>],
-        location: Option<&str>,
+        input_path: Option<&str>,
     ) -> Vec<PathSetting> {
-        let matched = self.match_directories(directories, location);
+        let matched = self.match_directories(directories, input_path);
         let copied: Vec<usize> = directories
             .iter()
             .enumerate()
@@ -315,17 +328,17 @@ impl<'r> ConfiguredDirectories<'r> {
         if !copied.iter().all(|index| matched.contains(&Some(*index))) {
             return copied.into_iter().map(replace_entry).collect();
         }
-        let entries = self.paths.iter().zip(matched).take(self.log_dir_count);
-        let entries: Vec<PathEntry> = entries
+        let log_dirs = self.paths.iter().zip(matched).take(self.log_dir_count);
+        let entries: Vec<PathEntry> = log_dirs
             .map(|(path, directory)| match directory {
                 Some(index) if copied.contains(&index) => copy_of(index),
                 _ => PathEntry::Kept((*path).to_owned()),
             })
             .collect();
-        if entries
+        let is_unchanged = entries
             .iter()
-            .all(|entry| matches!(entry, PathEntry::Kept(_)))
-        {
+            .all(|entry| matches!(entry, PathEntry::Kept(_)));
+        if is_unchanged {
             return Vec::new();
         }
         vec![PathSetting::Value {
@@ -339,10 +352,10 @@ impl<'r> ConfiguredDirectories<'r> {
     fn metadata_directory(
         &self,
         directories: &[PlannedDirectory<'_>],
-        location: Option<&str>,
+        input_path: Option<&str>,
     ) -> Option<usize> {
-        let matched = self.match_directories(directories, location);
-        let directory = matched.get(self.metadata).copied().flatten();
+        let matched = self.match_directories(directories, input_path);
+        let directory = matched.get(self.metadata_entry).copied().flatten();
         directory.filter(|_| self.has_metadata_setting)
     }
 
@@ -352,23 +365,24 @@ impl<'r> ConfiguredDirectories<'r> {
     fn match_directories(
         &self,
         directories: &[PlannedDirectory<'_>],
-        location: Option<&str>,
+        input_path: Option<&str>,
     ) -> Vec<Option<usize>> {
         let mut matched = vec![None; self.paths.len()];
         // The metadata log identifies its directory, unless it has partitions beside it where the
         // settings allow none.
-        let allows_partitions = self.metadata < self.log_dir_count;
+        let allows_partitions = self.metadata_entry < self.log_dir_count;
         let with_metadata = directories
             .iter()
             .enumerate()
             .find(|(_, directory)| has_metadata(directory.files));
         if let Some((index, directory)) = with_metadata
-            && (allows_partitions || !is_data(directory.files))
-            && let Some(slot) = matched.get_mut(self.metadata)
+            && (allows_partitions || !is_log_dir(directory.files))
+            && let Some(slot) = matched.get_mut(self.metadata_entry)
         {
             *slot = Some(index);
         }
-        while let Some(pairing) = self.next_pairing(&matched, directories, location)
+        // Each match removes a rival, which can settle another pair.
+        while let Some(pairing) = self.next_pairing(&matched, directories, input_path)
             && let Some(slot) = matched.get_mut(pairing.entry)
         {
             *slot = Some(pairing.directory);
@@ -377,24 +391,25 @@ impl<'r> ConfiguredDirectories<'r> {
     }
 
     /// Returns a configured path and a given directory that are not `matched` yet and belong
-    /// together: their paths agree better with each other than with any other candidate.
+    /// together. Either their paths agree better with each other than with any other candidate, or
+    /// the choice among the remaining pairs makes no difference.
     fn next_pairing(
         &self,
         matched: &[Option<usize>],
         directories: &[PlannedDirectory<'_>],
-        location: Option<&str>,
+        input_path: Option<&str>,
     ) -> Option<Pairing> {
         let unmatched: Vec<_> = directories
             .iter()
             .enumerate()
             .filter(|(index, _)| !matched.contains(&Some(*index)))
             .collect();
-        let are_all_data = unmatched
+        let are_all_log_dirs = unmatched
             .iter()
-            .all(|(_, directory)| is_data(directory.files));
-        let are_all_copied = unmatched.iter().all(|(_, directory)| directory.is_copied);
+            .all(|(_, directory)| is_log_dir(directory.files));
+
         // A separate `metadata.log.dir` cannot be a directory with partitions.
-        let entry_count = if are_all_data {
+        let entry_count = if are_all_log_dirs {
             self.log_dir_count
         } else {
             self.paths.len()
@@ -412,7 +427,7 @@ impl<'r> ConfiguredDirectories<'r> {
             pairings.extend(unmatched.iter().map(|&(index, directory)| Pairing {
                 entry,
                 directory: index,
-                agreement: common_suffix_length(path, directory, location),
+                agreement: common_suffix_length(path, directory, input_path),
             }));
         }
         if let Some(best) = pairings
@@ -421,14 +436,13 @@ impl<'r> ConfiguredDirectories<'r> {
         {
             return Some(*best);
         }
-        // Which entry is whose does not matter if all the remaining ones are replaced.
-        let is_any_order_right = unmatched.len() == free_entries.len()
-            && (unmatched.len() == 1 || (are_all_data && are_all_copied));
-        if is_any_order_right {
-            pairings.first().copied()
-        } else {
-            None
+        // The order does not matter if only one pair is left, or if all entries are replaced.
+        let are_all_copied = unmatched.iter().all(|(_, directory)| directory.is_copied);
+        let is_order_irrelevant = unmatched.len() == 1 || (are_all_log_dirs && are_all_copied);
+        if unmatched.len() == free_entries.len() && is_order_irrelevant {
+            return pairings.first().copied();
         }
+        None
     }
 }
 
@@ -455,11 +469,11 @@ impl Pairing {
 fn common_suffix_length(
     path: &str,
     directory: &PlannedDirectory<'_>,
-    location: Option<&str>,
+    input_path: Option<&str>,
 ) -> usize {
-    let given_path = match (location, directory.folder.as_str()) {
+    let given_path = match (input_path, directory.folder.as_str()) {
         (None, "") => directory.files.name().to_owned(),
-        (location, folder) => format!("{}/{folder}", location.unwrap_or_default()),
+        (input_path, folder) => format!("{}/{folder}", input_path.unwrap_or_default()),
     };
     let pairs = components(path).rev().zip(components(&given_path).rev());
     pairs.take_while(|(ours, theirs)| ours == theirs).count()
@@ -468,4 +482,15 @@ fn common_suffix_length(
 fn components(path: &str) -> impl DoubleEndedIterator<Item = &str> {
     let parts = path.split(['/', '\\']);
     parts.filter(|part| !part.is_empty() && *part != ".")
+}
+
+/// Returns the index of `path` in `paths`, after appending it if no equivalent path is there.
+fn find_or_append<'p>(paths: &mut Vec<&'p str>, path: &'p str) -> usize {
+    let is_same = |other: &&str| components(other).eq(components(path));
+    if let Some(index) = paths.iter().position(is_same) {
+        return index;
+    }
+    let index = paths.len();
+    paths.push(path);
+    index
 }

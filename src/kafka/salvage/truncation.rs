@@ -19,6 +19,7 @@ use crate::kafka::contents::walk::{
 };
 use crate::kafka::format::group_record::{self, GroupValue};
 use crate::kafka::format::layout::{self, GROUPS_TOPIC};
+use crate::kafka::format::record::Record;
 use crate::kafka::format::{checkpoint, schema};
 use crate::kafka::release::SegmentReadMode;
 use crate::kafka::startup::batches::BatchReader;
@@ -168,24 +169,26 @@ impl TruncationSearch<'_> {
         };
         let previous = self.previous_commits.insert(key, current);
         if epochs.has_several() {
+            // A commit past the end of the epoch that it consumed refers to truncated records.
             if let Some(end) = self.end_of_consumed_epoch(&commit, epochs)?
                 && end < offset
             {
                 self.add_evidence(commit, end, current);
             }
-        } else if let Some(previous) = previous
-            && previous.offset > offset
-        {
-            // With a single epoch, the only sign is a committed offset that went back.
-            let rewritten = first_offset_rewritten_after_commit(
-                self.store,
-                &mut self.logs,
-                &commit.partition,
-                previous,
-            )?;
-            if let Some(end) = rewritten {
-                self.add_evidence(commit, end, previous);
-            }
+            return Ok(());
+        }
+        // With a single epoch, the only sign is a committed offset that went back.
+        let Some(previous) = previous.filter(|previous| previous.offset > offset) else {
+            return Ok(());
+        };
+        let rewritten = first_offset_rewritten_after_commit(
+            self.store,
+            &mut self.logs,
+            &commit.partition,
+            previous,
+        )?;
+        if let Some(end) = rewritten {
+            self.add_evidence(commit, end, previous);
         }
         Ok(())
     }
@@ -311,9 +314,10 @@ fn first_offset_rewritten_after_commit(
         let middle = low.midpoint(high);
         // Treat an offset past the end of the log as newer than the commit, so that the binary
         // search moves to lower offsets.
-        match batches.timestamp_at_offset(middle)?.is_none_or(is_newer) {
-            true => high = middle,
-            false => low = middle.saturating_add(1),
+        if batches.timestamp_at_offset(middle)?.is_none_or(is_newer) {
+            high = middle;
+        } else {
+            low = middle.saturating_add(1);
         }
     }
     Ok((low < committed && batches.timestamp_at_offset(low)?.is_some_and(is_newer)).then_some(low))
@@ -338,37 +342,28 @@ fn for_each_offset_commit(
             let batch = match segment.next_item(&mut batches, &mut finder)? {
                 SegmentItem::Batch(batch) => batch,
                 SegmentItem::End => break,
-                _ => continue,
+                SegmentItem::Gap(_) => continue,
             };
             if batch.is_control() || none_if_thrown(batches.ensure_valid(&batch))?.is_none() {
                 continue;
             }
+            // The coordinator is this partition's leader, so it ends with the batch's epoch.
             let is_from_earlier_coordinator = batch
                 .header
                 .leader_epoch()
                 .is_ok_and(|epoch| coordinator_epochs.epoch_end_offset(epoch.into()).is_some());
-            let records = decode_batch_records(&mut batches, &batch)?.records;
-            let commits = records.iter().filter_map(|record| {
-                parse_commit(
-                    record.key.as_deref()?,
-                    record.value.as_deref(),
-                    is_from_earlier_coordinator,
-                )
-            });
-            for commit in commits {
-                visit(commit)?;
+            for record in decode_batch_records(&mut batches, &batch)?.records {
+                if let Some(commit) = parse_commit(&record, is_from_earlier_coordinator) {
+                    visit(commit)?;
+                }
             }
         }
     }
     Ok(())
 }
 
-fn parse_commit(
-    key: &[u8],
-    value: Option<&[u8]>,
-    is_from_earlier_coordinator: bool,
-) -> Option<GroupOffsetCommit> {
-    let record = group_record::read(key, value)?;
+fn parse_commit(stored: &Record, is_from_earlier_coordinator: bool) -> Option<GroupOffsetCommit> {
+    let record = group_record::read(stored.key.as_deref()?, stored.value.as_deref())?;
     let number = |name| match &record.value {
         GroupValue::Decoded { members, .. } => schema::number(members, name),
         _ => None,

@@ -58,8 +58,10 @@ pub fn simulate_append(
     else {
         return Ok(None);
     };
+    // A running broker has no clean shutdown file, and only a flush moves the recovery point.
     let mut edits = vec![Edit::delete(StorePath::new(layout::CLEAN_SHUTDOWN_FILE))];
     if matches!(until, WriteStage::Forced | WriteStage::Stopped) {
+        // If the checkpoint cannot be read, it stays as it is. The store records the failed read.
         edits.extend(advance_recovery_point(&appended_store, message, log_end).ok());
     }
     let Ok(crashed_store) = edit::apply(&appended_store, &edits) else {
@@ -68,17 +70,18 @@ pub fn simulate_append(
     if until != WriteStage::Stopped {
         return Ok(Some(crashed_store));
     }
-    // The last stage of a simulated recovery holds the files after a clean shutdown.
-    let (release, _) = Release::choose(options.release.as_deref(), &crashed_store, detect_release)?;
+    files_after_clean_shutdown(&crashed_store, options)
+}
+
+/// Returns the files as a clean shutdown leaves them, which is the last stage of a simulated
+/// recovery.
+fn files_after_clean_shutdown(
+    store: &Store,
+    options: &RecoveryOptions,
+) -> Result<Option<Store>, BadRequest> {
+    let (release, _) = Release::choose(options.release.as_deref(), store, detect_release)?;
     let with_state = false;
-    let restart = recover_without(
-        &crashed_store,
-        options,
-        release,
-        with_state,
-        None,
-        &mut |_| {},
-    )?;
+    let restart = recover_without(store, options, release, with_state, None, &mut |_| {})?;
     Ok(restart.stages.last().map(|stage| stage.after.to_store()))
 }
 
@@ -87,7 +90,7 @@ fn partition_dir(message: &SimulatedMessageSpec) -> StorePath {
 }
 
 /// Appends a batch to the partition's last segment. Returns the new store and the new log end
-/// offset.
+/// offset, or `None` if the batch cannot be encoded.
 fn append_batch(
     store: &Store,
     message: &SimulatedMessageSpec,
@@ -98,6 +101,7 @@ fn append_batch(
     let mut last_timestamp = FIRST_TIME;
     if let Some(file) = segment_file {
         let mut batches = BatchReader::new(&**file, &path, 0, file.size());
+        // The new batch continues the offsets and timestamps of the last readable one.
         while let Ok(Some(batch)) = batches.next() {
             next_offset = batch
                 .last_offset(&path)

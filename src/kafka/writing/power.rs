@@ -15,8 +15,9 @@ use crate::recovery::Location;
 use crate::recovery::lab_action::UnflushedRange;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 
-/// Returns the byte ranges from the batch at `location` to the end of its partition, or nothing if
-/// that batch is already flushed.
+/// Returns the byte ranges from the batch at `location` to the end of its partition. Returns
+/// nothing if there is no batch, or if a clean shutdown or the recovery point shows that it is
+/// flushed.
 pub fn unflushed_ranges(
     store: &Store,
     location: &Location,
