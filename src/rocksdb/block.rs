@@ -50,25 +50,29 @@ pub enum ValueEncoding {
 impl Block {
     /// Decodes an uncompressed block. Returns `None` if it is malformed.
     pub fn of(bytes: Vec<u8>, encoding: ValueEncoding) -> Option<Self> {
-        let end = end_of_entries(&bytes)?;
-        let mut reader = SliceReader(bytes.get(..end)?);
+        let entries_end = end_of_entries(&bytes)?;
+        let mut reader = SliceReader(bytes.get(..entries_end)?);
         let mut keys: Vec<u8> = Vec::with_capacity(bytes.len());
         let mut entries: Vec<EntryRanges> = Vec::new();
         while !reader.is_empty() {
-            let shared = reader.length()?;
-            let unshared = reader.length()?;
+            let shared_len = reader.length()?;
+            let unshared_len = reader.length()?;
             let value_len = match encoding {
                 ValueEncoding::BehindTheirLength => Some(reader.length()?),
+                // A block handle has no stored length.
                 ValueEncoding::Places => None,
             };
+            // A key consists of a prefix of the previous key and its own bytes.
             let previous_key = entries.last().map_or(0..0, |entry| entry.key.clone());
             let key_start = keys.len();
-            if shared > previous_key.len() {
+            if shared_len > previous_key.len() {
                 return None;
             }
-            keys.extend_from_within(previous_key.start..previous_key.start.checked_add(shared)?);
-            keys.extend_from_slice(reader.take(unshared)?);
-            let value_start = end.checked_sub(reader.remaining())?;
+            keys.extend_from_within(
+                previous_key.start..previous_key.start.checked_add(shared_len)?,
+            );
+            keys.extend_from_slice(reader.take(unshared_len)?);
+            let value_start = entries_end.checked_sub(reader.remaining())?;
             if let Some(len) = value_len {
                 reader.take(len)?;
             } else {
@@ -78,7 +82,7 @@ impl Block {
             }
             entries.push(EntryRanges {
                 key: key_start..keys.len(),
-                value: value_start..end.checked_sub(reader.remaining())?,
+                value: value_start..entries_end.checked_sub(reader.remaining())?,
             });
         }
         Some(Self {
@@ -89,8 +93,8 @@ impl Block {
     }
 
     /// Returns the entry at an index.
-    pub fn get(&self, no: usize) -> Option<Entry<'_>> {
-        let at = self.entries.get(no)?;
+    pub fn get(&self, index: usize) -> Option<Entry<'_>> {
+        let at = self.entries.get(index)?;
         Some(Entry {
             key: self.keys.get(at.key.clone())?,
             value: self.bytes.get(at.value.clone())?,
@@ -99,7 +103,7 @@ impl Block {
 
     /// Iterates over the entries in key order.
     pub fn iter(&self) -> impl Iterator<Item = Entry<'_>> {
-        (0..self.entries.len()).filter_map(|no| self.get(no))
+        (0..self.entries.len()).filter_map(|index| self.get(index))
     }
 
     /// Finds by binary search the index of the first entry whose key does not satisfy `is_before`.
@@ -135,20 +139,20 @@ mod compression {
 
 /// Decompresses a block. Returns `None` if the data is corrupt or the compression type `kind` is
 /// not supported.
-pub fn decompress(packed: Vec<u8>, kind: u8) -> Option<Vec<u8>> {
+pub fn decompress(compressed: Vec<u8>, kind: u8) -> Option<Vec<u8>> {
     /// The maximum size of a block, so that a corrupt length cannot exhaust memory.
     const MAX_BLOCK_SIZE: usize = 64 << 20;
     if kind == compression::NONE {
-        return Some(packed);
+        return Some(compressed);
     }
     if kind == compression::SNAPPY {
-        if snap::raw::decompress_len(&packed).ok()? > MAX_BLOCK_SIZE {
+        if snap::raw::decompress_len(&compressed).ok()? > MAX_BLOCK_SIZE {
             return None;
         }
-        return snap::raw::Decoder::new().decompress_vec(&packed).ok();
+        return snap::raw::Decoder::new().decompress_vec(&compressed).ok();
     }
     // With the other types, RocksDB writes the uncompressed length before the data.
-    let mut reader = SliceReader(&packed);
+    let mut reader = SliceReader(&compressed);
     let len = reader.length().filter(|len| *len <= MAX_BLOCK_SIZE)?;
     let SliceReader(data) = reader;
     let bytes = match kind {

@@ -25,6 +25,9 @@ use std::collections::BTreeMap;
 /// The most bytes that are read from `CURRENT`, which holds only a file name.
 const MAX_CURRENT_BYTES: u64 = 1 << 10;
 
+/// The id of the column family that every database has.
+pub(super) const DEFAULT_FAMILY_ID: u64 = 0;
+
 /// The column families of a database, by id, after all edits are applied.
 #[derive(Default)]
 pub struct Manifest {
@@ -82,25 +85,17 @@ impl Manifest {
         };
         let mut log = RecordLog::of(&**file);
         let mut manifest = Self {
-            families: BTreeMap::from([(0, ColumnFamilyFiles::with_name("default"))]),
+            families: BTreeMap::from([(
+                DEFAULT_FAMILY_ID,
+                ColumnFamilyFiles::with_name("default"),
+            )]),
         };
         let mut atomic_group = Vec::new();
         // RocksDB rejects a manifest in which one of these three fields never occurs.
         let mut has_log_number = false;
         let mut has_next_file = false;
         let mut has_last_sequence = false;
-        loop {
-            let next = log
-                .next_record()
-                .map_err(|error| error.in_file(path.as_str()))?;
-            let record = match next {
-                NextRecord::Record(record) => record,
-                NextRecord::Damaged => return damaged_file_error(path, DamageKind::Checksum),
-                NextRecord::End { .. } => break,
-            };
-            let Some(edit) = VersionEdit::decode(&record) else {
-                return damaged_file_error(path, DamageKind::Form);
-            };
+        while let Some(edit) = read_next_edit(&mut log, path)? {
             let remaining_in_group = edit.remaining_in_group.unwrap_or(0);
             atomic_group.push(edit);
             if remaining_in_group > 0 {
@@ -173,6 +168,24 @@ pub fn write_ahead_logs(store: &Store, folder: &StorePath) -> BTreeMap<u64, Stor
         Some((number, folder.join(&entry.name)))
     });
     numbered.collect()
+}
+
+/// Reads the next edit of the manifest at `path`, or returns `None` at its end.
+fn read_next_edit(
+    log: &mut RecordLog<'_>,
+    path: &StorePath,
+) -> DatabaseResult<Option<VersionEdit>> {
+    let next = log
+        .next_record()
+        .map_err(|error| error.in_file(path.as_str()))?;
+    match next {
+        NextRecord::Record(record) => match VersionEdit::decode(&record) {
+            Some(edit) => Ok(Some(edit)),
+            None => damaged_file_error(path, DamageKind::Form),
+        },
+        NextRecord::Damaged => damaged_file_error(path, DamageKind::Checksum),
+        NextRecord::End { .. } => Ok(None),
+    }
 }
 
 /// The bit in a manifest field's tag that allows a reader to skip the field if the tag is unknown.

@@ -16,11 +16,11 @@ use super::varint::masked_crc;
 use crate::decode::num::{u64_of, usize_of};
 use crate::store::{ReadAt, ReadError};
 
-const BLOCK: u64 = 32 << 10;
-const HEADER: usize = 7;
+const BLOCK_BYTES: u64 = 32 << 10;
+const HEADER_BYTES: usize = 7;
 
 /// The position of the type in a fragment's header. The checksum covers the bytes from here.
-const TYPE_AT: usize = 6;
+const TYPE_POSITION: usize = 6;
 
 /// The fragment types. Preallocated space has the type 0.
 const ZERO: u8 = 0;
@@ -50,14 +50,40 @@ enum Fragment {
     End,
 }
 
+impl Fragment {
+    /// Parses the fragment at the start of `bytes`, and verifies its checksum.
+    fn parse(bytes: &[u8]) -> Self {
+        let Some(&[crc @ .., len_low, len_high, kind]) = bytes.first_chunk::<HEADER_BYTES>() else {
+            return Self::Truncated;
+        };
+        let len = usize::from(u16::from_le_bytes([len_low, len_high]));
+        let end = HEADER_BYTES.saturating_add(len);
+        let Some(checksummed @ [_kind, data @ ..]) = bytes.get(TYPE_POSITION..end) else {
+            return Self::Truncated;
+        };
+        if kind == ZERO && len == 0 {
+            return Self::Zeros;
+        }
+        if masked_crc(crc32c::crc32c(checksummed)) != u32::from_le_bytes(crc) {
+            return Self::Damaged;
+        }
+        Self::Data(kind, data.to_vec())
+    }
+}
+
+/// Returns the size in the file of a fragment with this data.
+fn stored_len(data: &[u8]) -> u64 {
+    u64_of(data.len().saturating_add(HEADER_BYTES))
+}
+
 /// Reads the records of one log file in order.
 pub struct RecordLog<'f> {
     file: &'f dyn ReadAt,
-    at: u64,
+    position: u64,
     block: Vec<u8>,
-    block_at: u64,
+    block_start: u64,
     /// The data of the current record's fragments so far.
-    begun: Option<Vec<u8>>,
+    partial_record: Option<Vec<u8>>,
 }
 
 impl<'f> RecordLog<'f> {
@@ -65,21 +91,21 @@ impl<'f> RecordLog<'f> {
     pub fn of(file: &'f dyn ReadAt) -> Self {
         Self {
             file,
-            at: 0,
+            position: 0,
             block: Vec::new(),
-            block_at: u64::MAX,
-            begun: None,
+            block_start: u64::MAX,
+            partial_record: None,
         }
     }
 
     /// Reads the next record and joins its fragments.
     pub fn next_record(&mut self) -> Result<NextRecord, ReadError> {
         loop {
-            match (self.next_fragment()?, self.begun.take()) {
+            match (self.next_fragment()?, self.partial_record.take()) {
                 (Fragment::Data(FULL, bytes), None) => return Ok(NextRecord::Record(bytes)),
-                (Fragment::Data(FIRST, bytes), None) => self.begun = Some(bytes),
+                (Fragment::Data(FIRST, bytes), None) => self.partial_record = Some(bytes),
                 (Fragment::Data(MIDDLE, bytes), Some(prefix)) => {
-                    self.begun = Some([prefix, bytes].concat())
+                    self.partial_record = Some([prefix, bytes].concat())
                 }
                 (Fragment::Data(LAST, bytes), Some(prefix)) => {
                     return Ok(NextRecord::Record([prefix, bytes].concat()));
@@ -94,8 +120,7 @@ impl<'f> RecordLog<'f> {
                 // A new record begins before the previous one is complete. Step back, so that the
                 // next call reads the new record.
                 (Fragment::Data(FULL | FIRST, bytes), Some(_)) => {
-                    let len = u64_of(bytes.len().saturating_add(HEADER));
-                    self.at = self.at.saturating_sub(len);
+                    self.position = self.position.saturating_sub(stored_len(&bytes));
                     return Ok(NextRecord::Damaged);
                 }
                 (Fragment::Data(..) | Fragment::Damaged | Fragment::Zeros, _) => {
@@ -110,50 +135,50 @@ impl<'f> RecordLog<'f> {
     fn next_fragment(&mut self) -> Result<Fragment, ReadError> {
         loop {
             self.load_current_block()?;
-            let is_last_block = u64_of(self.block.len()) < BLOCK;
-            let next_block = self.block_at.saturating_add(BLOCK);
-            let rest = self.block.get(usize_of(self.at % BLOCK)..).unwrap_or(&[]);
-            let Some(&[crc @ .., len_low, len_high, kind]) = rest.first_chunk::<HEADER>() else {
-                if is_last_block && rest.is_empty() {
-                    return Ok(Fragment::End);
+            let is_last_block = u64_of(self.block.len()) < BLOCK_BYTES;
+            let next_block = self.block_start.saturating_add(BLOCK_BYTES);
+            let rest = self
+                .block
+                .get(usize_of(self.position % BLOCK_BYTES)..)
+                .unwrap_or(&[]);
+            if rest.len() < HEADER_BYTES {
+                if !is_last_block {
+                    // The end of a block is padding if it is too short for a header.
+                    self.position = next_block;
+                    continue;
                 }
-                if is_last_block {
-                    return Ok(Fragment::Truncated);
-                }
-                // The end of a block is padding if it is too short for a header.
-                self.at = next_block;
-                continue;
+                return Ok(if rest.is_empty() {
+                    Fragment::End
+                } else {
+                    Fragment::Truncated
+                });
+            }
+            let fragment = match Fragment::parse(rest) {
+                // A fragment never crosses a block boundary, so only the file's end can cut it
+                // short.
+                Fragment::Truncated if !is_last_block => Fragment::Damaged,
+                fragment => fragment,
             };
-            let len = usize::from(u16::from_le_bytes([len_low, len_high]));
-            let end = HEADER.saturating_add(len);
-            let fragment = match rest.get(TYPE_AT..end) {
-                None if is_last_block => Fragment::Truncated,
-                Some(_) if kind == ZERO && len == 0 => Fragment::Zeros,
-                Some(checksummed @ [_, data @ ..])
-                    if masked_crc(crc32c::crc32c(checksummed)) == u32::from_le_bytes(crc) =>
-                {
-                    self.at = self.at.saturating_add(u64_of(end));
-                    return Ok(Fragment::Data(kind, data.to_vec()));
-                }
-                _ => Fragment::Damaged,
+            self.position = match &fragment {
+                Fragment::Data(_, data) => self.position.saturating_add(stored_len(data)),
+                _ => next_block,
             };
-            self.at = next_block;
             return Ok(fragment);
         }
     }
 
     /// Reads the block that contains the current position, unless it is already in memory.
     fn load_current_block(&mut self) -> Result<(), ReadError> {
-        let start = self.at.saturating_sub(self.at % BLOCK);
-        if self.block_at != start {
-            let len = self.file.size().saturating_sub(start).min(BLOCK);
+        let start = self.position.saturating_sub(self.position % BLOCK_BYTES);
+        if self.block_start != start {
+            let len = self.file.size().saturating_sub(start).min(BLOCK_BYTES);
             self.block.resize(usize_of(len), 0);
             // `len` is 0 if the reader skipped a corrupt last block and is now past the end of the
             // file.
             if len > 0 {
                 self.file.read_exact_at(start, &mut self.block)?;
             }
-            self.block_at = start;
+            self.block_start = start;
         }
         Ok(())
     }

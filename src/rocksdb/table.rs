@@ -74,8 +74,8 @@ const MAGIC: u64 = 0x88e2_41b7_85f4_cff7;
 const TRAILER: u64 = 5;
 
 impl Table {
-    /// Opens a table by its file number, and reads its index. `size` is the size that the manifest
-    /// records.
+    /// Opens a table by its file number, and reads its index and range tombstones. `size` is the
+    /// size that the manifest records.
     pub fn open(store: &Store, folder: &StorePath, number: u64, size: u64) -> DatabaseResult<Self> {
         let path = folder.join(&format!("{number:06}.sst"));
         let Some(file) = store.get(&path).cloned() else {
@@ -101,18 +101,24 @@ impl Table {
         let metaindex = table.read_block(metaindex_handle, ValueEncoding::BehindTheirLength)?;
         let properties = table.read_meta_block(&metaindex, b"rocksdb.properties")?;
         table.index = table.read_index_block(index_handle, &properties)?;
-        let tombstones = table.read_meta_block(&metaindex, b"rocksdb.range_del")?;
-        for entry in tombstones.iter() {
+        table.deleted = table.read_range_tombstones(&metaindex)?;
+        Ok(table)
+    }
+
+    fn read_range_tombstones(&self, metaindex: &Block) -> DatabaseResult<Vec<RangeTombstone>> {
+        let block = self.read_meta_block(metaindex, b"rocksdb.range_del")?;
+        let mut tombstones = Vec::new();
+        for entry in block.iter() {
             let Some((from, sequence, _)) = split_internal_key(entry.key) else {
-                return damaged_file_error(&table.path, DamageKind::Form);
+                return damaged_file_error(&self.path, DamageKind::Form);
             };
-            table.deleted.push(RangeTombstone {
+            tombstones.push(RangeTombstone {
                 from: from.to_vec(),
                 to: entry.value.to_vec(),
                 sequence,
             });
         }
-        Ok(table)
+        Ok(tombstones)
     }
 
     /// Reads the block that the metaindex lists under `name`. The result is empty if there is none.
@@ -185,28 +191,26 @@ impl Table {
             }));
         }
         bytes.truncate(usize_of(handle.size));
-        let block =
-            block::decompress(bytes, compression).and_then(|bytes| Block::of(bytes, encoding));
-        block.ok_or_else(|| DatabaseError::Damaged {
-            file: self.path.clone(),
-            why: DamageKind::Form,
-        })
+        match block::decompress(bytes, compression).and_then(|bytes| Block::of(bytes, encoding)) {
+            Some(block) => Ok(block),
+            None => damaged_file_error(&self.path, DamageKind::Form),
+        }
     }
 
-    fn data_block(&self, no: usize) -> DatabaseResult<Option<Rc<Block>>> {
+    fn data_block(&self, number: usize) -> DatabaseResult<Option<Rc<Block>>> {
         if let Some((_, cached)) = self
             .cached
             .borrow()
             .as_ref()
-            .filter(|(cached, _)| *cached == no)
+            .filter(|(cached, _)| *cached == number)
         {
             return Ok(Some(cached.clone()));
         }
-        let Some(entry) = self.index.get(no) else {
+        let Some(entry) = self.index.get(number) else {
             return Ok(None);
         };
         let block = Rc::new(self.read_block(entry.place, ValueEncoding::BehindTheirLength)?);
-        *self.cached.borrow_mut() = Some((no, block.clone()));
+        *self.cached.borrow_mut() = Some((number, block.clone()));
         Ok(Some(block))
     }
 

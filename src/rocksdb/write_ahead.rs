@@ -87,7 +87,7 @@ struct ReplayState<'m> {
 }
 
 impl ReplayState<'_> {
-    /// Applies the batches of one log to the column families that have not flushed them.
+    /// Replays the batches of one log. The recovery mode decides whether damage stops the replay.
     fn replay_log(
         &mut self,
         file: &dyn ReadAt,
@@ -109,13 +109,14 @@ impl ReplayState<'_> {
                     self.corrupt_log = Some(log_number);
                     return Ok(());
                 }
-                if matches!(next, NextRecord::End { .. }) {
-                    return Ok(());
+                // The other mode skips the damage, unless that is the torn end of the log.
+                match next {
+                    NextRecord::End { .. } => return Ok(()),
+                    NextRecord::Record(_) | NextRecord::Damaged => continue,
                 }
-                continue;
             };
-            // Resume replay if the sequence numbers continue without a gap. That shows that RocksDB
-            // already recovered from the earlier corruption and kept writing.
+            // After corruption, replay resumes only if the sequence numbers continue without a gap,
+            // which shows that RocksDB already recovered from it and kept writing.
             if self.corrupt_log.is_some() && self.next_sequence != Some(batch.sequence) {
                 return Ok(());
             }
@@ -124,14 +125,17 @@ impl ReplayState<'_> {
             let Some(operations) = batch.decode_operations() else {
                 return damaged_file_error(path, DamageKind::Form);
             };
-            for (family_id, operation) in operations {
-                let family = self.manifest.families.get(&family_id);
-                if family.is_some_and(|family| log_number >= family.log_number) {
-                    self.memtables
-                        .entry(family_id)
-                        .or_default()
-                        .apply(operation);
-                }
+            self.apply_unflushed(operations, log_number);
+        }
+    }
+
+    /// Applies each operation whose column family exists and has not flushed this log.
+    fn apply_unflushed(&mut self, operations: Vec<(u64, BatchOperation<'_>)>, log_number: u64) {
+        for (family_id, operation) in operations {
+            let family = self.manifest.families.get(&family_id);
+            if family.is_some_and(|family| log_number >= family.log_number) {
+                let memtable = self.memtables.entry(family_id).or_default();
+                memtable.apply(operation);
             }
         }
     }
@@ -193,21 +197,22 @@ impl<'a> WriteBatch<'a> {
         })
     }
 
-    /// Returns the changes with their column family ids, or `None` if one is incomplete or has an
-    /// unknown type.
+    /// Returns the operations with their column family ids. Returns `None` if one is incomplete or
+    /// has an unknown type, or if their number is wrong.
     fn decode_operations(&self) -> Option<Vec<(u64, BatchOperation<'a>)>> {
         let mut rest = self.changes;
+        // Each operation takes at least a byte, so a corrupt count cannot exhaust memory.
         let count = usize_of(u64::from(self.count)).min(rest.remaining());
-        let mut changes = Vec::with_capacity(count);
+        let mut operations = Vec::with_capacity(count);
         while let Some(value_type) = rest.byte() {
             let family = match value_type {
                 kind::FAMILY_VALUE
                 | kind::FAMILY_DELETION
                 | kind::FAMILY_SINGLE_DELETION
                 | kind::FAMILY_RANGE_DELETION => rest.varint()?,
-                _ => 0,
+                _ => manifest::DEFAULT_FAMILY_ID,
             };
-            let change = match value_type {
+            let operation = match value_type {
                 kind::VALUE | kind::FAMILY_VALUE => {
                     BatchOperation::Put(rest.slice()?, rest.slice()?)
                 }
@@ -226,9 +231,9 @@ impl<'a> WriteBatch<'a> {
                 kind::NOOP => continue,
                 _ => return None,
             };
-            changes.push((family, change));
+            operations.push((family, operation));
         }
-        (changes.len() == count).then_some(changes)
+        (operations.len() == count).then_some(operations)
     }
 }
 

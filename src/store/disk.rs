@@ -231,12 +231,14 @@ pub fn folders_above(start: &Path) -> io::Result<Vec<PathBuf>> {
         let head: PathBuf = path.components().take_while(is_not_parent_dir).collect();
         let tail: PathBuf = path.components().skip_while(is_not_parent_dir).collect();
         let parent = head.parent().unwrap_or(&head);
-        let link_target = fs::read_link(&head).map(|target| parent.join(target));
+        // `read_link` fails for anything but a link, so an error means that there is no target.
+        let link_target = fs::read_link(&head).map(|target| parent.join(target)).ok();
+
         if tail.as_os_str().is_empty() {
             pending.push_back(parent.to_owned());
             pending.extend(link_target);
             folders.push(path);
-        } else if let Ok(link_target) = link_target {
+        } else if let Some(link_target) = link_target {
             pending.push_back(link_target.join(&tail));
         } else {
             // `head` is not a link, so the first `..` cancels its last component.

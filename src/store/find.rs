@@ -23,12 +23,15 @@ pub fn find(
     from: u64,
     budget: u64,
 ) -> Result<SearchResult, ReadError> {
+    if needle.is_empty() {
+        return Ok(SearchResult::Nowhere);
+    }
     let finder = memchr::memmem::Finder::new(needle);
     let mut window = ReadWindow::scan(file);
     let size = file.size();
     let budget_end = from.saturating_add(budget);
     let mut offset = from;
-    while !needle.is_empty() && offset.saturating_add(u64_of(needle.len())) <= size {
+    while offset.saturating_add(u64_of(needle.len())) <= size {
         if offset >= budget_end {
             return Ok(SearchResult::NotYet(offset));
         }
@@ -59,6 +62,10 @@ pub fn end_of_data(file: &dyn ReadAt, from: u64) -> Result<u64, ReadError> {
 const BLOCK: u64 = 1 << 20;
 
 /// Returns the offset at which the trailing zeros of `from..end` start.
+///
+/// The search goes backwards, range by range, and first reads one block. A log file may end in a
+/// gigabyte of zeros, and a browser cannot skip holes, so the later ranges are scanned in parallel.
+/// Such a scan only reads forwards. To limit wasted reads, its range grows with the zeros found.
 pub fn end_of_data_before(file: &dyn ReadAt, from: u64, mut end: u64) -> Result<u64, ReadError> {
     /// The smallest range that is worth a parallel scan.
     const MIN_PARALLEL_BYTES: u64 = 12 * BLOCK;
@@ -72,23 +79,21 @@ pub fn end_of_data_before(file: &dyn ReadAt, from: u64, mut end: u64) -> Result<
             return Ok(from);
         }
 
-        // A log file may end in a gigabyte of zeros, and a browser cannot skip holes. The search
-        // goes backwards, but a parallel scan only reads forwards. Each round therefore scans the
-        // preceding range, as long as all zeros found so far.
-        let is_parallel = can_scan_in_parallel && zeros_read > 0;
-        let mut start = end
-            .saturating_sub(MIN_PARALLEL_BYTES.max(zeros_read))
-            .max(from);
-        let data_end = if is_parallel && let Some(data_end) = find_end_in_parallel(file, start..end)
-        {
-            data_end
-        } else {
+        let mut parallel_result = None;
+        if can_scan_in_parallel && zeros_read > 0 {
+            let len = MIN_PARALLEL_BYTES.max(zeros_read);
+            let start = end.saturating_sub(len).max(from);
+            parallel_result =
+                find_end_in_parallel(file, start..end).map(|data_end| (start, data_end));
             // After one failed parallel scan, the next one would fail too.
-            if is_parallel {
-                can_scan_in_parallel = false;
+            can_scan_in_parallel = parallel_result.is_some();
+        }
+        let (start, data_end) = match parallel_result {
+            Some(result) => result,
+            None => {
+                let start = end.saturating_sub(BLOCK).max(from);
+                (start, find_end_sequentially(file, start..end)?)
             }
-            start = end.saturating_sub(BLOCK).max(from);
-            find_end_sequentially(file, start..end)?
         };
         if data_end > start {
             return Ok(data_end);

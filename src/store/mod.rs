@@ -383,7 +383,8 @@ impl Store {
         Some(entries)
     }
 
-    /// Returns the subtree at `dir` as a store of its own, with paths relative to `dir`.
+    /// Returns the subtree at `dir` as a store of its own, with paths relative to `dir`. It never
+    /// has the precomputed results of this store.
     pub fn rooted_at(&self, dir: &StorePath) -> Store {
         if dir.as_str().is_empty() {
             return Store {

@@ -167,11 +167,11 @@ impl OverlayFile {
             let skip = usize_of(at % PAGE_U64);
             let len = rest.len().min(PAGE.saturating_sub(skip));
             let (now, later) = rest.split_at(len);
-            let no = usize_of(at / PAGE_U64);
+            let page_index = usize_of(at / PAGE_U64);
             if skip == 0 && at == self.written_to {
-                self.compress_page(no.saturating_sub(1));
+                self.compress_page(page_index.saturating_sub(1));
             }
-            let page = self.page_mut(no)?;
+            let page = self.page_mut(page_index)?;
             debug_assert!(page.len() <= PAGE);
             match page.get_mut(skip..skip.saturating_add(len)) {
                 Some(into) => into.copy_from_slice(now),
@@ -186,8 +186,8 @@ impl OverlayFile {
 
     /// Compresses a page that sequential writes have filled, because it is unlikely to be written
     /// again.
-    fn compress_page(&mut self, no: usize) {
-        if let Some(Some(page)) = self.pages.get_mut(no)
+    fn compress_page(&mut self, page_index: usize) {
+        if let Some(Some(page)) = self.pages.get_mut(page_index)
             && let Some(packed) = CompressedPage::compress(&page.bytes)
         {
             *page = Rc::new(Page {

@@ -11,11 +11,11 @@ const BLOCK_BYTES: u64 = 256 << 10;
 /// Returns true if both files get the bytes of `range` from the same underlying file. This reads
 /// nothing.
 pub(crate) fn share_bytes(
-    one: &Rc<dyn ReadAt>,
-    other: &Rc<dyn ReadAt>,
+    left: &Rc<dyn ReadAt>,
+    right: &Rc<dyn ReadAt>,
     range: &Range<u64>,
 ) -> bool {
-    Rc::ptr_eq(origin_of(one, range), origin_of(other, range))
+    Rc::ptr_eq(origin_of(left, range), origin_of(right, range))
 }
 
 fn origin_of<'f>(mut file: &'f Rc<dyn ReadAt>, range: &Range<u64>) -> &'f Rc<dyn ReadAt> {
@@ -27,28 +27,29 @@ fn origin_of<'f>(mut file: &'f Rc<dyn ReadAt>, range: &Range<u64>) -> &'f Rc<dyn
 
 /// Returns true if both files have at least `len` bytes, and those are the same.
 pub(crate) fn have_same_prefix(
-    one: &Rc<dyn ReadAt>,
-    other: &Rc<dyn ReadAt>,
+    left: &Rc<dyn ReadAt>,
+    right: &Rc<dyn ReadAt>,
     len: u64,
 ) -> Result<bool, ReadError> {
-    if one.size().min(other.size()) < len {
+    if left.size().min(right.size()) < len {
         return Ok(false);
     }
-    if share_bytes(one, other, &(0..len)) {
+    if share_bytes(left, right, &(0..len)) {
         return Ok(true);
     }
     let mut start = 0;
     while start < len {
         let block = start..start.saturating_add(BLOCK_BYTES).min(len);
         start = block.end;
-        if share_bytes(one, other, &block) {
+        if share_bytes(left, right, &block) {
             continue;
         }
         let next_data = |file: &Rc<dyn ReadAt>| file.data_from(block.start).unwrap_or(len);
-        let data_start = next_data(one).min(next_data(other));
+        let data_start = next_data(left).min(next_data(right));
         if data_start >= block.end {
+            // Both files have a hole up to there, so they are equal without being read.
             start = data_start;
-        } else if read_range(one, block.clone())? != read_range(other, block)? {
+        } else if read_range(left, block.clone())? != read_range(right, block)? {
             return Ok(false);
         }
     }

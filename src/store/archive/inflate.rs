@@ -497,7 +497,8 @@ impl ResumableInflater {
         end: u64,
         output: &mut [u8],
     ) -> Result<usize, DecodeFailure> {
-        let input = self.peek_compressed_bytes(source, end, 1)?;
+        let min_len = 1;
+        let input = self.peek_compressed_bytes(source, end, min_len)?;
         let mut unread = &*input;
         let mut filled = 0usize;
         while self.stage == DecoderStage::Data
@@ -532,8 +533,8 @@ impl ResumableInflater {
         self.member_bytes = self.member_bytes.wrapping_add(len);
     }
 
-    /// Verifies the checksum and length of the member that has ended, and prepares for the next
-    /// gzip member if one follows.
+    /// Verifies the checksum of the data that has ended. For a gzip member, it also verifies the
+    /// length, and prepares for the next member if one follows.
     fn check_trailer(
         &mut self,
         source: &BufferedReader,
@@ -544,14 +545,8 @@ impl ResumableInflater {
         let is_intact = match container {
             DeflateContainer::Raw { crc } => crc == computed_crc,
             DeflateContainer::Gzip => {
-                let bytes = self.peek_compressed_bytes(source, end, GZIP_TRAILER_BYTES)?;
-                // The trailer has two 32-bit fields.
-                let ([stored_crc, stored_len, ..], _) = bytes.as_chunks() else {
-                    return Err(self.damage_at_current_offset("the checksum is missing"));
-                };
-                self.at = self.at.saturating_add(u64_of(GZIP_TRAILER_BYTES));
-                u32::from_le_bytes(*stored_crc) == computed_crc
-                    && u32::from_le_bytes(*stored_len) == self.member_bytes
+                let (stored_crc, stored_len) = self.read_gzip_trailer(source, end)?;
+                stored_crc == computed_crc && stored_len == self.member_bytes
             }
         };
         self.stage = DecoderStage::End;
@@ -570,6 +565,20 @@ impl ResumableInflater {
             }
         }
         Ok(())
+    }
+
+    /// Consumes a gzip trailer, and returns the checksum and the length that it stores.
+    fn read_gzip_trailer(
+        &mut self,
+        source: &BufferedReader,
+        end: u64,
+    ) -> Result<(u32, u32), DecodeFailure> {
+        let bytes = self.peek_compressed_bytes(source, end, GZIP_TRAILER_BYTES)?;
+        let ([crc, len, ..], _) = bytes.as_chunks() else {
+            return Err(self.damage_at_current_offset("the checksum is missing"));
+        };
+        self.at = self.at.saturating_add(u64_of(GZIP_TRAILER_BYTES));
+        Ok((u32::from_le_bytes(*crc), u32::from_le_bytes(*len)))
     }
 
     /// Skips the header of a gzip member.

@@ -50,18 +50,22 @@ pub(super) fn decompress_zstd(
     let mut max_window = SMALL_WINDOW_BYTES;
     let mut frame_start = 0;
     let fault = loop {
-        let frame_fault = match StreamingDecoder::new_with_max_window_size(&mut input, max_window) {
+        match StreamingDecoder::new_with_max_window_size(&mut input, max_window) {
             Ok(frame) => {
                 storage.check_decompressed_size_limit(frame.decoder.content_size())?;
-                append_zstd_frame(frame, &mut output, &mut |offset| progress(offset, size))?
+                let report_offset = &mut |offset| progress(offset, size);
+                if let Some(fault) = append_zstd_frame(frame, &mut output, report_offset)? {
+                    break Some(fault);
+                }
             }
             // pzstd writes a skippable frame before each data frame.
             Err(FrameDecoderError::ReadFrameHeaderError(ReadFrameHeaderError::SkipFrame {
                 length,
                 ..
             })) => {
-                let seek_result = input.seek(SeekFrom::Current(i64::from(length)));
-                seek_result.is_err().then_some(CORRUPT)
+                if input.seek(SeekFrom::Current(i64::from(length))).is_err() {
+                    break Some(CORRUPT);
+                }
             }
             // Retry the frame with the largest window that this host can afford.
             Err(FrameDecoderError::WindowSizeTooBig { requested, .. }) => {
@@ -71,12 +75,8 @@ pub(super) fn decompress_zstd(
                         packer: "zstd --long",
                     });
                 }
-                None
             }
-            Err(_) => Some(CORRUPT),
-        };
-        if frame_fault.is_some() {
-            break frame_fault;
+            Err(_) => break Some(CORRUPT),
         }
         frame_start = input.stream_position().unwrap_or(size);
         if frame_start >= size {

@@ -168,10 +168,6 @@ impl TarEntry {
         self.start.saturating_add(blocks.saturating_mul(BLOCK))
     }
 
-    fn is_file(&self) -> bool {
-        matches!(self.kind, EntryType::Regular | EntryType::Continuous)
-    }
-
     /// Returns the modification time in the header, in Unix seconds.
     fn modified_s(&self) -> Option<i64> {
         self.header.mtime().ok()?.try_into().ok()
@@ -286,51 +282,81 @@ fn add_entry(
     extended: ExtendedHeader,
     listing: &mut ArchiveListing,
 ) -> Result<u64, EntryError> {
-    let mut end = entry.next_header_offset();
-    let content: Option<Rc<dyn ReadAt>> = if entry.kind == EntryType::GNUSparse {
-        let (sparse, map_bytes) = read_gnu_sparse(file, entry, listing)?;
-        end = end.saturating_add(map_bytes);
-        Some(Rc::new(sparse))
-    } else if entry.is_file() {
-        open_regular_file(file, entry, extended.sparse.as_ref(), listing)?
-    } else {
-        None
-    };
+    let (content, next_header) = open_content(file, entry, extended.sparse.as_ref(), listing)?;
 
     let Some(path) = listing.validate_and_charge_entry_path(&entry.name)? else {
-        return Ok(end);
+        return Ok(next_header);
     };
+    // Access through a symbolic link depends on its target's owner and mode, not on its own.
     if !entry.kind.is_symlink() {
         record_ownership(entry, &path, listing);
     }
-    match (entry.kind, content) {
-        (EntryType::Directory, _) => listing.insert_dir(path),
-        (EntryType::Link, _) => listing.insert_link(path, &entry.link),
-        (EntryType::Symlink, _) => listing.insert_symlink(path, &entry.link)?,
-        (_, Some(_)) if end > file.size() => listing.record_skipped(SkipReason::Cut, path.as_str()),
-        (_, Some(content)) => {
-            let modified_s = extended.modified_s.or(entry.modified_s());
-            listing.insert(path, with_modified_time(content, modified_s));
+    match content {
+        EntryContent::Directory => listing.insert_dir(path),
+        EntryContent::HardLink => listing.insert_link(path, &entry.link),
+        EntryContent::Symlink => listing.insert_symlink(path, &entry.link)?,
+        EntryContent::File(_) if next_header > file.size() => {
+            listing.record_skipped(SkipReason::Cut, path.as_str());
         }
-        (_, None) if entry.is_file() => {
-            let size = extended.sparse.map_or(0, |sparse| sparse.real_size);
+        EntryContent::File(bytes) => {
+            let modified_s = extended.modified_s.or(entry.modified_s());
+            listing.insert(path, with_modified_time(bytes, modified_s));
+        }
+        EntryContent::UnknownSparseFormat { size } => {
             listing.insert_unreadable(path, size, SkipReason::Method);
         }
-        (_, None) => listing.record_skipped(SkipReason::Special, path.as_str()),
+        EntryContent::Special => listing.record_skipped(SkipReason::Special, path.as_str()),
     }
-    Ok(end)
+    Ok(next_header)
 }
 
-/// Returns the content of a regular entry, which PAX records may describe as `sparse`. Returns
-/// `None` for a sparse file in an unknown format.
+/// What an entry adds to the listing.
+enum EntryContent {
+    Directory,
+    HardLink,
+    Symlink,
+    File(Rc<dyn ReadAt>),
+    UnknownSparseFormat {
+        size: u64,
+    },
+    /// A device, a pipe or an entry of an unknown type.
+    Special,
+}
+
+/// Returns the content of an entry, and the offset of the next header.
+fn open_content(
+    file: &Rc<dyn ReadAt>,
+    entry: &TarEntry,
+    sparse: Option<&PaxSparse>,
+    listing: &mut ArchiveListing,
+) -> Result<(EntryContent, u64), EntryError> {
+    let mut next_header = entry.next_header_offset();
+    let content = match entry.kind {
+        EntryType::Directory => EntryContent::Directory,
+        EntryType::Link => EntryContent::HardLink,
+        EntryType::Symlink => EntryContent::Symlink,
+        EntryType::Regular | EntryType::Continuous => {
+            open_regular_file(file, entry, sparse, listing)?
+        }
+        EntryType::GNUSparse => {
+            let (sparse_file, map_bytes) = read_gnu_sparse(file, entry, listing)?;
+            next_header = next_header.saturating_add(map_bytes);
+            EntryContent::File(Rc::new(sparse_file))
+        }
+        _ => EntryContent::Special,
+    };
+    Ok((content, next_header))
+}
+
+/// Returns the content of a regular entry, which PAX records may describe as `sparse`.
 fn open_regular_file(
     file: &Rc<dyn ReadAt>,
     entry: &TarEntry,
     sparse: Option<&PaxSparse>,
     listing: &mut ArchiveListing,
-) -> Result<Option<Rc<dyn ReadAt>>, EntryError> {
+) -> Result<EntryContent, EntryError> {
     let Some(sparse) = sparse else {
-        return Ok(Some(Rc::new(FileSlice {
+        return Ok(EntryContent::File(Rc::new(FileSlice {
             source: file.clone(),
             start: entry.start,
             size: entry.len,
@@ -339,14 +365,15 @@ fn open_regular_file(
     let content = if sparse.has_map_before_data {
         read_pax_sparse(file, entry, sparse.real_size, listing)?
     } else if sparse.map.is_empty() {
-        return Ok(None);
+        let size = sparse.real_size;
+        return Ok(EntryContent::UnknownSparseFormat { size });
     } else {
         let (pairs, _) = sparse.map.as_chunks();
         let map: Vec<_> = pairs.iter().map(|&[offset, len]| (offset, len)).collect();
         let data = entry.start..entry.start.saturating_add(entry.len);
         build_sparse_file(file, data, &map, sparse.real_size)?
     };
-    Ok(Some(Rc::new(content)))
+    Ok(EntryContent::File(Rc::new(content)))
 }
 
 /// Records the owner and mode of an entry, if its header has valid ones.
@@ -447,7 +474,8 @@ fn take_decimal_line(bytes: &mut &[u8]) -> Option<u64> {
 }
 
 /// Builds a sparse file from the offset and length of each extent. The extents are stored
-/// consecutively in the archive range `data`.
+/// consecutively in the archive range `data`. The file is longer than `size` if its last extent
+/// ends after that.
 fn build_sparse_file(
     file: &Rc<dyn ReadAt>,
     data: Range<u64>,

@@ -107,27 +107,22 @@ fn list_folders_above(directories: &[PathBuf], nearby: NearbyFiles) -> Vec<Folde
 fn list_folder_above(folder: &Path, is_parent: bool, nearby: NearbyFiles) -> FolderAbove {
     let mut entries = Store::new("");
     let handles = Arc::<FileHandleCache>::default();
-    let mut top_level_entries = 0usize;
-    // The empty name is `folder` itself.
-    for subfolder in [""].iter().chain(nearby.subfolders) {
-        let is_top_level = subfolder.is_empty();
-        // These folders are not part of the input. Most do not exist, and the user need not be
-        // allowed to list the others.
-        let Ok(listing) = fs::read_dir(folder.join(subfolder)) else {
-            continue;
-        };
-        for entry in listing.flatten().take(MAX_LISTED_ENTRIES) {
-            if is_top_level {
-                top_level_entries = top_level_entries.saturating_add(1);
-            }
-            let name = escape_name(&entry.file_name());
-            let path = StorePath::new(subfolder).join(&name);
-            let host_path = entry.path();
-            if (nearby.is_wanted)(&name) && host_path.is_file() {
-                add_file(&mut entries, path, &host_path, &handles);
-            } else if is_top_level && entry.file_type().is_ok_and(|kind| !kind.is_file()) {
-                entries.insert_dir(path);
-            }
+    let mut entry_count = 0usize;
+    for entry in readable_entries(folder) {
+        entry_count = entry_count.saturating_add(1);
+        let path = StorePath::new("").join(&escape_name(&entry.file_name()));
+        if is_wanted_file(&entry, nearby) {
+            add_file(&mut entries, path, &entry.path(), &handles);
+        } else if entry.file_type().is_ok_and(|kind| !kind.is_file()) {
+            // This includes symbolic links, which may lead to folders.
+            entries.insert_dir(path);
+        }
+    }
+    for subfolder in nearby.subfolders {
+        let host_folder = folder.join(subfolder);
+        for entry in readable_entries(&host_folder).filter(|entry| is_wanted_file(entry, nearby)) {
+            let path = StorePath::new(subfolder).join(&escape_name(&entry.file_name()));
+            add_file(&mut entries, path, &entry.path(), &handles);
         }
     }
     let is_public = is_writable_by_all(folder);
@@ -136,10 +131,21 @@ fn list_folder_above(folder: &Path, is_parent: bool, nearby: NearbyFiles) -> Fol
     FolderAbove {
         path: folder.to_string_lossy().into_owned(),
         is_parent,
-        is_shared: is_public || is_home || is_root || top_level_entries > MAX_OWN_ENTRIES,
+        is_shared: is_public || is_home || is_root || entry_count > MAX_OWN_ENTRIES,
         is_public,
         entries,
     }
+}
+
+/// Yields up to [`MAX_LISTED_ENTRIES`] entries of a folder outside the input. Errors are ignored:
+/// most such folders do not exist, and the user need not be allowed to list the others.
+fn readable_entries(folder: &Path) -> impl Iterator<Item = fs::DirEntry> {
+    let listing = fs::read_dir(folder).into_iter().flatten();
+    listing.flatten().take(MAX_LISTED_ENTRIES)
+}
+
+fn is_wanted_file(entry: &fs::DirEntry, nearby: NearbyFiles) -> bool {
+    (nearby.is_wanted)(&escape_name(&entry.file_name())) && entry.path().is_file()
 }
 
 /// Returns true for a folder like `/tmp`. Without the sticky bit, the same permissions are usual on
