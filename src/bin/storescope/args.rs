@@ -294,62 +294,61 @@ impl<'a> GivenOptions<'a> {
 
 /// Validates the arguments of one command. The error is a message about an invalid value.
 fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> {
-    let options = GivenOptions(options_in_argument_order(matches));
-    if options.has("with") && spec.command != Command::Compare {
+    let given = GivenOptions(options_in_argument_order(matches));
+    if given.has("with") && spec.command != Command::Compare {
         return Err("--with is for compare".to_owned());
     }
-    let (left_options, right_options) = parse_comparison_options(&options.0)?;
-    note_ignored_options(spec, &options);
+    let (left_options, right_options) = parse_comparison_options(&given.0)?;
+    note_ignored_options(spec, &given);
     let all_paths = path_arguments(matches);
-    let mut stores = group_into_stores(spec.command, options.has("with"), &all_paths)?.into_iter();
+    let mut stores = group_into_stores(spec.command, given.has("with"), &all_paths)?.into_iter();
     let paths = stores.next().unwrap_or_default();
     let other_stores: Vec<_> = stores.collect();
     let other_paths = other_stores.concat();
-    let (output, output_file) = parse_output(spec, &options, &all_paths)?;
+    let right = ComparisonTarget {
+        // `open` serves its further paths instead of comparing them.
+        path: match spec.command {
+            Command::Open => None,
+            _ => other_paths.first().cloned(),
+        },
+        options: right_options,
+    };
+    let (output, output_file) = parse_output(spec, &given, &all_paths)?;
     Ok(Args {
         command: spec.command,
         options: left_options,
-        store_options: store_option_arguments(&options.0),
-        verbose: options.has("verbose"),
-        json: options.has("json"),
-        csv: options.has("csv") || options.value_for(spec, "excel").is_some(),
-        excel: options.has("excel"),
-        user_messages: options.has("user-messages"),
-        only_lost: options.has("lost"),
-        filter: options.value("filter").unwrap_or_default().to_owned(),
-        sh: options.has("sh"),
-        plan: options.parse("plan", |text| {
-            values::parse_positive("--plan takes a positive number", text)
-        })?,
-        repair: Mode::parse(|name| options.value_for(spec, name))?,
-        full: options.has("full"),
-        speed: options
-            .parse("speed", |text| {
-                values::parse_positive("--speed takes MB/s", text)
-            })?
+        store_options: store_option_arguments(&given.0),
+        verbose: given.has("verbose"),
+        json: given.has("json"),
+        // `--excel` implies `--csv`.
+        csv: given.has("csv") || given.value_for(spec, "excel").is_some(),
+        excel: given.has("excel"),
+        user_messages: given.has("user-messages"),
+        only_lost: given.has("lost"),
+        filter: given.value("filter").unwrap_or_default().to_owned(),
+        sh: given.has("sh"),
+        plan: given.parse("plan", parse_plan_number)?,
+        repair: Mode::parse(|name| given.value_for(spec, name))?,
+        full: given.has("full"),
+        speed: given
+            .parse("speed", parse_speed)?
             .unwrap_or(startup_time::DEFAULT_DISK_SPEED),
-        state: options.has("state"),
+        state: given.has("state"),
         output,
         output_file,
-        language: options
+        language: given
             .value("language")
             .map_or(Language::English, values::parse_language),
-        unredacted: options.has("no-redact"),
-        author_notes: options
+        unredacted: given.has("no-redact"),
+        author_notes: given
             .parse("words", values::read_author_notes)?
             .unwrap_or_default(),
-        right: ComparisonTarget {
-            path: match spec.command {
-                Command::Open => None,
-                _ => other_paths.first().cloned(),
-            },
-            options: right_options,
-        },
+        right,
         open: OpenArgs {
             others: other_paths,
             is_without_store: first_path(matches).is_none(),
-            port: options.parse("port", parse_port)?.unwrap_or(0),
-            is_worker: options.has("reader"),
+            port: given.parse("port", parse_port)?.unwrap_or(0),
+            is_worker: given.has("reader"),
         },
         path: first_path(matches).cloned().unwrap_or_default(),
         paths,
@@ -391,6 +390,14 @@ fn parse_output(
 fn parse_port(text: &str) -> Result<u16, String> {
     text.parse()
         .map_err(|_| format!("--port takes a number up to 65535, and got {text}"))
+}
+
+fn parse_plan_number(text: &str) -> Result<usize, String> {
+    values::parse_positive("--plan takes a positive number", text)
+}
+
+fn parse_speed(text: &str) -> Result<u64, String> {
+    values::parse_positive("--speed takes MB/s", text)
 }
 
 fn note_ignored_options(spec: &CommandSpec, options: &GivenOptions<'_>) {

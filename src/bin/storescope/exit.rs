@@ -6,6 +6,8 @@ use storescope::recovery::result::advice::{Advice, AdvisedAction};
 use storescope::recovery::result::outcome::{EndKind, Outcome};
 use storescope::types::SimulationError;
 
+/// The status if nothing needs attention.
+pub const EXIT_OK: u8 = 0;
 /// The status if the broker starts, but the operator should read the result first.
 pub const EXIT_NEEDS_ATTENTION: u8 = 1;
 /// The status if the broker does not start.
@@ -20,7 +22,16 @@ pub fn exit_status(outcome: &Outcome) -> u8 {
         // the status is 1 instead of 2.
         EndKind::Hangs if outcome.end.after_load => EXIT_NEEDS_ATTENTION,
         EndKind::Refused | EndKind::Hangs => EXIT_NO_STARTUP,
-        EndKind::Started => u8::from(startup_needs_attention(outcome)),
+        EndKind::Started => attention_status(startup_needs_attention(outcome)),
+    }
+}
+
+/// Returns the status of a command that ran to its end: [`EXIT_NEEDS_ATTENTION`] or success.
+pub fn attention_status(needs_attention: bool) -> u8 {
+    if needs_attention {
+        EXIT_NEEDS_ATTENTION
+    } else {
+        EXIT_OK
     }
 }
 

@@ -440,15 +440,13 @@ pub fn build_cli() -> clap::Command {
 /// it uses.
 fn build_subcommand(spec: &CommandSpec) -> clap::Command {
     let usage = spec.paths;
-    let takes_logs = spec.command == Command::Explain;
-    let value_name = if takes_logs { "FILE" } else { "PATH" };
-    let (path_help, others_help) = if takes_logs {
-        (LOG_HELP, "Another log of the same broker")
-    } else {
-        (
+    let (value_name, path_help, others_help) = match spec.command {
+        Command::Explain => ("FILE", LOG_HELP, "Another log of the same broker"),
+        _ => (
+            "PATH",
             PATH_HELP,
             "Another directory of the same broker, or another node",
-        )
+        ),
     };
     let path = Arg::new("path")
         .value_name(value_name)
@@ -463,9 +461,10 @@ fn build_subcommand(spec: &CommandSpec) -> clap::Command {
         .value_parser(value_parser!(PathBuf))
         .action(ArgAction::Append);
     let options = OPTIONS.iter().map(|(name, value, help)| {
+        let is_internal = help.is_empty();
         build_option(name, *value)
             .help(help)
-            .hide(help.is_empty() || !spec.uses_option(name))
+            .hide(is_internal || !spec.uses_option(name))
     });
     clap::Command::new(spec.name)
         .about(spec.about)

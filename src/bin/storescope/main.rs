@@ -31,6 +31,7 @@ use commands::recovery::run_after_startup;
 use exit::usage_error;
 use std::process::ExitCode;
 use storescope::Analysis;
+use storescope::recovery::Outcome;
 use terminal::EXIT_FAILED;
 
 #[global_allocator]
@@ -53,42 +54,50 @@ fn main() -> ExitCode {
     status
 }
 
-/// Runs the command that the arguments name. Most commands receive the opened store. Those that
-/// return early open their own input.
-fn run_command(mut args: Args) -> ExitCode {
-    if let (Command::Offsets, Some(other)) = (args.command, &args.right.path) {
-        return commands::offsets::compare_nodes(&args, other);
-    }
-    let command: fn(&Args, Analysis) -> ExitCode = match args.command {
-        Command::Recover => commands::recover::run,
-        Command::Dump => commands::dump::run,
-        Command::Check => commands::check::run,
-        Command::Losses => {
-            |args, analysis| run_after_startup(args, &analysis, commands::losses::run)
-        }
-        Command::Export => |args, analysis| {
-            let files = analysis.store().files();
-            files.for_each(|(_, file)| file.conserve_memory());
-            run_after_startup(args, &analysis, commands::export::run)
+/// Runs the command that the arguments name.
+fn run_command(args: Args) -> ExitCode {
+    match args.command {
+        Command::Recover => with_store(args, commands::recover::run),
+        Command::Dump => with_store(args, commands::dump::run),
+        Command::Check => with_store(args, commands::check::run),
+        Command::Report => with_store(args, commands::report::run),
+        Command::Capsule => with_store(args, commands::capsule::run),
+        Command::Export => with_store(args, run_export_command),
+        Command::Losses => with_outcome(args, commands::losses::run),
+        Command::Plan => with_outcome(args, commands::plan::run),
+        Command::Offsets => match &args.right.path {
+            Some(other_node) => commands::offsets::compare_nodes(&args, other_node),
+            None => with_outcome(args, commands::offsets::run),
         },
-        Command::Plan => |args, analysis| run_after_startup(args, &analysis, commands::plan::run),
-        Command::Offsets => {
-            |args, analysis| run_after_startup(args, &analysis, commands::offsets::run)
-        }
-        Command::Report => commands::report::run,
-        Command::Capsule => commands::capsule::run,
-        Command::Compare => return commands::compare::run(&args),
-        // `open` does not need an opened store here, because its child processes read the store
-        // when the browser asks.
-        Command::Open => return run_open_command(&args),
-        Command::Explain => return commands::explain::run(&args),
-        Command::Repair => return commands::repair::run(args),
-        Command::Replicas => return commands::replicas::run(&args),
-    };
+        // The remaining commands open their own input.
+        Command::Compare => commands::compare::run(&args),
+        Command::Open => run_open_command(&args),
+        Command::Explain => commands::explain::run(&args),
+        Command::Repair => commands::repair::run(args),
+        Command::Replicas => commands::replicas::run(&args),
+    }
+}
+
+/// Opens the store that the arguments name, and runs `command` on it.
+fn with_store(mut args: Args, command: impl FnOnce(&Args, Analysis) -> ExitCode) -> ExitCode {
     match input::open_for_command(&mut args) {
         Ok(analysis) => command(&args, analysis),
         Err(error) => usage_error(&error),
     }
+}
+
+/// Opens the store, simulates its recovery, and runs `command` on the outcome.
+fn with_outcome(args: Args, command: fn(&Args, &Analysis, &Outcome) -> ExitCode) -> ExitCode {
+    with_store(args, |args, analysis| {
+        run_after_startup(args, &analysis, command)
+    })
+}
+
+fn run_export_command(args: &Args, analysis: Analysis) -> ExitCode {
+    for (_, file) in analysis.store().files() {
+        file.conserve_memory();
+    }
+    run_after_startup(args, &analysis, commands::export::run)
 }
 
 fn run_open_command(args: &Args) -> ExitCode {

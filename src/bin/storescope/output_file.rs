@@ -80,6 +80,7 @@ fn folder_of(path: &Path) -> &Path {
 pub fn ensure_outside_stores(stores: &[PathBuf], path: &Path, kind: &str) -> Result<(), String> {
     let shown = path.display();
     let folder = folder_of(path);
+    // A path that does not exist yet is judged by the folder in which it will be created.
     let existing_path = if path.exists() { path } else { folder };
     let stores_on_disk = stores
         .iter()

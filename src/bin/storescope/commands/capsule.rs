@@ -55,30 +55,31 @@ pub fn run(args: &Args, mut analysis: Analysis) -> ExitCode {
         }
     };
     report_unreadable(analysis.opened());
-    let output_file = |path: &Path| OutputFile::new_outside_stores(&args.paths, path);
-    let (capsule_file, names_file) =
-        match (output_file(output), output_file(&names_file_path(output))) {
-            (Ok(capsule_file), Ok(names_file)) => (capsule_file, names_file),
-            (Err(error), _) | (_, Err(error)) => return fail(&error),
-        };
-    let Some(now) = now_ms() else {
-        return fail("the system clock is set to a time before 1970");
-    };
-    let (evidence, outcome) = match evidence_and_outcome(&mut analysis) {
-        Ok(both) => both,
-        Err(error) => return fail(&error.to_string()),
-    };
-    if evidence.outcome.end.kind == EndKind::Unreadable {
-        return fail("cannot write a capsule, because the store could not be analysed");
-    }
-    let capsule = match pack(analysis.store(), evidence, now, args.unredacted) {
-        Ok(capsule) => capsule,
-        Err(error) => return fail(&error.to_string()),
-    };
-    match write_capsule(&capsule, page, &capsule_file, &names_file) {
-        Ok(()) => ExitCode::from(exit_status(&outcome)),
+    match pack_and_write(args, &mut analysis, output, page) {
+        Ok(status) => ExitCode::from(status),
         Err(error) => fail(&error),
     }
+}
+
+/// Analyses the store, writes its capsule to `output`, and returns the exit status of the outcome.
+fn pack_and_write(
+    args: &Args,
+    analysis: &mut Analysis,
+    output: &Path,
+    page: Option<&str>,
+) -> Result<u8, String> {
+    // The paths are validated first, because the analysis can be slow.
+    let capsule_file = OutputFile::new_outside_stores(&args.paths, output)?;
+    let names_file = OutputFile::new_outside_stores(&args.paths, &names_file_path(output))?;
+    let now = now_ms().ok_or("the system clock is set to a time before 1970")?;
+    let (evidence, outcome) = evidence_and_outcome(analysis).map_err(|error| error.to_string())?;
+    if evidence.outcome.end.kind == EndKind::Unreadable {
+        return Err("cannot write a capsule, because the store could not be analysed".to_owned());
+    }
+    let capsule = pack(analysis.store(), evidence, now, args.unredacted)
+        .map_err(|error| error.to_string())?;
+    write_capsule(&capsule, page, &capsule_file, &names_file)?;
+    Ok(exit_status(&outcome))
 }
 
 /// Writes the capsule, embedded in `page` if there is one, and the real names if any were replaced.

@@ -1,7 +1,7 @@
 //! The `check` command finds damage and inconsistencies, including those that recovery ignores.
 
 use crate::args::Args;
-use crate::exit::usage_error;
+use crate::exit::{attention_status, usage_error};
 use crate::input::note_ignored_input;
 use crate::progress::with_read_progress;
 use crate::terminal::EXIT_FAILED;
@@ -21,24 +21,20 @@ pub fn run(args: &Args, analysis: Analysis) -> ExitCode {
         Err(error) => return usage_error(&error.to_string()),
     };
     note_ignored_input(args, &outcome);
-    if let Some(advice) = report.advice.as_mut()
-        && !args.json
-    {
+    let status = match &report.unread {
+        Some(_read_error) => EXIT_FAILED,
+        None => attention_status(report.problem_count() > 0),
+    };
+    if args.json {
+        return args.print_result_lines([report.to_json()], status);
+    }
+    if let Some(advice) = &mut report.advice {
         // If the plans failed, one of the findings says why.
         let plans = analysis.plans(&mut drop).ok();
         advice.sentence = advice::sentence(&outcome, plans, args.language).to_string();
     }
-    let lines = if args.json {
-        vec![report.to_json()]
-    } else {
-        let notice = edited_notice(&outcome, args.language);
-        let mut lines: Vec<String> = notice.iter().map(ToString::to_string).collect();
-        lines.extend(text::check_lines(&report, args.language));
-        lines
-    };
-    let status = match report.unread {
-        Some(_) => EXIT_FAILED,
-        None => u8::from(report.problem_count() > 0),
-    };
+    let notice = edited_notice(&outcome, args.language);
+    let mut lines: Vec<String> = notice.iter().map(ToString::to_string).collect();
+    lines.extend(text::check_lines(&report, args.language));
     args.print_wrapped_text(lines, status)
 }

@@ -1,7 +1,7 @@
 //! The `explain` command says what a broker's log means, and which files to examine next.
 
 use crate::args::Args;
-use crate::exit::fail;
+use crate::exit::{attention_status, fail};
 use crate::progress::with_read_progress;
 use crate::terminal::{print_error, queue_note};
 use crate::{input, stream};
@@ -36,7 +36,7 @@ pub fn run(args: &Args) -> ExitCode {
         let facts = facts! { files = explained.ignored.join(", "), broker = &log.broker };
         queue_note(&args.language.plain("explain.ignored", &facts));
     }
-    let status = u8::from(log.needs_attention());
+    let status = attention_status(log.needs_attention());
     if args.json {
         args.print_result_lines([explained_log::to_json(&log)], status)
     } else {

@@ -1,7 +1,7 @@
 //! The `export` command prints intact messages with their bodies, as JSON Lines.
 
 use crate::args::Args;
-use crate::exit::{EXIT_NO_STARTUP, fail, usage_error};
+use crate::exit::{EXIT_NO_STARTUP, EXIT_OK, attention_status, fail, usage_error};
 use crate::progress::with_streaming_progress;
 use crate::terminal::queue_note;
 use std::process::ExitCode;
@@ -11,7 +11,8 @@ use storescope::recovery::Outcome;
 use storescope::view_model::browse::message_filter;
 use storescope::view_model::results::export;
 
-/// Prints the selected messages. The status is 1 if some of them could not be exported.
+/// Prints the selected messages. The status is 1 if some of them could not be exported, and 2 if
+/// `--lost` was given for a store that the broker cannot load.
 pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
     let field_names = message_filter::fields_for_broker(outcome);
     let parsed = message_filter::parse(&args.filter, field_names);
@@ -25,7 +26,7 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
         only_lost: args.only_lost,
         filter: parsed.filter,
     };
-    let mut output = args.result_writer(0);
+    let mut output = args.result_writer(EXIT_OK);
     let result = with_streaming_progress(args, |progress| {
         analysis.export(&selection, &mut |line| output.write_line(line), progress)
     });
@@ -44,5 +45,5 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
         queue_note(args.language.text("exported.no-startup"));
         return output.finish(EXIT_NO_STARTUP);
     }
-    output.finish(u8::from(!summary.is_complete()))
+    output.finish(attention_status(!summary.is_complete()))
 }

@@ -3,7 +3,7 @@
 
 use super::recovery::severe_hazard_lines;
 use crate::args::Args;
-use crate::exit::{EXIT_NO_STARTUP, fail, usage_error};
+use crate::exit::{EXIT_NO_STARTUP, EXIT_OK, attention_status, fail, usage_error};
 use crate::progress::with_streaming_progress;
 use crate::terminal::ResultWriter;
 use std::process::ExitCode;
@@ -18,13 +18,14 @@ use storescope::view_model::summary::edited_notice;
 
 /// Prints the lost messages as text, JSON or CSV.
 pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
+    // `--excel` also sets `args.csv`. Without an export format, the output is text.
     let format = match (args.json, args.csv) {
         (true, false) => Some(ExportFormat::Json),
         (false, true) => Some(ExportFormat::Csv),
         (false, false) => None,
         (true, true) => return usage_error("give only one of --json, --csv and --excel"),
     };
-    let mut output = args.result_writer(0);
+    let mut output = args.result_writer(EXIT_OK);
     write_header(&mut output, args, outcome, format);
     let text_line = losses::line_formatter(args.language);
     let mut write_loss = |loss: Loss| {
@@ -32,7 +33,7 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
             return;
         }
         match format {
-            Some(_) if args.excel => output.write_line(&spreadsheet_row(&loss)),
+            Some(ExportFormat::Csv) if args.excel => output.write_line(&spreadsheet_row(&loss)),
             Some(format) => output.write_line(&format.row(&loss)),
             // Messages that retention deleted are not losses, so the text output omits them. JSON
             // and CSV list them with that reason.
@@ -40,6 +41,7 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
             None => output.write_line(&text_line(&loss)),
         }
     };
+    // The analysis reports consecutive losses as one run, but each message gets its own line.
     let write_run = &mut |run: Loss| run.each().for_each(&mut write_loss);
     let count = match with_streaming_progress(args, |progress| analysis.losses(write_run, progress))
     {
@@ -101,5 +103,5 @@ fn exit_status(outcome: &Outcome, count: Option<&LossCount>, language: Language)
     }
     let has_losses = count.is_some_and(|count| count.lost() > 0 || count.torn_bytes > 0);
     let has_hazard = severe_hazard_lines(outcome, language).next().is_some();
-    u8::from(has_losses || has_hazard || outcome.is_limited())
+    attention_status(has_losses || has_hazard || outcome.is_limited())
 }

@@ -4,7 +4,7 @@
 use super::replicas;
 use crate::args::Args;
 use crate::clock::now_ms;
-use crate::exit::{EXIT_NO_STARTUP, fail};
+use crate::exit::{EXIT_NO_STARTUP, EXIT_OK, attention_status, fail};
 use crate::input;
 use crate::progress::with_read_progress;
 use crate::terminal::queue_note;
@@ -31,7 +31,7 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
     text::fill_finding_sentences(&mut positions.findings);
     let mut findings = positions.findings.iter();
     let needs_attention = findings.any(|finding| finding.severity != Severity::Info);
-    let mut output = args.result_writer(0);
+    let mut output = args.result_writer(EXIT_OK);
     if args.json {
         output.write_line(&positions.to_json());
     } else {
@@ -39,10 +39,10 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
             output.write_line(&line);
         }
     }
-    output.finish(match outcome.end.fails() {
-        true => EXIT_NO_STARTUP,
-        false => u8::from(needs_attention || outcome.is_limited()),
-    })
+    if outcome.end.fails() {
+        return output.finish(EXIT_NO_STARTUP);
+    }
+    output.finish(attention_status(needs_attention || outcome.is_limited()))
 }
 
 /// Compares two nodes. Each path is a store, or the saved output of `offsets --json`.
@@ -56,6 +56,7 @@ pub fn compare_nodes(args: &Args, other_path: &Path) -> ExitCode {
         Ok(comparison) => comparison,
         Err(error) => return fail(&error),
     };
+    // The comparison of the offsets is still useful if the messages cannot be read.
     let logs = compare_messages(args, nodes).unwrap_or_else(|error| {
         queue_note(&format!(
             "the messages of the nodes were not compared: {error}"
@@ -71,18 +72,26 @@ pub fn compare_nodes(args: &Args, other_path: &Path) -> ExitCode {
         vec![json.to_string()]
     } else {
         let [left, right] = [&args.path, other_path].map(|path| path.display().to_string());
-        let mut lines = nodes::lines(&comparison, [&left, &right], args.language);
-        if let Some(logs) = differing_logs {
-            // Replace the conclusions drawn from the end offsets with the comparison of message
-            // content, because the two would contradict.
-            let conclusion_count =
-                nodes::sentences(&comparison, [&left, &right], args.language).len();
-            lines.splice(..conclusion_count, replicas::lines(args, logs));
-        }
-        lines
+        comparison_lines(args, [&left, &right], &comparison, differing_logs)
     };
     let nodes_differ = !comparison.is_same() || differing_logs.is_some();
-    args.print_result_lines(lines, u8::from(nodes_differ))
+    args.print_result_lines(lines, attention_status(nodes_differ))
+}
+
+/// Returns the comparison of two nodes as text. If their messages differ, that result replaces the
+/// leading conclusions from the end offsets, because the two would contradict.
+fn comparison_lines(
+    args: &Args,
+    names: [&str; 2],
+    offsets: &NodePairComparison,
+    differing_logs: Option<&ReplicaComparison>,
+) -> Vec<String> {
+    let mut lines = nodes::lines(offsets, names, args.language);
+    if let Some(logs) = differing_logs {
+        let conclusion_count = nodes::sentences(offsets, names, args.language).len();
+        lines.splice(..conclusion_count, replicas::lines(args, logs));
+    }
+    lines
 }
 
 /// The name and the files of a node.

@@ -3,7 +3,9 @@
 
 use super::recovery::severe_hazard_lines;
 use crate::args::Args;
-use crate::exit::{EXIT_NO_STARTUP, fail, needs_action, simulation_failed, usage_error};
+use crate::exit::{
+    EXIT_NO_STARTUP, attention_status, fail, needs_action, simulation_failed, usage_error,
+};
 use crate::progress::with_read_progress;
 use crate::terminal::queue_note;
 use std::path::{Path, PathBuf};
@@ -23,7 +25,7 @@ use storescope::types::OpenedStore;
 use storescope::store::find::end_of_data;
 use storescope::store::{ReadError, Store};
 use storescope::view_model::advice;
-use storescope::view_model::results::{plans as words, startup_time};
+use storescope::view_model::results::{plans as plan_text, startup_time};
 use storescope::view_model::summary::{edited_notice, plan_conditions, summary};
 
 /// Prints the repair plans as text or JSON, or one plan as a shell script.
@@ -39,24 +41,10 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
         return fail("recovery of the unmodified store could not be simulated");
     };
     let unrepaired = &unrepaired_plan.expect;
-    let hazards: Vec<String> = severe_hazard_lines(outcome, Language::English).collect();
     let advice = advice::advice_for_json(outcome, Some(plans));
-    let is_lossless = unrepaired
-        .losses
-        .is_some_and(|count| count.lost() == 0 && count.torn_bytes == 0);
-    let needs_attention =
-        !is_lossless || !hazards.is_empty() || needs_action(&advice) || outcome.is_limited();
-    let status = if outcome.end.fails() {
-        EXIT_NO_STARTUP
-    } else {
-        u8::from(needs_attention)
-    };
+    let status = exit_status(outcome, unrepaired, &advice);
     if args.json {
-        let mut json = plans_json(plans, unrepaired);
-        json["advice"] = serde_json::json!(advice);
-        if !hazards.is_empty() {
-            json["findings"] = hazards.into();
-        }
+        let json = plans_json(outcome, plans, unrepaired, &advice);
         return args.print_result_lines([json.to_string()], status);
     }
     if args.sh {
@@ -74,17 +62,32 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
     args.print_wrapped_text(lines, status)
 }
 
+/// Returns the status for starting the store unchanged. Losses that are unknown need attention.
+fn exit_status(outcome: &Outcome, unrepaired: &ExpectedPlanResult, advice: &Advice) -> u8 {
+    if outcome.end.fails() {
+        return EXIT_NO_STARTUP;
+    }
+    let is_lossless = unrepaired
+        .losses
+        .is_some_and(|count| count.lost() == 0 && count.torn_bytes == 0);
+    let has_hazard = severe_hazard_lines(outcome, Language::English)
+        .next()
+        .is_some();
+    attention_status(!is_lossless || has_hazard || needs_action(advice) || outcome.is_limited())
+}
+
 /// Returns the number of bytes in a repaired copy, or `None` if no plan can be applied.
 fn repaired_copy_size(opened: &OpenedStore, plans: &[Plan]) -> Result<Option<u64>, ReadError> {
     // A repair needs the store's bytes, which most capsules leave out.
     let is_complete = opened.has_all_bytes() && !opened.stores.is_empty();
-    if !is_complete || words::best_repair(plans).is_none() {
+    if !is_complete || plan_text::best_repair(plans).is_none() {
         return Ok(None);
     }
     sparse_copy_size(&opened.store).map(Some)
 }
 
-/// Puts the summary and the severe risks before `plan_lines`, and the basis of the result after.
+/// Puts the summary and the severe risks before `plan_lines`, and the fastest plan and the basis of
+/// the result after them.
 fn with_summary(
     plan_lines: Vec<String>,
     outcome: &Outcome,
@@ -103,10 +106,10 @@ fn with_summary(
         sentences.extend(summary.fix);
     }
     // The conditions of the best plan are printed with that plan.
-    let best_plan = plans.first().into_iter();
-    let best_conditions: Vec<Sentence> = best_plan
-        .flat_map(|plan| plan_conditions(plan, language))
-        .collect();
+    let best_conditions = plans
+        .first()
+        .map(|best| plan_conditions(best, language))
+        .unwrap_or_default();
     let conditions = summary.conditions.into_iter();
     sentences.extend(conditions.filter(|condition| !best_conditions.contains(condition)));
 
@@ -114,26 +117,40 @@ fn with_summary(
     lines.extend(severe_hazard_lines(outcome, language));
     lines.push(String::new());
     lines.extend(plan_lines);
-    lines.extend(words::describe_fastest_plan(plans, language).map(|why| why.to_string()));
+    lines.extend(plan_text::describe_fastest_plan(plans, language).map(|why| why.to_string()));
     let basis_label = language.text("banner.basis");
     lines.push(format!("{basis_label} {}", summary.basis));
     lines
 }
 
-fn plans_json(plans: &[Plan], unrepaired: &ExpectedPlanResult) -> serde_json::Value {
+/// Returns the output of `plan --json`. It has a `findings` member only if there are severe risks.
+fn plans_json(
+    outcome: &Outcome,
+    plans: &[Plan],
+    unrepaired: &ExpectedPlanResult,
+    advice: &Advice,
+) -> serde_json::Value {
     let plans: Vec<_> = plans
         .iter()
-        .map(|plan| {
-            serde_json::json!({
-                "title": join_sentences(&words::instructions(plan, Language::English)),
-                "steps": plan.steps().collect::<Vec<_>>(),
-                "expect": expected_result_json(plan),
-                "why": join_sentences(&words::describe_result(plan, unrepaired, Language::English)),
-                "price": join_sentences(&words::describe_caveats_and_side_effects(plan, Language::English)),
-            })
-        })
+        .map(|plan| plan_json(plan, unrepaired))
         .collect();
-    serde_json::json!({ "plans": plans })
+    let mut json = serde_json::json!({ "plans": plans, "advice": advice });
+    let hazards: Vec<String> = severe_hazard_lines(outcome, Language::English).collect();
+    if !hazards.is_empty() {
+        json["findings"] = hazards.into();
+    }
+    json
+}
+
+fn plan_json(plan: &Plan, unrepaired: &ExpectedPlanResult) -> serde_json::Value {
+    let language = Language::English;
+    serde_json::json!({
+        "title": join_sentences(&plan_text::instructions(plan, language)),
+        "steps": plan.steps().collect::<Vec<_>>(),
+        "expect": expected_result_json(plan),
+        "why": join_sentences(&plan_text::describe_result(plan, unrepaired, language)),
+        "price": join_sentences(&plan_text::describe_caveats_and_side_effects(plan, language)),
+    })
 }
 
 /// Returns the `expect` member of a plan in the output of `plan --json`.
@@ -142,6 +159,8 @@ fn expected_result_json(plan: &Plan) -> serde_json::Value {
     // A null in the JSON means that the value was not computed.
     let effects = if expect.starts { expect.effects } else { None };
     let effect = |count: fn(&StartupSideEffects) -> u64| effects.as_ref().map(count);
+    let shifted_offsets =
+        effect(|effects| effects.offsets_shifted + effects.internal_offsets_shifted);
     serde_json::json!({
         "starts": expect.starts,
         "lost": expect.lost(),
@@ -159,7 +178,7 @@ fn expected_result_json(plan: &Plan) -> serde_json::Value {
         "transactionsAffected": effect(StartupSideEffects::transactions_affected),
         "deletedByRetention": effect(|effects| effects.deleted_by_retention),
         "replicasDiverge": effect(|effects| effects.replicas_diverge),
-        "offsetsShifted": effect(|effects| effects.offsets_shifted + effects.internal_offsets_shifted),
+        "offsetsShifted": shifted_offsets,
         "fillers": effect(|effects| effects.fillers),
         "metadataLost": effect(|effects| effects.metadata_lost),
         "uncountedLosses": effect(|effects| effects.uncounted_losses),
@@ -167,8 +186,8 @@ fn expected_result_json(plan: &Plan) -> serde_json::Value {
 }
 
 fn join_sentences(sentences: &[Sentence]) -> String {
-    let words: Vec<String> = sentences.iter().map(Sentence::to_string).collect();
-    words.join(" ")
+    let texts: Vec<String> = sentences.iter().map(Sentence::to_string).collect();
+    texts.join(" ")
 }
 
 /// Returns the size of a sparse copy, which leaves out the zeros at the end of each file.
@@ -190,12 +209,12 @@ fn plan_lines(
     let language = args.language;
     let mut lines = Vec::new();
     for (number, plan) in (1..).zip(plans) {
-        let result = join_sentences(&words::describe_result(plan, unrepaired, language));
+        let result = join_sentences(&plan_text::describe_result(plan, unrepaired, language));
         lines.push(format!("{number}. {result}"));
-        for instruction in words::instructions(plan, language) {
+        for instruction in plan_text::instructions(plan, language) {
             lines.push(format!("   - {instruction}"));
         }
-        let mut remarks = words::describe_caveats_and_side_effects(plan, language);
+        let mut remarks = plan_text::describe_caveats_and_side_effects(plan, language);
         if plan.expect.starts && !plan.needs_a_backup() {
             remarks.push(startup_time::describe_startup_work_and_time(
                 plan.expect.bytes_read,
@@ -237,6 +256,7 @@ fn choose_script_plan<'p>(
             "this plan needs a backup or a replica, so there is no script",
         ));
     }
+    // The user asked for a script although no repair is advised, so say what the advice is.
     if advice.action != AdvisedAction::Repair && !outcome.end.fails() {
         queue_note(&advice.sentence);
     }
@@ -247,7 +267,7 @@ fn choose_script_plan<'p>(
     if plan.is_unrepaired() {
         queue_note("this plan changes no file, so there is no script");
         let may_lose_messages = unrepaired.lost() != Some(0);
-        return Err(ExitCode::from(u8::from(may_lose_messages)));
+        return Err(ExitCode::from(attention_status(may_lose_messages)));
     }
     Ok(plan)
 }

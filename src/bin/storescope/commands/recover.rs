@@ -27,13 +27,12 @@ pub fn run(args: &Args, analysis: Analysis) -> ExitCode {
         Err(error) => return usage_error(&error.to_string()),
     };
     // The summary is still printed if the plans cannot be computed, but the command fails.
-    let plans = analysis.plans(&mut drop);
-    let plans = plans
-        .inspect_err(|error| print_error(&error.to_string()))
-        .ok();
-    let status = match plans {
-        Some(_) => exit_status(&outcome),
-        None => EXIT_FAILED,
+    let (plans, status) = match analysis.plans(&mut drop) {
+        Ok(plans) => (Some(plans), exit_status(&outcome)),
+        Err(error) => {
+            print_error(&error.to_string());
+            (None, EXIT_FAILED)
+        }
     };
     if args.json {
         return args.print_result_lines([text::outcome_json(&outcome)], status);
@@ -44,6 +43,7 @@ pub fn run(args: &Args, analysis: Analysis) -> ExitCode {
         lines.push(String::new());
         lines.extend(text::detail_lines(&outcome, args.language));
     } else {
+        // Only `--verbose` lists every finding, including those about ignored input.
         note_ignored_input(args, &outcome);
     }
     args.print_wrapped_text(lines, status)

@@ -14,7 +14,7 @@ use storescope::view_model::summary::summary;
 use storescope::view_model::text;
 
 /// Simulates recovery, queues a note for anything that makes the result incomplete, and then runs
-/// `command` on the result.
+/// `command` on the result. If the store is unreadable, this prints why and fails instead.
 pub fn run_after_startup(
     args: &Args,
     analysis: &Analysis,

@@ -7,7 +7,7 @@ use crate::input::{note_ignored_input, report_unreadable};
 use crate::output_file::OutputFile;
 use crate::progress::with_read_progress;
 use crate::terminal::{EXIT_FAILED, print_error};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::ExitCode;
 use storescope::Analysis;
 use storescope::evidence::Evidence;
@@ -27,28 +27,35 @@ pub fn run(args: &Args, mut analysis: Analysis) -> ExitCode {
         ));
     };
     report_unreadable(analysis.opened());
+    match analyse_and_write(args, &mut analysis, output, format) {
+        Ok(status) => ExitCode::from(status),
+        Err(error) => fail(&error),
+    }
+}
+
+/// Analyses the store, writes its report to `output`, and returns the exit status. If the losses
+/// cannot be counted, the report is still written, but the status is a failure.
+fn analyse_and_write(
+    args: &Args,
+    analysis: &mut Analysis,
+    output: &Path,
+    format: Format,
+) -> Result<u8, String> {
+    let report_file = OutputFile::new_outside_stores(&args.paths, output)?;
     // A Markdown report links to an SVG file next to it. The extension is appended so that no other
     // report's file is overwritten.
-    let svg_path = (format == Format::Markdown).then(|| output.with_added_extension("svg"));
-    let output_file = |path: &PathBuf| OutputFile::new_outside_stores(&args.paths, path);
-    let (report_file, svg_file) = match (
-        output_file(output),
-        svg_path.as_ref().map(output_file).transpose(),
-    ) {
-        (Ok(report_file), Ok(svg_file)) => (report_file, svg_file),
-        (Err(error), _) | (_, Err(error)) => return fail(&error),
-    };
-    let (evidence, outcome) = match evidence_and_outcome(&mut analysis) {
-        Ok(both) => both,
-        Err(error) => return fail(&error.to_string()),
-    };
+    let svg_file = (format == Format::Markdown)
+        .then(|| OutputFile::new_outside_stores(&args.paths, &output.with_added_extension("svg")))
+        .transpose()?;
+    let (evidence, outcome) = evidence_and_outcome(analysis).map_err(|error| error.to_string())?;
     note_ignored_input(args, &outcome);
-    let mut status = exit_status(&outcome);
-    if evidence.losses.is_none() && outcome.end.is_loaded() {
+    let status = if evidence.losses.is_none() && outcome.end.is_loaded() {
         print_error("the losses could not be counted; the report says why");
-        status = EXIT_FAILED;
-    }
-    let report_options = ReportOptions {
+        EXIT_FAILED
+    } else {
+        exit_status(&outcome)
+    };
+    let options = ReportOptions {
         format,
         language: args.language,
         made_ms: now_ms(),
@@ -56,10 +63,8 @@ pub fn run(args: &Args, mut analysis: Analysis) -> ExitCode {
         words: args.author_notes.clone(),
         picture: svg_file.is_some().then(|| svg_markdown_link_target(output)),
     };
-    match write_report(evidence, &report_options, &report_file, svg_file.as_ref()) {
-        Ok(()) => ExitCode::from(status),
-        Err(error) => fail(&error),
-    }
+    write_report(evidence, &options, &report_file, svg_file.as_ref())?;
+    Ok(status)
 }
 
 /// Writes the picture if there is a file for it, and then the report that links to it.

@@ -46,8 +46,8 @@ pub fn summary_lines(
         let text_lines: usize = lengths.iter().sum();
         let blank_lines = lengths.iter().filter(|length| **length > 0).count();
         warnings = screen.warning_lines(MAX_LINES.saturating_sub(text_lines + blank_lines));
-        // The table of counts gives way if the screen is still too long. Its last rows matter
-        // least.
+        // At least one warning is shown, so the screen may still be too long. `join_sections` then
+        // drops the blank lines, and the table of counts loses its last, least important rows.
         let excess = (text_lines + warnings.len()).saturating_sub(MAX_LINES);
         counts.truncate(counts.len().saturating_sub(excess));
     }
@@ -144,8 +144,8 @@ impl SummaryScreen {
             .collect()
     }
 
-    /// Returns a table of how many messages each option loses and redelivers. It is empty if there
-    /// are no options.
+    /// Returns a table of how many messages each of the best few plans loses and redelivers. It is
+    /// empty if there are no plans to compare.
     fn plan_comparison_table(&self) -> Vec<String> {
         const MAX_OPTIONS: usize = 4;
         const COLUMN_GAP: usize = 3;
@@ -174,8 +174,8 @@ impl SummaryScreen {
             |cell: &str, width: usize| " ".repeat(width + COLUMN_GAP - display_width(cell)) + cell;
         let heading = text("screen.options");
         let mut lines = Vec::new();
-        for [name, lost, redelivered] in &rows {
-            let label = if lines.is_empty() { &heading } else { "" };
+        for (index, [name, lost, redelivered]) in rows.iter().enumerate() {
+            let label = if index == 0 { &heading } else { "" };
             lines.push(
                 wrap::pad_to_width(label, LABEL_COLUMNS)
                     + &wrap::pad_to_width(name, name_width)

@@ -6,7 +6,7 @@ use super::worker_process::HOST_SETTINGS_VARIABLE;
 use axum::Router;
 use axum::body::{Body, Bytes};
 use axum::extract::ws::{Message, WebSocket, WebSocketUpgrade};
-use axum::extract::{Path as Named, Request, State};
+use axum::extract::{Path as UrlPath, Request, State};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use axum::middleware::{self, Next};
 use axum::response::{IntoResponse, Redirect, Response};
@@ -59,7 +59,7 @@ pub fn serve(
         .route(&format!("/{token}"), get(async || redirect_to_page))
         .route(
             &format!("/{token}/"),
-            get(|state| serve_file(state, Named(String::new()))),
+            get(|state| serve_file(state, UrlPath(String::new()))),
         )
         .route(
             &format!("/{token}/reader/{{node}}"),
@@ -131,7 +131,7 @@ fn is_loopback(host: &str) -> bool {
 
 async fn serve_file(
     State(served): State<Arc<ServerState>>,
-    Named(name): Named<String>,
+    UrlPath(name): UrlPath<String>,
 ) -> Response {
     let Some(StaticFile {
         kind,
@@ -156,7 +156,7 @@ const MAX_MESSAGE_BYTES: usize = 1 << 30;
 
 async fn upgrade_worker_socket(
     State(served): State<Arc<ServerState>>,
-    Named(node): Named<usize>,
+    UrlPath(node): UrlPath<usize>,
     socket: WebSocketUpgrade,
 ) -> Response {
     let Some(store) = served.nodes.get(node).cloned() else {
@@ -220,7 +220,7 @@ async fn relay_to_worker_process(
         .spawn()?;
     let (Some(mut requests), Some(mut responses)) = (process.stdin.take(), process.stdout.take())
     else {
-        return Ok(());
+        unreachable!("the child was spawned with both pipes");
     };
     let (to_page, mut from_page) = socket.split();
     let to_page = Mutex::new(to_page);

@@ -77,8 +77,9 @@ pub fn ensure_empty(destination: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Copies `original` into `destination`, and applies `steps` to the copy. After an error, nothing
-/// of the copy stays.
+/// Copies `original` into `destination`, and applies `steps` to the copy. The copy is built in a
+/// staging folder, which is removed if that fails. If moving it into place fails, the error tells
+/// the user to remove `destination`.
 pub fn write_repaired_copy(
     disk: &mut dyn Disk,
     original: &Original<'_>,

@@ -193,10 +193,14 @@ impl EditedTree<'_> {
         Ok(&mut unknown.insert(EditedPath { was_file, now }).now)
     }
 
-    /// Marks what is on disk at and below a path as deleted. Returns true if nothing stays there.
-    /// A folder that is a mount point or a symbolic link is only emptied, so that the broker keeps
-    /// using the disk that the operator chose. `visited` are the real paths above it.
-    fn mark_deleted(&mut self, path: &RelativePath, visited: Option<&Visited<'_>>) -> Result<bool> {
+    /// Marks what is on disk at and below a path as deleted. Returns true if nothing stays there. A
+    /// folder that is a mount point or a symbolic link is only emptied, so that the broker keeps
+    /// using the disk that the operator chose. `ancestors` are the real paths above it.
+    fn mark_deleted(
+        &mut self,
+        path: &RelativePath,
+        ancestors: Option<&Visited<'_>>,
+    ) -> Result<bool> {
         let host_path = path.under(self.root);
         if !host_path.is_dir() {
             *self.file(path)? = None;
@@ -209,17 +213,18 @@ impl EditedTree<'_> {
             .canonicalize()
             .at(&host_path)?;
         let is_cycle = real_parent.starts_with(&real_path)
-            || visited.is_some_and(|above| above.is_within(&real_path));
+            || ancestors.is_some_and(|above| above.is_within(&real_path));
         if is_cycle {
             return Err("this link leads to a folder above it; remove the link").at(&host_path);
         }
         let visited = Visited {
             real: &real_path,
-            above: visited,
+            above: ancestors,
         };
         let mut is_removed = !host_path.is_symlink() && is_same_device(&real_path, &real_parent)?;
         for entry in fs::read_dir(&host_path).at(&host_path)? {
             let child = path.join(entry.at(&host_path)?.file_name())?;
+            // `lost+found` belongs to the file system, so it stays, and so does its folder.
             let is_child_removed =
                 !child.is_lost_and_found() && self.mark_deleted(&child, Some(&visited))?;
             is_removed &= is_child_removed;
@@ -263,26 +268,28 @@ impl EditedTree<'_> {
         let repaired_files = files
             .iter()
             .filter_map(|file| file.states.repaired.as_ref());
-        let needed: BTreeSet<_> = repaired_files
+        let needed_folders: BTreeSet<_> = repaired_files
             .flat_map(|file| file.path.ancestors())
             .collect();
-        let created = needed.iter().filter(|path| !is_folder(path));
-        let mut paths: BTreeSet<_> = extra_folders.iter().cloned().collect();
-        for folder in created.chain(&self.deleted_folders) {
-            paths.extend([folder.clone(), folder.parent()]);
+        let created_folders = needed_folders.iter().filter(|path| !is_folder(path));
+        let mut affected_folders: BTreeSet<_> = extra_folders.iter().cloned().collect();
+        for folder in created_folders.chain(&self.deleted_folders) {
+            affected_folders.extend([folder.clone(), folder.parent()]);
         }
-        let states = files.iter().flat_map(|file| file.states.iter());
-        paths.extend(states.map(|file| file.path.parent()));
+        let file_states = files.iter().flat_map(|file| file.states.iter());
+        affected_folders.extend(file_states.map(|file| file.path.parent()));
         let folder_change = |path: RelativePath| {
             let attributes = existing_folder_attributes(self.root, &path)?;
-            let is_deleted = self.deleted_folders.contains(&path) && !needed.contains(&path);
+            // A deleted folder stays if a later step has put a file into it.
+            let is_deleted =
+                self.deleted_folders.contains(&path) && !needed_folders.contains(&path);
             let states = States {
                 original: is_folder(&path).then_some(attributes),
                 repaired: (!is_deleted).then_some(attributes.without_time()),
             };
             Ok(FolderChange { path, states })
         };
-        paths.into_iter().map(folder_change).collect()
+        affected_folders.into_iter().map(folder_change).collect()
     }
 }
 
@@ -335,8 +342,12 @@ impl Recorder<'_> {
             change.shared_checksum = input.checksum(&change.shared_ranges())?;
         }
         if let Some(path) = original {
-            let is_deleted = repaired.is_none();
-            change.states.original = Some(self.original_state(path, &change, is_deleted)?);
+            let is_deleted_link = repaired.is_none() && path.under(self.root).is_symlink();
+            change.states.original = Some(if is_deleted_link {
+                self.link_state(path)?
+            } else {
+                self.original_state(path, &change)?
+            });
         }
         if let Some((path, file)) = repaired {
             change.states.repaired = Some(self.repaired_state(path, file, &change)?);
@@ -344,38 +355,38 @@ impl Recorder<'_> {
         Ok(change)
     }
 
-    /// Returns the state of a file on disk. Each page that the repair changes gets an offset in the
-    /// saved original bytes, unless it is all zeros. A deleted link is saved as its target's path.
-    fn original_state(
-        &mut self,
-        path: &RelativePath,
-        change: &FileChange,
-        is_deleted: bool,
-    ) -> Result<FileState> {
+    /// Returns the state of a symbolic link, which is saved as the path of its target.
+    fn link_state(&self, path: &RelativePath) -> Result<FileState> {
         let host_path = path.under(self.root);
-        let mut state = FileState {
+        let target = fs::read_link(&host_path).at(&host_path)?;
+        Ok(FileState {
             path: path.clone(),
             length: 0,
             attributes: Attributes::default(),
-            link: None,
+            link: Some(encode(target.as_os_str())),
             extents: Vec::new(),
-        };
-        if is_deleted && host_path.is_symlink() {
-            state.link = Some(encode(
-                fs::read_link(&host_path).at(&host_path)?.as_os_str(),
-            ));
-            return Ok(state);
-        }
+        })
+    }
+
+    /// Returns the state of a file on disk. Each page that the repair changes gets an offset in the
+    /// saved original bytes, unless it is all zeros.
+    fn original_state(&mut self, path: &RelativePath, change: &FileChange) -> Result<FileState> {
+        let host_path = path.under(self.root);
         let meta = fs::metadata(&host_path).at(&host_path)?;
         let input = Input::open(&host_path)?;
-        state.length = meta.len();
-        state.attributes = Attributes::of(&meta);
-        for range in change.changed_ranges(state.length) {
+        let mut extents = Vec::new();
+        for range in change.changed_ranges(meta.len()) {
             for chunk in input.data_ranges(range)?.into_iter().flat_map(chunks) {
-                self.add_original_pages(&mut state.extents, chunk.start, &input.read(chunk)?);
+                self.add_original_pages(&mut extents, chunk.start, &input.read(chunk)?);
             }
         }
-        Ok(state)
+        Ok(FileState {
+            path: path.clone(),
+            length: meta.len(),
+            attributes: Attributes::of(&meta),
+            link: None,
+            extents,
+        })
     }
 
     /// Adds the pages at `offset` to `extents`, and reserves space for the nonzero ones.

@@ -75,6 +75,7 @@ impl Locks {
                 Some(_) if path.is_dir() => {}
                 Some(_) => self.hold(&path, open_for_writing(&path), LockMode::Exclusive)?,
                 None if lock.parent().under(root).is_dir() => missing.push(lock),
+                // The directory itself is missing, so there is nothing to lock.
                 None => {}
             }
         }
@@ -86,7 +87,8 @@ impl Locks {
             keeping_folder_time(disk, &path, Operation::CreateFile)?;
             let attributes_result = disk.run(&path, Operation::SetAttributes(attributes));
             self.hold(&path, open_for_writing(&path), LockMode::Exclusive)?;
-            // The file is registered before that error is returned, so that it is removed again.
+            // A failure to set the attributes is returned only after the file is registered, so
+            // that the file is removed again.
             self.temporary.push(lock.clone());
             attributes_result?;
         }

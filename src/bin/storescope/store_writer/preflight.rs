@@ -77,15 +77,18 @@ pub fn ensure_writable(root: &Path, changes: &Changes) -> Result<()> {
         )
     };
     for file in &changes.files {
-        // A file that is created or deleted needs only access to its folder.
+        // A file that is created, deleted or only renamed needs only access to its folder.
         let [Some(original), Some(repaired)] = Side::BOTH.map(|side| file.states.get(side)) else {
             continue;
         };
         let every_byte: Range<u64> = 0..original.length.max(repaired.length);
         let is_only_renamed = without(&every_byte, &file.shared_ranges()).is_empty();
+        if is_only_renamed {
+            continue;
+        }
         // After an interrupted rename, the file may be at either path.
         let paths = [original, repaired].map(|state| state.path.under(root));
-        if let Some(path) = paths.iter().find(|path| path.is_file() && !is_only_renamed) {
+        if let Some(path) = paths.iter().find(|path| path.is_file()) {
             let handle = open_for_writing(path).map_err(|error| access_error(path, error))?;
             if has_other_names(&handle.metadata().at(path)?) {
                 let why = "this file has another hard link, such as a backup, which would change too; replace the link with a copy, or use --copy";

@@ -71,8 +71,8 @@ impl Transition<'_> {
         Ok(())
     }
 
-    /// Gives a file the path, content and attributes of `state`, and syncs it. Content that is
-    /// already right is not written again. A symbolic link is only created.
+    /// Gives a file the path, content and attributes of `state`, and syncs it. A symbolic link is
+    /// only created.
     fn write_file(
         &self,
         file: &FileChange,
@@ -81,43 +81,62 @@ impl Transition<'_> {
         disk: &mut dyn Disk,
     ) -> Result<()> {
         let path = state.path.under(self.root);
-        match (self.current_path(file)?, &state.link) {
-            (None, Some(target)) => return disk.run(&path, Operation::CreateLink(&decode(target))),
-            (Some(_), Some(_)) => return Ok(()),
-            (None, None) => disk.run(&path, Operation::CreateFile)?,
-            (Some(old), None) if *old != state.path => {
+        let current_path = self.current_path(file)?;
+        if let Some(target) = &state.link {
+            if current_path.is_none() {
+                disk.run(&path, Operation::CreateLink(&decode(target)))?;
+            }
+            return Ok(());
+        }
+        match current_path {
+            None => disk.run(&path, Operation::CreateFile)?,
+            Some(old) if *old != state.path => {
                 disk.run(&old.under(self.root), Operation::RenameTo(&path))?;
             }
-            (Some(_), None) => {}
+            Some(_) => {}
         }
+        self.write_content(file, state, side, disk)?;
+        disk.run(&path, Operation::SetAttributes(state.attributes))?;
+        disk.run(&path, Operation::Sync)
+    }
+
+    /// Gives the file at the path of `state` its length and bytes. Nothing is written if they are
+    /// already right.
+    fn write_content(
+        &self,
+        file: &FileChange,
+        state: &FileState,
+        side: Side,
+        disk: &mut dyn Disk,
+    ) -> Result<()> {
+        let path = state.path.under(self.root);
         let input = Input::open(&path)?;
         let allocated_ranges = input.data_ranges(0..state.length)?;
         let wanted_ranges = state.allocated_ranges();
-        let lacks_blocks = wanted_ranges
+        // A hole reads as zeros, so comparing the content does not show missing blocks.
+        let has_all_blocks = wanted_ranges
             .iter()
-            .any(|range| !without(range, &allocated_ranges).is_empty());
-        if lacks_blocks || !self.has_content(&input, file, side)? {
-            // Truncating and extending turns everything after the shared bytes into a hole.
-            if input.length()? > file.shared_length {
-                disk.run(&path, Operation::SetLength(file.shared_length))?;
-            }
-            if state.length > file.shared_length {
-                disk.run(&path, Operation::SetLength(state.length))?;
-            }
-            let holes = file
-                .patches
-                .iter()
-                .flat_map(|patch| without(patch, &wanted_ranges));
-            for hole in holes {
+            .all(|range| without(range, &allocated_ranges).is_empty());
+        if has_all_blocks && self.has_content(&input, file, side)? {
+            return Ok(());
+        }
+        // Truncating and extending turns everything after the shared bytes into a hole.
+        if input.length()? > file.shared_length {
+            disk.run(&path, Operation::SetLength(file.shared_length))?;
+        }
+        if state.length > file.shared_length {
+            disk.run(&path, Operation::SetLength(state.length))?;
+        }
+        for patch in &file.patches {
+            for hole in without(patch, &wanted_ranges) {
                 disk.run(&path, Operation::PunchHole(hole))?;
             }
-            for chunk in wanted_ranges.into_iter().flat_map(chunks) {
-                let bytes = state.read(chunk.clone(), side, self.saved)?;
-                disk.run(&path, Operation::Write(chunk.start, &bytes))?;
-            }
         }
-        disk.run(&path, Operation::SetAttributes(state.attributes))?;
-        disk.run(&path, Operation::Sync)
+        for chunk in wanted_ranges.into_iter().flat_map(chunks) {
+            let bytes = state.read(chunk.clone(), side, self.saved)?;
+            disk.run(&path, Operation::Write(chunk.start, &bytes))?;
+        }
+        Ok(())
     }
 
     /// Returns the path at which a file is now. A folder there is the other state of that path, and

@@ -208,7 +208,7 @@ impl UndoFile {
         &self.path
     }
 
-    /// Reads all of the file once, and fails if it is damaged or of a later version.
+    /// Reads all of the file once, and fails if it is damaged or has another format or version.
     pub fn open(path: &Path) -> Result<Self> {
         let input = Input::open(path)?;
         let invalid = |why: &dyn std::fmt::Display| {
@@ -222,7 +222,7 @@ impl UndoFile {
         let json = input.read(entry_range(MANIFEST)?)?;
         // The header is parsed first, because the rest may differ in another version.
         let header: Header = serde_json::from_slice(&json).map_err(|error| invalid(&error))?;
-        if header != Header::default() {
+        if header.format != FORMAT || header.version != VERSION {
             let Header { format, version } = header;
             let why = format!(
                 "this release cannot read the format {format} {version}; use the release that wrote the file"

@@ -44,16 +44,17 @@ impl<'a> Choice<'a> {
             .iter()
             .find(|plan| plan.is_unrepaired())
             .ok_or("recovery of the unmodified store could not be simulated".to_owned())?;
+        // The plans are numbered from 1, best first. The argument parser rejects 0.
         let number = args.plan.unwrap_or(1);
         let plan = plans
             .get(number - 1)
             .ok_or_else(|| format!("--plan takes a number from 1 to {}", plans.len()))?;
         let action = AdvisedAction::of(&outcome, Some(plans));
-        let advice = |language| advice::sentence(&outcome, Some(plans), language).to_string();
+        let advice_in = |language| advice::sentence(&outcome, Some(plans), language).to_string();
         if args.plan.is_none() && !is_advised(plan, action, &outcome) {
             return Err(format!(
                 "no repair is advised. {} To apply a plan anyway, list them with `storescope plan`, and choose one with --plan N",
-                advice(Language::English)
+                advice_in(Language::English)
             )
             .into());
         }
@@ -64,7 +65,7 @@ impl<'a> Choice<'a> {
             number,
             unrepaired: unrepaired_plan.expect,
             action,
-            advice: advice(args.language),
+            advice: advice_in(args.language),
             unsettled: match args.plan {
                 Some(_) => Vec::new(),
                 None => basis.depends_on(),

@@ -57,44 +57,57 @@ fn failure(error: &store_writer::Error) -> ExitCode {
     ExitCode::from(1)
 }
 
-/// Validates the paths for the selected mode, and runs it. With the undo file of an interrupted
-/// repair, `--in-place` completes that repair instead of choosing a plan.
+/// Runs the selected mode.
 fn dispatch(args: Args, disk: &mut HostDisk) -> Result<ExitCode> {
-    let all_paths = [args.paths.clone(), args.other_stores.concat()].concat();
     match args.repair.clone() {
         Mode::Print => Ok(with_plan(args, |chosen| Ok(chosen.print()))),
-        Mode::Copy(folder) => {
-            let destination = settings::nameable_path(&folder)?;
-            copy::ensure_empty(&destination)?;
-            ensure_outside_stores(&all_paths, &destination, "folder")?;
-            let listing = list_before_analysis(&args)?;
-            Ok(with_plan(args, |chosen| {
-                chosen.copy(disk, &listing, &destination)
-            }))
-        }
-        Mode::InPlace(undo_path) => {
-            let root = root_on_disk(&args)?;
-            ensure_outside_stores(&all_paths, &undo_path, "file")?;
-            let earlier_undo = open_earlier_undo_file(&undo_path)?;
-            if let Some(undo) = &earlier_undo
-                && !in_place::is_unrepaired(&root, undo)?
-            {
-                return complete(&args, disk, &root, undo);
-            }
-            let listing = list_before_analysis(&args)?;
-            Ok(with_plan(args, |chosen| match &earlier_undo {
-                Some(undo) => chosen.repeat(disk, undo),
-                None => chosen.in_place(disk, &listing, &undo_path),
-            }))
-        }
-        Mode::Revert(undo_path) => {
-            let root = root_on_disk(&args)?;
-            let undo = UndoFile::open(&undo_path)?;
-            let promise = Promise::read(&undo)?;
-            in_place::revert(disk, &root, &undo)?;
-            Ok(Report::new(&args, &promise).print_reverted())
-        }
+        Mode::Copy(folder) => repair_copy(args, disk, &folder),
+        Mode::InPlace(undo_path) => repair_in_place(args, disk, &undo_path),
+        Mode::Revert(undo_path) => revert(&args, disk, &undo_path),
     }
+}
+
+/// Writes a repaired copy of the store into `folder`, which must be new or empty.
+fn repair_copy(args: Args, disk: &mut HostDisk, folder: &Path) -> Result<ExitCode> {
+    let destination = settings::nameable_path(folder)?;
+    copy::ensure_empty(&destination)?;
+    ensure_outside_stores(&all_store_paths(&args), &destination, "folder")?;
+    let listing = list_before_analysis(&args)?;
+    Ok(with_plan(args, |chosen| {
+        chosen.copy(disk, &listing, &destination)
+    }))
+}
+
+/// Repairs the store itself. With the undo file of an interrupted repair, this completes that
+/// repair instead of choosing a plan.
+fn repair_in_place(args: Args, disk: &mut HostDisk, undo_path: &Path) -> Result<ExitCode> {
+    let root = root_on_disk(&args)?;
+    ensure_outside_stores(&all_store_paths(&args), undo_path, "file")?;
+    let earlier_undo = open_earlier_undo_file(undo_path)?;
+    if let Some(undo) = &earlier_undo
+        && !in_place::is_unrepaired(&root, undo)?
+    {
+        return complete(&args, disk, &root, undo);
+    }
+    let listing = list_before_analysis(&args)?;
+    Ok(with_plan(args, |chosen| match &earlier_undo {
+        Some(undo) => chosen.repeat(disk, undo),
+        None => chosen.in_place(disk, &listing, undo_path),
+    }))
+}
+
+/// Restores the store from an undo file.
+fn revert(args: &Args, disk: &mut HostDisk, undo_path: &Path) -> Result<ExitCode> {
+    let root = root_on_disk(args)?;
+    let undo = UndoFile::open(undo_path)?;
+    let promise = Promise::read(&undo)?;
+    in_place::revert(disk, &root, &undo)?;
+    Ok(Report::new(args, &promise).print_reverted())
+}
+
+/// Returns the paths of the store and of its replicas.
+fn all_store_paths(args: &Args) -> Vec<PathBuf> {
+    [args.paths.clone(), args.other_stores.concat()].concat()
 }
 
 /// Returns the folder that the paths in an undo file are relative to.

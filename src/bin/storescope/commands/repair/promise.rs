@@ -114,30 +114,39 @@ impl Promise {
         let mut options = args.startup_options();
         options.release.clone_from(&self.release);
         let analysis = open_with_replicas(args, paths, &options)?.with_settings_of(&self.steps);
-        let outcome = with_read_progress(|progress| analysis.outcome(progress));
-        let outcome = outcome.map_err(|error| error.to_string())?;
+        let outcome = with_read_progress(|progress| analysis.outcome(progress))
+            .map_err(|error| error.to_string())?;
         let plans = analysis
             .plans(&mut drop)
             .map_err(|error| error.to_string())?;
-        let unrepaired_plan = plans
+        // These files are already repaired, so the plan without repairs describes their startup.
+        let lost = plans
             .iter()
-            .find(|plan| plan.is_unrepaired() && plan.is_served());
-        let lost = unrepaired_plan.and_then(|plan| plan.expect.user_lost());
-        // A plan other than the best one may leave damage that the best one repairs.
-        let is_incomplete = match AdvisedAction::of(&outcome, Some(plans)) {
-            AdvisedAction::Repair => self.number == 1,
+            .find(|plan| plan.is_unrepaired() && plan.is_served())
+            .and_then(|plan| plan.expect.user_lost());
+        let current_advice = || advice::sentence(&outcome, Some(plans), args.language).to_string();
+        let (Some(lost), Some(promised)) = (lost, self.user_lost) else {
+            return Ok(Some(current_advice()));
+        };
+        if lost > promised {
+            let facts = facts! { lost = lost, promised = promised };
+            return Ok(Some(args.language.plain("repair.broken.loses", &facts)));
+        }
+        let is_startup_blocked = outcome.end.beside;
+        let is_incomplete = self.is_contradicted_by(AdvisedAction::of(&outcome, Some(plans)));
+        Ok((is_startup_blocked || is_incomplete).then(current_advice))
+    }
+
+    /// Returns true if the action that is advised for the repaired store shows that the repair is
+    /// incomplete.
+    fn is_contradicted_by(&self, action: AdvisedAction) -> bool {
+        let is_best_plan = self.number == 1;
+        match action {
+            // A plan other than the best one may leave damage that the best one repairs.
+            AdvisedAction::Repair => is_best_plan,
             AdvisedAction::Unknown => true,
             AdvisedAction::Start | AdvisedAction::Configure | AdvisedAction::Restore => false,
-        };
-        let is_blocked = outcome.end.beside;
-        Ok(match (lost, self.user_lost) {
-            (Some(lost), Some(promised)) if lost > promised => {
-                let facts = facts! { lost = lost, promised = promised };
-                Some(args.language.plain("repair.broken.loses", &facts))
-            }
-            (Some(_), Some(_)) if !is_incomplete && !is_blocked => None,
-            _ => Some(advice::sentence(&outcome, Some(plans), args.language).to_string()),
-        })
+        }
     }
 }
 

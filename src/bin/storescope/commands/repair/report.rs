@@ -5,7 +5,7 @@ use super::promise::{Promise, Verdict};
 use super::settings::{PathSettings, Replacement};
 use super::target::Target;
 use crate::args::Args;
-use crate::exit::EXIT_NEEDS_ATTENTION;
+use crate::exit::{EXIT_NEEDS_ATTENTION, attention_status};
 use crate::store_writer::{Step, UndoFile};
 use crate::terminal::{queue_note, terminal_width};
 use crate::wrap::wrap_line;
@@ -16,7 +16,7 @@ use storescope::recovery::result::advice::AdvisedAction;
 use storescope::recovery::result::outcome::SCHEMA;
 use storescope::recovery::{Fact, Facts};
 use storescope::report::script::properties_escapes;
-use storescope::view_model::results::plans as words;
+use storescope::view_model::results::plans as plan_text;
 
 /// What has been written.
 pub enum Done<'a> {
@@ -53,7 +53,7 @@ impl<'a> Report<'a> {
             self.add_settings("repair.settings", &[]);
         }
         let is_done = choice.action == AdvisedAction::Start && choice.unsettled.is_empty();
-        self.finish(None, u8::from(has_settings || !is_done))
+        self.finish(None, attention_status(has_settings || !is_done))
     }
 
     /// Prints what a plan would change.
@@ -61,23 +61,26 @@ impl<'a> Report<'a> {
         let language = self.args.language;
         let plan = choice.plan;
         self.add_text("repair.plan", facts! { n = choice.number });
-        for sentence in words::instructions(plan, language) {
+        for sentence in plan_text::instructions(plan, language) {
             self.add_sentence(&format!("  - {sentence}"));
         }
-        for sentence in words::describe_result(plan, &choice.unrepaired, language) {
+        for sentence in plan_text::describe_result(plan, &choice.unrepaired, language) {
             self.add_sentence(&sentence.to_string());
         }
         self.lines.push(String::new());
         self.add_steps(&target.steps);
         self.lines.push(String::new());
         self.add_settings("repair.settings", &[]);
-        for sentence in words::describe_caveats_and_side_effects(plan, language) {
+        for sentence in plan_text::describe_caveats_and_side_effects(plan, language) {
             self.add_sentence(&sentence.to_string());
         }
-        match target.location_on_disk() {
-            Ok(_) => self.add_text("repair.next.apply", facts! {}),
-            Err(_) => self.add_text("repair.next.apply-elsewhere", facts! {}),
-        }
+        let can_repair_in_place = target.location_on_disk().is_ok();
+        let next_step_key = if can_repair_in_place {
+            "repair.next.apply"
+        } else {
+            "repair.next.apply-elsewhere"
+        };
+        self.add_text(next_step_key, facts! {});
         if let Some(text) = choice.unsettled_text(language) {
             self.warn(&text);
         }
@@ -86,25 +89,10 @@ impl<'a> Report<'a> {
 
     /// Assesses the files that were written, and prints the verdict and the next steps.
     pub fn verify_and_print(mut self, done: &Done<'_>) -> ExitCode {
-        let path = |path: &Path| Fact::path(path.display().to_string());
         let verdict = match done {
-            Done::Copy(copy, _) => {
-                self.add_text("repair.copied", facts! { path = path(copy) });
-                self.promise.verify(self.args, &[copy.to_path_buf()])
-            }
-            Done::InPlace(undo) => {
-                self.add_text("repair.repaired", facts! { path = path(undo.path()) });
-                if undo.discarded_bytes > 0 {
-                    self.add_text("repair.discarded", facts! { bytes = undo.discarded_bytes });
-                }
-                self.promise.verify(self.args, &self.args.paths)
-            }
+            Done::Copy(copy, settings) => self.verify_copy(copy, settings),
+            Done::InPlace(undo) => self.verify_in_place(undo),
         };
-        self.add_verdict(&verdict);
-        match done {
-            Done::Copy(_, paths) => self.add_path_settings(paths),
-            Done::InPlace(_) => self.add_settings("repair.settings", &[]),
-        }
         let is_verified = matches!(verdict, Verdict::Holds);
         if is_verified {
             for note in self.promise.notes(self.args.language) {
@@ -118,7 +106,30 @@ impl<'a> Report<'a> {
             (Done::InPlace(_), false) => "repair.next.inspect",
         };
         self.add_text(next_step_key, facts! {});
-        self.finish(Some(is_verified), u8::from(!is_verified))
+        self.finish(Some(is_verified), attention_status(!is_verified))
+    }
+
+    /// Verifies a repaired copy, and adds its path, the verdict and the settings that point to it.
+    fn verify_copy(&mut self, copy: &Path, settings: &PathSettings) -> Verdict {
+        let path = Fact::path(copy.display().to_string());
+        self.add_text("repair.copied", facts! { path = path });
+        let verdict = self.promise.verify(self.args, &[copy.to_path_buf()]);
+        self.add_verdict(&verdict);
+        self.add_path_settings(settings);
+        verdict
+    }
+
+    /// Verifies the repaired store, and adds the undo file, the verdict and the plan's settings.
+    fn verify_in_place(&mut self, undo: &UndoFile) -> Verdict {
+        let path = Fact::path(undo.path().display().to_string());
+        self.add_text("repair.repaired", facts! { path = path });
+        if undo.discarded_bytes > 0 {
+            self.add_text("repair.discarded", facts! { bytes = undo.discarded_bytes });
+        }
+        let verdict = self.promise.verify(self.args, &self.args.paths);
+        self.add_verdict(&verdict);
+        self.add_settings("repair.settings", &[]);
+        verdict
     }
 
     fn add_verdict(&mut self, verdict: &Verdict) {

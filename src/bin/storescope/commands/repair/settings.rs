@@ -77,9 +77,11 @@ pub fn for_copy(
     };
     let host_folder = target.host_folder();
     let location = host_folder.as_deref().and_then(Path::to_str);
-    let layout = analysis.copy_layout(&all_directories, location);
+    let layout = analysis
+        .copy_layout(&all_directories, location)
+        .map_err(|error| error.to_string())?;
     let mut settings = PathSettings::default();
-    for setting in layout.map_err(|error| error.to_string())?.settings {
+    for setting in layout.settings {
         match setting {
             PathSetting::Value {
                 name,
@@ -95,6 +97,7 @@ pub fn for_copy(
                 let folder = &target.directories[directory].path;
                 let old = match target.location_on_disk() {
                     Ok(location) => folder.under(&location.root).display().to_string(),
+                    // A store in an archive has no path on this host, so its name is shown.
                     Err(_) => format!("{}/{folder}", analysis.store().name()),
                 };
                 let new = folder.under(copy).display().to_string();

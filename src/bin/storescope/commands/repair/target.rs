@@ -37,20 +37,10 @@ pub struct Directory<'a> {
 impl<'a> Target<'a> {
     /// Finds the store's directories in the input, and converts the plan's edits to steps on them.
     pub fn locate(args: &Args, analysis: &'a Analysis, plan: &Plan) -> Result<Self> {
-        let layout = analysis.copy_layout(plan, None);
-        let layout: CopyLayout<'a> = layout.map_err(|error| error.to_string())?;
-        let mut files = layout
-            .directories
-            .iter()
-            .flat_map(|directory| directory.files.files());
-        let is_on_disk = args.paths.iter().all(|path| path.is_dir())
-            && analysis.opened().capsule.is_none()
-            && files.all(|(_, file)| file.host_path().is_some());
-        let root = if is_on_disk {
-            Some(disk::common_folder(&args.paths).map_err(|error| error.to_string())?)
-        } else {
-            None
-        };
+        let layout = analysis
+            .copy_layout(plan, None)
+            .map_err(|error| error.to_string())?;
+        let root = host_root(args, analysis, &layout)?;
         let mut directories = Vec::new();
         let mut steps = Vec::new();
         for planned in &layout.directories {
@@ -151,6 +141,22 @@ fn folder_of_store(analysis: &Analysis) -> StorePath {
     )
 }
 
+/// Returns the folder above all input paths, or `None` if any file is in an archive or a capsule.
+fn host_root(args: &Args, analysis: &Analysis, layout: &CopyLayout<'_>) -> Result<Option<PathBuf>> {
+    let mut files = layout
+        .directories
+        .iter()
+        .flat_map(|directory| directory.files.files());
+    let is_on_disk = args.paths.iter().all(|path| path.is_dir())
+        && analysis.opened().capsule.is_none()
+        && files.all(|(_, file)| file.host_path().is_some());
+    if !is_on_disk {
+        return Ok(None);
+    }
+    let root = disk::common_folder(&args.paths).map_err(|error| error.to_string())?;
+    Ok(Some(root))
+}
+
 fn location(analysis: &Analysis, root: PathBuf, own: &[Directory<'_>]) -> Result<StoreLocation> {
     let mut lock_files = Vec::new();
     if let Some(name) = analysis.lock_file() {
@@ -216,6 +222,7 @@ impl<'a> Directory<'a> {
     /// Converts the edits of this directory to steps with the real paths of its files. `root` is
     /// `None` if the store is not on disk.
     fn steps(&self, root: Option<&Path>, planned: &PlannedDirectory<'_>) -> Result<Vec<Step>> {
+        // Later edits refer to a renamed file by its new name, which is not on disk yet.
         let mut renamed: BTreeMap<&StorePath, RelativePath> = BTreeMap::new();
         let mut steps = Vec::new();
         for edit in &planned.steps {
@@ -238,7 +245,7 @@ impl<'a> Directory<'a> {
                     steps.push(Step::Write(real_path, *offset, bytes.0.clone()))
                 }
                 Edit::Rename { to, .. } => {
-                    // A file stays on its disk.
+                    // A file that gets an unused name in the same folder stays on its disk.
                     let is_new_name_in_folder =
                         to.parent() == path.parent() && self.files.get(to).is_none();
                     let new_real_path = if is_new_name_in_folder {
@@ -249,6 +256,7 @@ impl<'a> Directory<'a> {
                     renamed.insert(to, new_real_path.clone());
                     steps.push(Step::Rename(real_path, new_real_path));
                 }
+                // The user changes settings and restores backups manually.
                 Edit::Set { .. } | Edit::Restore { .. } => {}
             }
         }
