@@ -96,7 +96,7 @@ fn write_check_results(report: &ReportContext<'_>, document: &mut Document) {
     let problems: Vec<&Finding> = check
         .findings
         .iter()
-        .filter(|finding| finding.severity < Severity::Info && !is_already_reported(finding))
+        .filter(|finding| finding.severity != Severity::Info && !is_already_reported(finding))
         .collect();
     let error_count = problems
         .iter()
@@ -111,6 +111,7 @@ fn write_check_results(report: &ReportContext<'_>, document: &mut Document) {
         &broker_specific_text_key(report.outcome, "report.check.found", report.language),
         &facts,
     );
+    // The rows are sorted with the errors first, so the limit applies only to the warnings.
     let rows = finding_rows(problems, report.language);
     document.table(FINDING_COLUMNS, rows, error_count.saturating_add(MAX_ROWS));
 }

@@ -27,26 +27,15 @@ pub(super) fn write_first_page(report: &ReportContext<'_>, document: &mut Docume
     let plans = evidence.plans.as_deref();
     let summary = summary(report.outcome, plans, &evidence.first_hour, language);
     let notice = edited_notice(report.outcome, language);
-    let is_edited = notice.is_some();
     document.blocks.extend(notice.map(Block::Notice));
     document.push(Block::Metadata(metadata_lines(report)));
-    let redaction_key = if report.options.with_names {
-        "report.with-names"
-    } else {
-        "report.without-names"
-    };
-    document.push(Block::Redaction(
-        language.sentence(redaction_key, &facts! {}),
-    ));
+    document.push(Block::Redaction(redaction_notice(report)));
     document.push(Block::Headline(summary.tone, summary.headline.clone()));
     document.paragraph(summary.branches.clone());
-    for (key, text) in report.options.words.sections() {
-        document.heading(key);
-        document.push(Block::Prose(text.to_owned()));
-    }
+    write_author_notes(report, document);
     let has_result = report.outcome.end.kind != EndKind::Unreadable;
     if has_result {
-        write_what_happened(report, is_edited, document);
+        write_what_happened(report, document);
     }
     if let Some(cause) = &summary.cause {
         document.heading("report.cause");
@@ -63,6 +52,23 @@ pub(super) fn write_first_page(report: &ReportContext<'_>, document: &mut Docume
             document.push(Block::Picture);
         }
     });
+}
+
+/// Says whether the report contains the real names.
+fn redaction_notice(report: &ReportContext<'_>) -> Sentence {
+    let key = if report.options.with_names {
+        "report.with-names"
+    } else {
+        "report.without-names"
+    };
+    report.language.sentence(key, &facts! {})
+}
+
+fn write_author_notes(report: &ReportContext<'_>, document: &mut Document) {
+    for (key, text) in report.options.words.sections() {
+        document.heading(key);
+        document.push(Block::Prose(text.to_owned()));
+    }
 }
 
 fn metadata_lines(report: &ReportContext<'_>) -> Vec<(&'static str, String)> {
@@ -95,8 +101,9 @@ fn broker_specific_sentence(report: &ReportContext<'_>, key: &str, facts: &Facts
     report.language.sentence(&key, facts)
 }
 
-fn write_what_happened(report: &ReportContext<'_>, is_edited: bool, document: &mut Document) {
+fn write_what_happened(report: &ReportContext<'_>, document: &mut Document) {
     let outcome = report.outcome;
+    let is_edited = edited_notice(outcome, report.language).is_some();
     let method = if is_edited {
         "report.method-edited"
     } else {
@@ -119,19 +126,7 @@ fn write_what_happened(report: &ReportContext<'_>, is_edited: bool, document: &m
 fn write_impact(report: &ReportContext<'_>, summary: &Summary, document: &mut Document) {
     let outcome = report.outcome;
     let language = report.language;
-    let losses = outcome.losses.unwrap_or_default();
-    let lost = summary.lost;
-    let key = match outcome.losses {
-        _ if outcome.end.kind != EndKind::Started => "report.impact.down",
-        None => "report.impact.unknown",
-        Some(_) if lost > 0 && losses.intact_lost_user_messages() == 0 => "report.impact.missing",
-        Some(_) if lost > 0 => "report.impact.loses",
-        Some(_) if losses.refetched_user_messages() > 0 => "report.impact.refetches",
-        Some(_) if losses.torn_bytes > 0 => "report.impact.torn",
-        Some(_) => "report.impact.none",
-    };
-    let facts = facts! { n = lost, refetched = losses.refetched_user_messages(), bytes = losses.torn_bytes };
-    let mut sentences = vec![broker_specific_sentence(report, key, &facts)];
+    let mut sentences = vec![describe_impact(report, summary.lost)];
     let plans = report.evidence.plans.as_deref().unwrap_or_default();
     sentences.extend(reconcile::describe_unlisted_losses(plans, language));
     if outcome.end.kind == EndKind::Started {
@@ -141,6 +136,30 @@ fn write_impact(report: &ReportContext<'_>, summary: &Summary, document: &mut Do
     document.paragraph(sentences);
 
     write_warnings(report, summary, document);
+}
+
+/// Names the most serious effect of the startup. `lost` is the number of lost user messages.
+fn describe_impact(report: &ReportContext<'_>, lost: u64) -> Sentence {
+    let outcome = report.outcome;
+    let losses = outcome.losses.unwrap_or_default();
+    let refetched = losses.refetched_user_messages();
+    let key = if outcome.end.kind != EndKind::Started {
+        "report.impact.down"
+    } else if outcome.losses.is_none() {
+        "report.impact.unknown"
+    } else if lost > 0 && losses.intact_lost_user_messages() == 0 {
+        "report.impact.missing"
+    } else if lost > 0 {
+        "report.impact.loses"
+    } else if refetched > 0 {
+        "report.impact.refetches"
+    } else if losses.torn_bytes > 0 {
+        "report.impact.torn"
+    } else {
+        "report.impact.none"
+    };
+    let facts = facts! { n = lost, refetched = refetched, bytes = losses.torn_bytes };
+    broker_specific_sentence(report, key, &facts)
 }
 
 /// Lists the first warnings, the serious consumer incidents, and how many warnings are left out.

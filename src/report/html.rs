@@ -43,6 +43,7 @@ fn render_block(report: &ReportContext<'_>, block: &Block) -> String {
         Block::Picture => render_picture(report),
         Block::Appendix(text) => format!("<h2 class=\"appendix\">{}</h2>", escape_html(text)),
         Block::Redaction(text) => format!("<p class=\"names\">{}</p>", render_sentence(text)),
+        // Only Markdown folds the details under their title. HTML shows them in place.
         Block::Details(_, blocks) => blocks
             .iter()
             .map(|inner| render_block(report, inner))

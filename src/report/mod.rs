@@ -160,7 +160,7 @@ fn render_json(mut evidence: Evidence, options: &ReportOptions) -> String {
         .into_iter()
         .filter_map(|(name, value)| Some((name.to_owned(), value?)))
         .collect();
-    let json = serde_json::to_string_pretty(&root).unwrap_or_default();
+    let json = format!("{:#}", serde_json::Value::Object(root));
     escape_control_keeping_lines(&json).into_owned()
 }
 

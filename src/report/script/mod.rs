@@ -112,14 +112,7 @@ fn render(
     language: Language,
 ) -> Script {
     let mut text = String::from("#!/bin/sh\n");
-    let header = [
-        plans::instructions(plan, language),
-        plans::describe_result(plan, unrepaired, language),
-        plans::describe_caveats_and_side_effects(plan, language),
-    ];
-    for sentence in header.iter().flatten() {
-        let _ = writeln!(text, "# {}", terminal_text(sentence));
-    }
+    append_description(&mut text, plan, unrepaired, language);
     append_prelude(&mut text, location, layout);
     let (copied, unchanged): (Vec<_>, Vec<_>) = layout
         .directories
@@ -133,11 +126,29 @@ fn render(
         }
     }
     append_calls(&mut text, "unchanged", &unchanged);
+    // The copy is complete, so the prelude's handler for an early exit is removed.
     text.push_str("\ntrap - EXIT\n");
     append_calls(&mut text, "ready", &copied);
     append_startup_instructions(&mut text, plan, layout, language);
     let has_names = location.is_some() || contains_user_data(plan, layout, listings);
     Script { text, has_names }
+}
+
+/// Adds comments that describe the plan, its result and its side effects.
+fn append_description(
+    text: &mut String,
+    plan: &Plan,
+    unrepaired: &ExpectedPlanResult,
+    language: Language,
+) {
+    let sections = [
+        plans::instructions(plan, language),
+        plans::describe_result(plan, unrepaired, language),
+        plans::describe_caveats_and_side_effects(plan, language),
+    ];
+    for sentence in sections.iter().flatten() {
+        let _ = writeln!(text, "# {}", terminal_text(sentence));
+    }
 }
 
 /// Adds a call of one of the prelude's shell functions for each directory.
@@ -192,7 +203,8 @@ fn append_prelude(text: &mut String, location: Option<&str>, layout: &CopyLayout
     let _ = write!(text, "\n{is_parent}");
 }
 
-/// Adds the commands that copy a directory and verify the copy.
+/// Adds the commands that copy a directory and verify the copy. `begin`, `folder` and
+/// `no_more_than` are functions in `prelude.sh`.
 fn append_copy_commands(
     text: &mut String,
     directory: &PlannedDirectory<'_>,
