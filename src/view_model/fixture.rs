@@ -28,6 +28,9 @@ const ORDER_0: usize = 1;
 const PAY_10: usize = 3;
 const PAY_2: usize = 4;
 const INDEX: usize = 5;
+/// The indices of two files in `StoreMap::files`.
+const LAST_LOG_FILE: usize = 2;
+const INDEX_FILE: usize = 3;
 /// The step that stops the scan.
 pub const STEP_STOP: u32 = 10;
 
@@ -131,6 +134,7 @@ pub fn crashed_outcome() -> Outcome {
     }
 }
 
+/// Returns the files, queues and index of the store before recovery.
 fn store_map() -> StoreMap {
     let log_file = |start: i64, size| MapFile {
         path: StorePath::new(&format!("commitlog/{start:020}")),
@@ -189,7 +193,7 @@ fn load_steps() -> Vec<Step> {
     let delete_index = vec![
         read(INDEX, index_end),
         lane_change(INDEX, index_end, LaneEnd::EMPTY, LaneMove::Destroyed),
-        Change::Deleted { file: 3 },
+        Change::Deleted { file: INDEX_FILE },
     ];
     vec![
         step(1, Phase::Load, "load.abort-present", facts! {}, vec![]),
@@ -245,7 +249,7 @@ fn steps_after_scan() -> Vec<Step> {
         to: Some(TRUNCATION_OFFSET),
     };
     let truncate_log = Change::Wrote {
-        file: 2,
+        file: LAST_LOG_FILE,
         from: 1000,
         to: 0,
     };

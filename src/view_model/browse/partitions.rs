@@ -63,11 +63,11 @@ pub fn sentence(partition: &PartitionFate, language: Language) -> Sentence {
     };
     // All of these texts share one set of values. An offset that is not known is given as -1.
     let facts = facts! {
-        cut = long_of(partition.cut_bytes()),
-        records = long_of(partition.cut_readable.messages.unwrap_or(0)),
-        indexes = long_of(partition.indexes_rebuilt),
-        bytes = long_of(partition.bytes),
-        walked = long_of(partition.walked_bytes),
+        cut = partition.cut_bytes(),
+        records = partition.cut_readable.messages.unwrap_or(0),
+        indexes = partition.indexes_rebuilt,
+        bytes = partition.bytes,
+        walked = partition.walked_bytes,
         start = partition.log_start.after.unwrap_or(-1),
         before = partition.log_end.before.unwrap_or(-1),
         end = partition.log_end.after.unwrap_or(-1),
@@ -144,7 +144,8 @@ pub fn drawing(outcome: &Outcome, partition: &PartitionFate, width: f64) -> Part
         ("highWatermark", partition.high_watermark),
         ("logEndOffset", partition.log_end),
     ];
-    let axis_start = base_offsets.clone().next().unwrap_or(0);
+    // The axis runs from the first segment to the highest offset before or after recovery.
+    let axis_start = segments.first().map_or(0, |(base, _)| *base);
     let axis_end = markers
         .iter()
         .flat_map(|(_, offsets)| [offsets.before, offsets.after])
@@ -163,6 +164,7 @@ pub fn drawing(outcome: &Outcome, partition: &PartitionFate, width: f64) -> Part
         let tone = segment_tone(partition, end);
         bars.push(segment_bar(&scale, (*base, end), tone, path.name()));
     }
+    // The truncated offsets are drawn over their segments, as a bar without a file name.
     if let (Some(before), Some(after)) = (log_end.before, log_end.after)
         && after < before
     {

@@ -60,30 +60,23 @@ fn parse_date(text: &str) -> Option<i64> {
     days.checked_mul(DAY_MS)
 }
 
-/// Parses a time of day. Returns its milliseconds since midnight, and its precision in
-/// milliseconds.
+/// Parses `HH:MM`, `HH:MM:SS` or `HH:MM:SS.mmm`. Returns the milliseconds since midnight, and the
+/// precision in milliseconds.
 fn parse_time_of_day(text: &str) -> Option<(i64, i64)> {
     let (clock, fraction) = match text.split_once('.') {
         Some((clock, fraction)) => (clock, Some(fraction)),
         None => (text, None),
     };
-    let mut parts = clock.split(':');
-    let mut next_number = || parts.next()?.parse::<i8>().ok();
-    let hour = next_number()?;
-    let minute = next_number()?;
-    let has_seconds = clock.matches(':').count() == 2;
-    let second = if has_seconds { next_number()? } else { 0 };
-    let millis = match fraction {
-        None => 0,
-        Some(digits) if digits.len() == 3 && has_seconds => digits.parse::<i64>().ok()?,
-        Some(_) => return None,
+    let parts: Vec<&str> = clock.split(':').collect();
+    let (hour, minute, second, precision) = match (parts.as_slice(), fraction) {
+        (&[hour, minute, second], Some(digits)) if digits.len() == 3 => (hour, minute, second, 1),
+        (&[hour, minute, second], None) => (hour, minute, second, SECOND_MS),
+        (&[hour, minute, ..], None) => (hour, minute, "0", 60 * SECOND_MS),
+        _ => return None,
     };
-    let precision = match fraction {
-        Some(_) => 1,
-        None if has_seconds => SECOND_MS,
-        None => 60 * SECOND_MS,
-    };
-    let time = Time::new(hour, minute, second, 0).ok()?;
+    let millis: i64 = fraction.unwrap_or("0").parse().ok()?;
+    let number = |digits: &str| digits.parse::<i8>().ok();
+    let time = Time::new(number(hour)?, number(minute)?, number(second)?, 0).ok()?;
     let seconds = time.duration_since(Time::midnight()).as_secs();
     Some((
         seconds.checked_mul(SECOND_MS)?.checked_add(millis)?,

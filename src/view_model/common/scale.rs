@@ -1,6 +1,8 @@
 //! Converts between log offsets and pixels. Offsets are subtracted as integers before they become
 //! floats, because a float cannot distinguish large offsets that are close together.
 
+use crate::decode::num::long_len;
+
 /// The maximum number of axis breaks in a scale. A break is a long range of offsets that is
 /// compressed to a fixed width.
 pub(crate) const MAX_BREAKS: usize = 4;
@@ -57,20 +59,13 @@ impl Scale {
     /// Returns the linear parts and the breaks from left to right.
     pub(crate) fn segments(&self) -> impl Iterator<Item = ScaleSegment> {
         let breaks = self.breaks.into_iter().flatten();
-        let mut break_count = 0.0;
-        let mut hidden_length = 0i64;
-        for (from, to) in breaks.clone() {
-            break_count += 1.0;
-            hidden_length = hidden_length.saturating_add(to.saturating_sub(from));
-        }
-        // On a narrow scale, a break gets no more than an equal share of the width.
-        let break_width = BREAK_WIDTH.min(self.width / (2.0 * break_count + 1.0));
+        let break_count = to_float(long_len(breaks.clone().count()));
+        // There is a linear part on each side of every break. On a narrow scale, a break gets no
+        // more than an equal share of the width.
+        let segment_count = 2.0 * break_count + 1.0;
+        let break_width = BREAK_WIDTH.min(self.width / segment_count);
         let linear_width = self.width - break_count * break_width;
-        let linear_length = to_float(
-            self.to
-                .saturating_sub(self.from)
-                .saturating_sub(hidden_length),
-        );
+        let linear_length = to_float(self.linear_length());
 
         // Each item is the end offset of a segment, and whether that segment is a break.
         let ends = breaks
@@ -96,6 +91,17 @@ impl Scale {
             segment
         });
         segments.filter(|segment| segment.from < segment.to)
+    }
+
+    /// Returns the number of offsets that are outside the breaks.
+    fn linear_length(&self) -> i64 {
+        let breaks = self.breaks.into_iter().flatten();
+        let hidden_length = breaks
+            .map(|(from, to)| to.saturating_sub(from))
+            .fold(0, i64::saturating_add);
+        self.to
+            .saturating_sub(self.from)
+            .saturating_sub(hidden_length)
     }
 
     /// Returns the x coordinate of an offset. An offset outside the scale maps to the nearest end.

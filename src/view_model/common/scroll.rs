@@ -80,10 +80,11 @@ pub fn visible_rows(rows: u64, row_height: f64, scroll_top: f64, height: f64) ->
         .saturating_add(OVERSCAN_ROWS)
         .min(rows);
     let count = end.saturating_sub(first);
-    let overscan_height = first_visible.saturating_sub(first) as f64 * row_height;
     let above = if is_to_scale {
         first as f64 * row_height
     } else {
+        // The rows have no fixed positions, so the first visible one is put at the viewport's top.
+        let overscan_height = first_visible.saturating_sub(first) as f64 * row_height;
         (top - overscan_height).max(0.0)
     };
     let below = (table_height - above - count as f64 * row_height).max(0.0);

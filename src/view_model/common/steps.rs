@@ -135,17 +135,16 @@ pub(crate) fn find_groups_among(steps: &[Step], deciding: u32) -> Vec<StepGroup>
     output
 }
 
-/// Returns how many steps at the start of `steps` can be collapsed into one row. They must all
-/// apply the same recovery rule, or alternate between a few rules that only observe, accept or
-/// choose.
-fn leading_step_group_length(steps: &[Step], deciding: u32) -> usize {
+/// Returns how many steps at the start of `steps` share one row, which is 1 if they form no group.
+/// A group stays within one phase and ends before `deciding_step`. Its steps all apply the same
+/// recovery rule, or alternate between a few rules that only observe, accept or choose.
+fn leading_step_group_length(steps: &[Step], deciding_step: u32) -> usize {
     let Some(first) = steps.first() else { return 0 };
     let mut rules: Vec<&str> = Vec::new();
     let mut all_routine = true;
     let mut group_length = 1;
-    let mut scanned: usize = 0;
-    for step in steps {
-        if step.phase != first.phase || step.number == deciding {
+    for (length, step) in (1..=steps.len()).zip(steps) {
+        if step.phase != first.phase || step.number == deciding_step {
             break;
         }
         if !rules.contains(&step.rule.as_ref()) {
@@ -155,10 +154,9 @@ fn leading_step_group_length(steps: &[Step], deciding: u32) -> usize {
         if rules.len() > MAX_GROUP_RULES || (rules.len() > 1 && !all_routine) {
             break;
         }
-        scanned = scanned.saturating_add(1);
         // A group needs enough steps for each of its rules. Fewer are easier to read one by one.
-        if scanned >= rules.len().saturating_mul(MIN_GROUP_STEPS) {
-            group_length = scanned;
+        if length >= rules.len().saturating_mul(MIN_GROUP_STEPS) {
+            group_length = length;
         }
     }
     group_length

@@ -95,7 +95,7 @@ fn describe_takeover_cost(
 }
 
 /// Describes what the second node in `names` loses from its log by following the first node, or why
-/// it cannot follow.
+/// it cannot follow. Returns `None` if it keeps its entire log.
 fn describe_cost_of_following(
     follower: SlaveTruncationAction,
     names: (&str, &str),
@@ -130,8 +130,8 @@ struct TakeoverCandidate<'p> {
     names: (&'p str, &'p str),
 }
 
-/// Says which of two nodes should take over, and what to do about its consumer offsets. Returns
-/// `None` if neither qualifies.
+/// Says which of two nodes should take over, and what to do about its consumer offsets. If each has
+/// messages that the other lacks, it says that instead. Returns `None` if neither qualifies.
 fn advise_takeover(
     pair: &NodePairComparison,
     [left, right]: [&str; 2],
@@ -154,24 +154,31 @@ fn advise_takeover(
             names: (right, left),
         },
     ];
-    // Prefer a node that has all the messages and consumer offsets of the other node. Otherwise
-    // choose the one with the longer log.
+    // A node of which only the consumer offset file was given has no log to continue with.
     let stores = candidates
         .iter()
         .filter(|candidate| !candidate.node.is_file);
     if let Some(complete) = stores.clone().find(|candidate| candidate.node.has_all()) {
         return advise("nodes.take", complete.names);
     }
+    // Otherwise choose a node that has all messages, preferably one that can get all consumer
+    // offsets from the other node.
     let chosen = stores
         .filter(|candidate| candidate.node.lost == 0)
         .min_by_key(|candidate| candidate.other.loses_offsets())?;
-    match &chosen.other.positions_file {
-        Some(path) if !chosen.other.loses_offsets() => {
-            let mut facts = node_name_facts(chosen.names);
+    Some(advise_on_lagging_offsets(chosen, language))
+}
+
+/// Advises a takeover by a node whose consumer offsets lag. It should use the other node's offset
+/// file if that loses nothing, and otherwise the offsets must be reset.
+fn advise_on_lagging_offsets(candidate: &TakeoverCandidate<'_>, language: Language) -> Sentence {
+    let mut facts = node_name_facts(candidate.names);
+    match &candidate.other.positions_file {
+        Some(path) if !candidate.other.loses_offsets() => {
             facts.extend(facts! { path = Fact::path(path.as_str()) });
-            Some(language.sentence("nodes.take-with-positions", &facts))
+            language.sentence("nodes.take-with-positions", &facts)
         }
-        _ => advise("nodes.take-and-reset", chosen.names),
+        _ => language.sentence("nodes.take-and-reset", &facts),
     }
 }
 

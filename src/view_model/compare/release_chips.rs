@@ -59,15 +59,9 @@ pub fn release_options(
     let offered = release_groups
         .iter()
         .take(simulated_index.saturating_add(1));
-    let differences = |group: &Vec<String>| {
-        let other = others
-            .iter()
-            .find(|other| other.releases == group.as_slice());
-        other.map(|other| other.differs).unwrap_or_default()
-    };
     let release_matters = offered
         .clone()
-        .flat_map(differences)
+        .flat_map(|group| differences_of(group, others))
         .any(justifies_asking_for_release);
     if !release_matters {
         return Vec::new();
@@ -82,11 +76,21 @@ pub fn release_options(
         options.push(ReleaseOption {
             release: group.first().cloned().unwrap_or_default(),
             names: group.join(", "),
-            what: describe_main_difference(differences(group), language)
+            what: describe_main_difference(differences_of(group, others), language)
                 .unwrap_or_else(|| language.text(fallback_key).to_owned()),
         });
     }
     options
+}
+
+/// Returns how the verdict differs with a group of releases. A group that is not among `others` has
+/// no differences.
+fn differences_of<'o>(
+    group: &[String],
+    others: &[ReleaseDifferences<'o>],
+) -> &'o [ComparedVerdictField] {
+    let other = others.iter().find(|other| other.releases == group);
+    other.map(|other| other.differs).unwrap_or_default()
 }
 
 /// Returns true if a difference justifies asking the user for the release. A difference only in how
@@ -111,14 +115,14 @@ pub fn chips<'o>(
     language: Language,
 ) -> Vec<ReleaseChip> {
     let all_releases: Vec<&String> = release_groups.iter().flatten().collect();
-    let verdicts = group_by_differences(others);
-    let has_one_verdict = verdicts.len() == 1;
+    let mut verdicts = group_by_differences(others);
+    // The releases that agree get a chip only if no release disagrees.
+    if verdicts.len() > 1 {
+        verdicts.retain(|(differences, _)| !differences.is_empty());
+    }
     let mut chips = Vec::new();
     for (differences, mut groups) in verdicts {
         let is_same = differences.is_empty();
-        if is_same && !has_one_verdict {
-            continue;
-        }
         let Some(release) = groups.first().and_then(|group| group.first()).cloned() else {
             continue;
         };

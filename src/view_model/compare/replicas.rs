@@ -29,7 +29,8 @@ struct AdviceWriter<'c> {
     language: Language,
 }
 
-/// Returns the advice for a comparison.
+/// Returns the advice for a comparison. If logs diverge and nothing shows that the nodes are
+/// replicas of each other, the only advice is to confirm that they are.
 pub fn replica_advice(comparison: &ReplicaComparison, language: Language) -> ReplicaAdvice {
     let writer = AdviceWriter {
         comparison,
@@ -52,6 +53,7 @@ pub fn replica_advice(comparison: &ReplicaComparison, language: Language) -> Rep
         None
     };
     let action = advised_action(comparison);
+    // Only the headlines for a single leader name it, so the fallback node is never shown.
     let facts =
         facts! { leader = writer.node_name(leader.unwrap_or(0)), nodes = comparison.nodes.len() };
     ReplicaAdvice {
@@ -188,7 +190,7 @@ impl AdviceWriter<'_> {
     }
 
     /// Returns a node's path as one word of a shell command.
-    fn argument(&self, node: usize) -> String {
+    fn quoted_path(&self, node: usize) -> String {
         let name = self
             .comparison
             .nodes
@@ -256,7 +258,7 @@ impl AdviceWriter<'_> {
         steps.extend(instructions_for("replicas.replace", ReplicaFix::Replace));
         for (index, node) in self.comparison.nodes.iter().enumerate() {
             if !node.starts {
-                let facts = facts! { node = self.node_name(index), path = self.argument(index) };
+                let facts = facts! { node = self.node_name(index), path = self.quoted_path(index) };
                 steps.push(self.broker_sentence("replicas.fails", &facts));
             }
         }
@@ -269,7 +271,7 @@ impl AdviceWriter<'_> {
     }
 
     /// Returns one instruction for each node that would lose messages by following the leader:
-    /// export those messages first.
+    /// export those messages first. Kafka's internal topics get no such instruction.
     fn export_advice_for_diverged_nodes(&self, log: &ComparedLog) -> Vec<Sentence> {
         let is_internal = log.name.starts_with("__");
         if is_internal {
@@ -280,25 +282,30 @@ impl AdviceWriter<'_> {
             if copy.forked > 0
                 && let Some(offset) = copy.forks_at
             {
-                let filter = match log.name.rsplit_once('-') {
-                    Some((topic, partition)) if self.comparison.has_partitions => {
-                        format!("topic:{topic} partition:{partition} offset:{offset}..")
-                    }
-                    _ => format!("at:{offset}.."),
-                };
                 let facts = facts! {
                     node = self.node_name(node),
                     leader = self.node_name(log.leader),
                     log = Fact::path(&log.name),
                     offset = offset,
                     n = copy.forked,
-                    filter = filter,
-                    path = self.argument(node),
+                    filter = self.export_filter(log, offset),
+                    path = self.quoted_path(node),
                 };
                 instructions.push(self.broker_sentence("replicas.export", &facts));
             }
         }
         instructions
+    }
+
+    /// Returns the `--filter` that selects a log's messages from `offset` on. A Kafka log is named
+    /// `TOPIC-PARTITION`.
+    fn export_filter(&self, log: &ComparedLog, offset: i64) -> String {
+        match log.name.rsplit_once('-') {
+            Some((topic, partition)) if self.comparison.has_partitions => {
+                format!("topic:{topic} partition:{partition} offset:{offset}..")
+            }
+            _ => format!("at:{offset}.."),
+        }
     }
 
     /// Finds the copies of logs that meet `condition`, groups them by node and leader, and returns
@@ -323,13 +330,13 @@ impl AdviceWriter<'_> {
         for ((node, leader), logs) in groups {
             let other_paths: Vec<String> = (0..self.comparison.nodes.len())
                 .filter(|other| *other != node)
-                .map(|other| self.argument(other))
+                .map(|other| self.quoted_path(other))
                 .collect();
             let facts = facts! {
                 node = self.node_name(node),
                 leader = self.node_name(leader),
                 logs = self.list_of_logs(&logs),
-                path = self.argument(node),
+                path = self.quoted_path(node),
                 others = other_paths.join(" "),
             };
             sentences.push(self.broker_sentence(key, &facts));

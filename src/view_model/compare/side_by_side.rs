@@ -291,6 +291,19 @@ fn divergent_step(
     })
 }
 
+/// Removes the steps, files and partitions of an outcome, and the findings that are neither limits
+/// nor hazards.
+fn discard_details(outcome: &mut Outcome) {
+    outcome.trace = Default::default();
+    outcome.rules.clear();
+    outcome.files = Default::default();
+    outcome.partitions.clear();
+    outcome.map = StoreMap::default();
+    outcome
+        .findings
+        .retain(|finding| finding.limits || finding.hazard.is_some());
+}
+
 /// The parts of a second recovery that are needed to compare it with the first.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -328,14 +341,7 @@ impl RecoveryComparison {
         }
         let final_state = other.map.at(&other.trace, u32::MAX);
         let amounts = verdict::amounts(&other, &final_state);
-        other.trace = Default::default();
-        other.rules.clear();
-        other.files = Default::default();
-        other.partitions.clear();
-        other.map = StoreMap::default();
-        other
-            .findings
-            .retain(|finding| finding.limits || finding.hazard.is_some());
+        discard_details(&mut other);
         Self {
             outcome: other,
             amounts,

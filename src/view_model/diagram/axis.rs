@@ -57,18 +57,11 @@ impl CollapsedAxis {
             .iter()
             .copied()
             .reduce(|(from, to), (_, next_to)| (from, to.max(next_to)));
-        let mut gaps = Vec::new();
-        let mut covered_to = start;
-        // The empty range at the end closes the last gap.
-        for (from, to) in ranges.into_iter().chain([(end, end)]) {
-            if from > covered_to {
-                gaps.push((covered_to, from));
-            }
-            covered_to = covered_to.max(to);
-        }
+        let mut gaps = gaps_between(&ranges, (start, end));
         let length = |(from, to): &(i64, i64)| to.saturating_sub(*from);
         let gap_bytes = gaps.iter().map(length).fold(0, i64::saturating_add);
         let active_bytes = end.saturating_sub(start).saturating_sub(gap_bytes);
+        // Breaks must not cover the entire axis.
         if active_bytes <= 0 {
             return Self::default();
         }
@@ -90,6 +83,22 @@ fn crowds_out_data(gap_bytes: i64, active_bytes: i64) -> bool {
     } else {
         gap_bytes > active_bytes.saturating_mul(SMALL_GAP_FACTOR)
     }
+}
+
+/// Returns the parts of `start..end` that none of the sorted `ranges` covers.
+fn gaps_between(ranges: &[(i64, i64)], (start, end): (i64, i64)) -> Vec<(i64, i64)> {
+    let mut gaps = Vec::new();
+    let mut covered_to = start;
+    for &(from, to) in ranges {
+        if from > covered_to {
+            gaps.push((covered_to, from));
+        }
+        covered_to = covered_to.max(to);
+    }
+    if end > covered_to {
+        gaps.push((covered_to, end));
+    }
+    gaps
 }
 
 #[cfg(test)]

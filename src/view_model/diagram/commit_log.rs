@@ -41,13 +41,12 @@ pub(super) fn draw_commit_log_result(
     folds: ExpandedRowGroups,
     width: f64,
 ) -> Diagram {
+    let layout = input.ground;
     let rows = DiagramRow::visible_rows(input.data, folds, USER_ROWS);
     let left = names_width(input, &rows, width);
-    let has_counts = input.data.losses.log.user > 0;
-    let counts_width = if has_counts { COUNTS_WIDTH } else { 0.0 };
-    let scale = input
-        .data
-        .scale(input.ground, None, width - left - counts_width);
+    let has_lost_messages = input.data.losses.log.user > 0;
+    let counts_width = if has_lost_messages { COUNTS_WIDTH } else { 0.0 };
+    let scale = input.data.scale(layout, None, width - left - counts_width);
     let timeline = final_timeline(input, scale);
     let log = RowGeometry {
         left,
@@ -58,7 +57,7 @@ pub(super) fn draw_commit_log_result(
 
     let mut elements = log_with_axes(input, &timeline, &log, &spans);
     elements.extend(queues_heading(&timeline, left, &rows));
-    if has_counts {
+    if has_lost_messages {
         let lost = input.language.text("diagram.lost");
         let baseline = QUEUES_HEADING.baseline();
         elements.push(text_ending_at("count", width, baseline, lost));
@@ -71,21 +70,31 @@ pub(super) fn draw_commit_log_result(
         y += ROW_PITCH;
     }
     y = push_index_and_markers(&mut elements, input, &timeline, &log, y);
-    if let Some(close_up) = choose_loss_to_magnify(input, &log, &spans) {
-        let magnified = painted_log_ranges(input, &close_up.scale(scale.width));
-        elements.push(close_up.draw(&log, y, &magnified, &|span| {
-            size_and_state_label(input, span)
-        }));
+    if let Some(close_up) = draw_close_up(input, &log, &spans, y) {
+        elements.push(close_up);
         y += CloseUp::HEIGHT;
     }
 
-    let facts = facts! { files = input.ground.log.files.len(), queues = input.ground.queues.len() };
+    let facts = facts! { files = layout.log.files.len(), queues = layout.queues.len() };
     Diagram {
         width,
         height: y,
         label: input.language.plain("diagram.label", &facts),
         elements,
     }
+}
+
+/// Draws a magnified view at the y coordinate `top`, if a loss is too narrow to read.
+fn draw_close_up(
+    input: &DiagramInput<'_>,
+    log: &RowGeometry,
+    spans: &[PaintedRange],
+    top: f64,
+) -> Option<Element> {
+    let close_up = choose_loss_to_magnify(input, log, spans)?;
+    let magnified = painted_log_ranges(input, &close_up.scale(log.scale.width));
+    let label = |span: &PaintedRange| size_and_state_label(input, span);
+    Some(close_up.draw(log, top, &magnified, &label))
 }
 
 /// Draws the heading above the rows of queues or topics, with a notice if there are no rows.
@@ -118,13 +127,8 @@ fn push_index_and_markers(
         y += ROW_PITCH + SECTION_GAP;
     }
     elements.extend(frame::process_offset_line(input, timeline, log, y));
-    elements.extend(entry_counts(
-        input,
-        input.last,
-        timeline,
-        QUEUES_HEADING,
-        &index_track,
-    ));
+    let final_state = input.last;
+    elements.extend(entry_counts(input, final_state, timeline, &index_track));
     if let Some(checkpoint) = frame::checkpoint_lines(timeline, log, y, input.language) {
         elements.push(checkpoint);
         y += CHECKPOINT_LABEL_HEIGHT;
@@ -174,8 +178,7 @@ fn topic_row(
     track: &RowGeometry,
     width: f64,
 ) -> Element {
-    let can_open = false;
-    let label = row.draw_label(input, folds, can_open, track.left, track.band);
+    let label = row.draw_label(input, folds, track.left, track.band);
     group("queue", [label])
         .with_attribute("data-row", row.name(input))
         .with_children(row.entry_bars(input, input.last, track))
@@ -216,11 +219,11 @@ pub(super) fn entry_counts(
     input: &DiagramInput<'_>,
     state: &StoreStateAtStep,
     timeline: &Timeline,
-    heading: VerticalExtent,
     index_track: &RowGeometry,
 ) -> Vec<Element> {
     const GAP_AFTER_BARS: f64 = 8.0;
-    if !input.outcome.broker.rebuilds_entries || input.ground.queues.is_empty() {
+    let layout = input.ground;
+    if !input.outcome.broker.rebuilds_entries || layout.queues.is_empty() {
         return Vec::new();
     }
     let queue_counts = [
@@ -228,7 +231,7 @@ pub(super) fn entry_counts(
         ("diagram.truncated", state.of_queues.cut),
     ];
     let queue_track = RowGeometry {
-        band: heading,
+        band: QUEUES_HEADING,
         ..*index_track
     };
     let queue_label = entry_count_label(

@@ -6,7 +6,7 @@ use crate::contents::loss_map::LossMap;
 use crate::recovery::Outcome;
 use crate::recovery::replay::lane::is_internal_topic;
 use crate::recovery::replay::map::{LaneState, StoreStateAtStep};
-use crate::recovery::result::partition::PartitionVerdict;
+use crate::recovery::result::partition::{PartitionFate, PartitionVerdict};
 use crate::sort::StableSort;
 use crate::view_model::common::scale::Scale;
 use crate::view_model::layout::timeline::TimelineLayout;
@@ -44,6 +44,41 @@ impl TopicOrPartition {
         let queues = self.lanes.iter().filter_map(|lane| state.lanes.get(*lane));
         queues.map(count).fold(0, i64::saturating_add)
     }
+
+    fn fate<'o>(&self, outcome: &'o Outcome) -> Option<&'o PartitionFate> {
+        outcome.partitions.get(self.partition?)
+    }
+
+    /// Returns true if this has losses, or is a partition that is truncated or fails to load.
+    fn is_affected(&self, outcome: &Outcome, losses: &LossMap) -> bool {
+        use PartitionVerdict::{Cut, Fails, Offline};
+        let verdict = self.fate(outcome).map(|fate| fate.verdict);
+        losses.rows.contains_key(&self.name) || matches!(verdict, Some(Fails | Offline | Cut))
+    }
+
+    /// Returns a sort key that is greatest for the most affected, and then the largest, row.
+    fn importance(
+        &self,
+        outcome: &Outcome,
+        final_state: &StoreStateAtStep,
+        losses: &LossMap,
+    ) -> impl Ord + use<> {
+        let is_affected = self.is_affected(outcome, losses);
+        let changed_entries =
+            self.sum_over_queues(final_state, |queue| queue.cut.saturating_add(queue.rebuilt));
+        let entries = self.sum_over_queues(final_state, |queue| queue.end.entries);
+        // The worst verdict is the least.
+        let verdict_and_size = self
+            .fate(outcome)
+            .map(|fate| (Reverse(fate.verdict), fate.bytes));
+        (
+            self.lost,
+            is_affected,
+            changed_entries,
+            entries,
+            verdict_and_size,
+        )
+    }
 }
 
 /// Lists the topics or partitions by name, including those that are only known from their losses.
@@ -78,43 +113,28 @@ fn topics_or_partitions(
 }
 
 impl DiagramData {
-    /// Groups and ranks the rows. `last` is the state of the store after the last recovery step.
-    /// `losses` may be empty until they have been counted.
+    /// Groups and ranks the rows. `losses` may be empty until they have been counted.
     pub fn new(
         outcome: &Outcome,
         layout: &TimelineLayout,
-        last: &StoreStateAtStep,
+        final_state: &StoreStateAtStep,
         losses: LossMap,
     ) -> Self {
         let has_partitions = outcome.broker.has_records();
-        let fate_of = |member: &TopicOrPartition| outcome.partitions.get(member.partition?);
-        let is_affected = |member: &TopicOrPartition| {
-            losses.rows.contains_key(&member.name)
-                || fate_of(member).is_some_and(|fate| fate.verdict <= PartitionVerdict::Cut)
-        };
         let mut members = topics_or_partitions(outcome, layout, &losses);
-        members.stable_sort_by_key(|member| {
-            let changed_entries =
-                member.sum_over_queues(last, |queue| queue.cut.saturating_add(queue.rebuilt));
-            let entries = member.sum_over_queues(last, |queue| queue.end.entries);
-            let verdict_and_size = fate_of(member).map(|fate| (Reverse(fate.verdict), fate.bytes));
-            Reverse((
-                member.lost,
-                is_affected(member),
-                changed_entries,
-                entries,
-                verdict_and_size,
-            ))
-        });
+        members
+            .stable_sort_by_key(|member| Reverse(member.importance(outcome, final_state, &losses)));
         // Damage in one of Kafka's internal partitions is as serious as any other, so a damaged one
         // is listed with the user partitions.
         let (internal, user) = members.into_iter().partition(|member| {
-            is_internal_topic(&member.name) && !(has_partitions && is_affected(member))
+            let is_damaged_partition = has_partitions && member.is_affected(outcome, &losses);
+            is_internal_topic(&member.name) && !is_damaged_partition
         });
+        // Only the axis of a single commit log has breaks.
         let axis = if has_partitions {
             CollapsedAxis::default()
         } else {
-            CollapsedAxis::new(outcome, layout, last, &losses)
+            CollapsedAxis::new(outcome, layout, final_state, &losses)
         };
         Self {
             axis,

@@ -80,11 +80,13 @@ fn draw_break(input: &DiagramInput<'_>, track: &RowGeometry, segment: &ScaleSegm
     } = *segment;
     let x = track.left + segment.x;
     let paint = break_paint(input, from.midpoint(to));
+    // A range that no file covers has no paint, and is labelled as missing.
     let state_key = paint.map_or("loss.gone", Paint::legend_text_key);
     let label = |baseline: f64, content: String| {
         text("", x + width / 2.0, LOG_BAND.y + baseline, content)
             .with_attribute("text-anchor", "middle")
     };
+    // A side has a slanted edge only if the axis continues there.
     let mut edges = Vec::new();
     if from > track.scale.from {
         edges.push(slanted_edge(x + EDGE_INSET));
@@ -92,8 +94,9 @@ fn draw_break(input: &DiagramInput<'_>, track: &RowGeometry, segment: &ScaleSegm
     if to < track.scale.to {
         edges.push(slanted_edge(x + width - EDGE_INSET));
     }
-    let files = input.ground.log.between(from, to).len();
-    let facts = facts! { from = from, to = to, files = files };
+    let layout = input.ground;
+    let file_count = layout.log.between(from, to).len();
+    let facts = facts! { from = from, to = to, files = file_count };
     group("break", [rect("break-box", (x, width), LOG_BAND)])
         .with_attribute("data-names", paint.map_or("", Paint::id))
         .with_tooltip(input.language.plain("diagram.break", &facts))
@@ -155,7 +158,8 @@ pub(super) fn process_offset_line(
             .plain("map.coming", &facts! { name = label, step = step });
         class.push_str(" coming");
     }
-    if !input.outcome.map.dirty.is_empty() {
+    let truncates_data = !input.outcome.map.dirty.is_empty();
+    if truncates_data {
         class.push_str(" truncates");
     }
     let x = track.left + line.x;

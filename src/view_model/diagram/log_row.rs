@@ -11,6 +11,7 @@ use crate::contents::loss_map::{DiagramRowLosses, LossClass, LossRange};
 use crate::language::numbers;
 use crate::sort::StableSort;
 use crate::view_model::common::scale::Scale;
+use crate::view_model::layout::log_bars::LogRegion;
 
 /// The minimum width in pixels of a lost range, so that even a small loss is visible.
 pub(super) const MIN_LOSS_WIDTH: f64 = 5.0;
@@ -121,43 +122,44 @@ pub(super) fn commit_log_loss_ranges(
     })
 }
 
-/// Returns the coloured ranges of the commit log after recovery, for the offsets that `scale`
-/// covers.
+/// Returns the coloured ranges of the commit log after recovery: those of the files that overlap
+/// `scale`, with its losses painted over them. The ranges are not clipped to `scale`.
 pub(super) fn painted_log_ranges(input: &DiagramInput<'_>, scale: &Scale) -> Vec<PaintedRange> {
-    let regions = input
-        .ground
+    let (layout, final_state) = (input.ground, input.last);
+    let regions = layout
         .log
-        .regions_between(input.last, scale.from, scale.to);
+        .regions_between(final_state, scale.from, scale.to);
     let mut spans: Vec<PaintedRange> = Vec::new();
-    for region in regions {
-        let paint = Paint::from_tone(region.tone);
-        // Merge the padding at the end of a file into the previous range if it is too narrow to
-        // see, so that it does not split a labelled bar.
-        let is_invisible =
-            paint == Paint::Unused && scale.x(region.to) - scale.x(region.from) < 1.0;
-        match spans.last_mut() {
-            Some(last) if last.to == region.from && (last.paint == paint || is_invisible) => {
-                last.to = region.to
-            }
-            _ => spans.push(PaintedRange {
-                from: region.from,
-                to: region.to,
-                paint,
-            }),
+    for LogRegion { from, to, tone } in regions {
+        let mut paint = Paint::from_tone(tone);
+        // Padding at the end of a file takes the previous fill if it is narrower than a pixel, so
+        // that it does not split a labelled bar.
+        let is_invisible = paint == Paint::Unused && scale.x(to) - scale.x(from) < 1.0;
+        if is_invisible
+            && let Some(previous) = spans.last()
+            && previous.to == from
+        {
+            paint = previous.paint;
         }
+        push_or_extend(&mut spans, PaintedRange { from, to, paint });
     }
     for loss in commit_log_loss_ranges(input) {
         paint_over(&mut spans, loss);
     }
-    // Join adjacent ranges that now have the same fill.
-    spans.dedup_by(|next, last| {
-        let is_continued = last.to == next.from && last.paint == next.paint;
-        if is_continued {
-            last.to = next.to;
-        }
-        is_continued
-    });
-    spans
+    // A loss may have the same fill as its neighbours.
+    let mut joined = Vec::new();
+    for span in spans {
+        push_or_extend(&mut joined, span);
+    }
+    joined
+}
+
+/// Appends `next`, or extends the last span if `next` continues it with the same fill.
+fn push_or_extend(spans: &mut Vec<PaintedRange>, next: PaintedRange) {
+    match spans.last_mut() {
+        Some(last) if last.to == next.from && last.paint == next.paint => last.to = next.to,
+        _ => spans.push(next),
+    }
 }
 
 /// Returns a label with a span's size and state, such as `12 MiB truncated`.

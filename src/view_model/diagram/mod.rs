@@ -61,6 +61,7 @@ impl Diagram {
 #[derive(Clone, Copy)]
 pub struct DiagramInput<'s> {
     pub outcome: &'s Outcome,
+    /// The layout data that all steps share.
     pub ground: &'s TimelineLayout,
     /// The state of the store's files and queues after the last recovery step.
     pub last: &'s StoreStateAtStep,

@@ -22,17 +22,7 @@ pub fn draw(input: &DiagramInput<'_>, width: f64) -> Diagram {
         scale: step_diagram_scale(input, None, width),
         band: BAND,
     };
-    let mut spans = painted_log_ranges(input, &row.scale);
-    // A store can have thousands of files, so a range that is too narrow to see is drawn as part of
-    // the previous one.
-    spans.dedup_by(|next: &mut PaintedRange, last: &mut PaintedRange| {
-        let is_narrow = row.x(next.to) - row.x(last.to) < 1.0 && !next.paint.is_loss();
-        let is_merged = !last.paint.is_loss() && (is_narrow || next.paint == last.paint);
-        if is_merged {
-            last.to = next.to;
-        }
-        is_merged
-    });
+    let mut spans = merge_narrow_spans(painted_log_ranges(input, &row.scale), &row);
     // Losses are drawn last, so that they are on top.
     spans.stable_sort_by_key(|span| span.paint.is_loss());
     let label = broker_text(input.outcome, "overview.name", input.language);
@@ -45,4 +35,21 @@ pub fn draw(input: &DiagramInput<'_>, width: f64) -> Diagram {
             group("", spans.iter().map(|span| row.draw_bar(span))),
         ],
     }
+}
+
+/// Merges each span into the previous one if it has the same fill or adds less than a pixel,
+/// because a store can have thousands of files. Losses are never merged.
+fn merge_narrow_spans(spans: Vec<PaintedRange>, row: &RowGeometry) -> Vec<PaintedRange> {
+    let can_merge = |last: &PaintedRange, next: &PaintedRange| {
+        let is_narrow = row.x(next.to) - row.x(last.to) < 1.0;
+        !last.paint.is_loss() && !next.paint.is_loss() && (is_narrow || next.paint == last.paint)
+    };
+    let mut merged: Vec<PaintedRange> = Vec::new();
+    for span in spans {
+        match merged.last_mut() {
+            Some(last) if can_merge(last, &span) => last.to = span.to,
+            _ => merged.push(span),
+        }
+    }
+    merged
 }

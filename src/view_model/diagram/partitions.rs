@@ -124,6 +124,7 @@ impl<'p> PartitionWithLosses<'p> {
             return Vec::new();
         };
         let start = self.log_start_offset().unwrap_or(0);
+        // Recovery scans nothing, the entire log, or the part from the recovery point on.
         let verified_from = match fate.walked_bytes {
             0 => end,
             bytes if bytes >= fate.bytes => start,
@@ -131,14 +132,14 @@ impl<'p> PartitionWithLosses<'p> {
                 .unwrap_or(start)
                 .max(start),
         };
-        let unread = if fate.verdict == PartitionVerdict::NotLoaded {
+        let unread_paint = if fate.verdict == PartitionVerdict::NotLoaded {
             Paint::NotReached
         } else {
             Paint::Skipped
         };
         let layer = |from, to, paint| PaintedRange { from, to, paint };
         let mut layers = vec![
-            layer(start, end, unread),
+            layer(start, end, unread_paint),
             layer(verified_from, end, Paint::Verified),
         ];
         if fate.cut_bytes() > 0 {
@@ -273,8 +274,8 @@ impl CheckpointOffset {
     }
 }
 
-/// Draws the partitions after recovery. With `step`, it marks the partition that is loaded at that
-/// step and greys out the later ones.
+/// Draws the partitions after recovery, with a close-up of the first partition's loss. With `step`,
+/// it instead marks the partition that is loaded at that step and greys out the later ones.
 pub fn draw(
     input: &DiagramInput<'_>,
     folds: ExpandedRowGroups,
@@ -291,15 +292,19 @@ pub fn draw(
         .map(|member| PartitionWithLosses::new(input, member))
         .collect();
     let label_width = names_width(input, &rows, width);
-    let has_counts = input.data.user.iter().any(|member| member.lost > 0);
-    let counts_width = if has_counts { COUNTS_WIDTH } else { 0.0 };
+    let has_lost_messages = input.data.user.iter().any(|member| member.lost > 0);
+    let counts_width = if has_lost_messages { COUNTS_WIDTH } else { 0.0 };
     let area = bar_area(input, &partitions, label_width, counts_width, width);
 
-    let mut elements = vec![column_headings(input, &area, has_counts.then_some(width))];
+    let counts_right_edge = has_lost_messages.then_some(width);
+    let mut elements = vec![column_headings(input, &area, counts_right_edge)];
     let mut y = HEADING.bottom() + HEADING_GAP;
     for row in &rows {
         let track = area.with_vertical_position(y, BAR_HEIGHT);
-        let label = row.draw_label(input, folds, step.is_some(), label_width, track.band);
+        let label = match step {
+            Some(_) => row.draw_button(input, folds, label_width, track.band),
+            None => row.draw_label(input, folds, label_width, track.band),
+        };
         let element = row_with_bars(input, row, label, step, &track);
         elements.push(element.with_children(row.lost_count_label(width, track.band)));
         y += PARTITION_ROW_PITCH;
@@ -452,7 +457,6 @@ fn partition_row(
     step: Option<u32>,
     area: &RowGeometry,
 ) -> Vec<Element> {
-    const START_OFFSET_GAP: f64 = 6.0;
     let mut spans = partition.painted_ranges();
     let track = RowGeometry {
         scale: partition.scale(&spans, area.scale.width),
@@ -472,23 +476,41 @@ fn partition_row(
         let title = format!("{label} ({}–{})", span.from, span.to.saturating_sub(1));
         elements.push(track.draw_bar(span).with_tooltip(title));
     }
-    for checkpoint in CheckpointOffset::ALL {
-        if let Some(offset) = partition.fate.and_then(|fate| checkpoint.offset(fate)) {
-            let title = format!("{} {offset}", input.language.text(checkpoint.label_key()));
-            let marker = checkpoint.draw_marker(track.x(offset), track.band);
-            elements.push(marker.with_tooltip(title));
-        }
-    }
+    elements.extend(checkpoint_markers(input, partition, &track));
+    elements.extend(start_and_end_labels(partition, &track));
+    elements
+}
+
+/// Draws the markers of a partition's recovery point and high watermark, if they are known.
+fn checkpoint_markers(
+    input: &DiagramInput<'_>,
+    partition: &PartitionWithLosses<'_>,
+    track: &RowGeometry,
+) -> Vec<Element> {
+    let draw = |checkpoint: CheckpointOffset| {
+        let offset = checkpoint.offset(partition.fate?)?;
+        let title = format!("{} {offset}", input.language.text(checkpoint.label_key()));
+        let marker = checkpoint.draw_marker(track.x(offset), track.band);
+        Some(marker.with_tooltip(title))
+    };
+    CheckpointOffset::ALL.into_iter().filter_map(draw).collect()
+}
+
+/// Writes the log start offset to the left of a partition's row, and the log end offset to its
+/// right.
+fn start_and_end_labels(partition: &PartitionWithLosses<'_>, track: &RowGeometry) -> Vec<Element> {
+    const START_OFFSET_GAP: f64 = 6.0;
     let baseline = track.band.baseline();
+    let mut labels = Vec::new();
     if let Some(start) = partition.log_start_offset() {
         let x = track.left - START_OFFSET_GAP;
-        elements.push(text_ending_at("mono", x, baseline, start.to_string()));
+        labels.push(text_ending_at("mono", x, baseline, start.to_string()));
     }
     if let Some(end) = partition.log_end_offset() {
         let x = track.right() + LABEL_GAP;
-        elements.push(text("mono log-end", x, baseline, end.to_string()));
+        labels.push(text("mono log-end", x, baseline, end.to_string()));
     }
-    elements
+    labels
 }
 
 /// Draws a collapsed group of partitions as one stacked bar. Each colour's width is proportional to

@@ -106,38 +106,41 @@ impl<'d> DiagramRow<'d> {
             .plain(&key, &facts! { n = self.members.len() })
     }
 
-    /// Draws the row's label in a column that is `column_width` pixels wide. A group's label is
-    /// always a button. The label of a topic or partition is a button only if `can_open` is true.
+    /// Draws the row's label in a column that is `column_width` pixels wide. A group's label is a
+    /// button that expands or collapses it.
     pub fn draw_label(
         &self,
         input: &DiagramInput<'_>,
         folds: ExpandedRowGroups,
-        can_open: bool,
         column_width: f64,
         band: VerticalExtent,
     ) -> Element {
         let name = self.name(input);
-        let label = |class: &str, content: &str| {
-            text(
-                class,
-                INDENT,
-                band.baseline(),
-                shorten_to_width(content, column_width - 2.0 * INDENT),
-            )
+        let Some(fold) = self.fold else {
+            return label_text("lane", &name, column_width, band).with_tooltip(name);
         };
-        match self.fold {
-            Some(fold) => {
-                let is_open = folds.is_open(fold);
-                let arrow = fold_arrow(is_open, band);
-                let toggle = group("link fold", [arrow, label("", &name)])
-                    .with_attribute("aria-expanded", is_open);
-                toggle.on_activate(DiagramClickAction::Toggle(fold))
-            }
-            None if can_open => group("pin", [label("lane", &name)])
-                .with_tooltip(&name)
-                .on_activate(DiagramClickAction::Open(name)),
-            None => label("lane", &name).with_tooltip(name),
+        let is_open = folds.is_open(fold);
+        let label = label_text("", &name, column_width, band);
+        group("link fold", [fold_arrow(is_open, band), label])
+            .with_attribute("aria-expanded", is_open)
+            .on_activate(DiagramClickAction::Toggle(fold))
+    }
+
+    /// Like [`Self::draw_label`], but the label of a topic or partition is a button that opens it.
+    pub fn draw_button(
+        &self,
+        input: &DiagramInput<'_>,
+        folds: ExpandedRowGroups,
+        column_width: f64,
+        band: VerticalExtent,
+    ) -> Element {
+        if self.fold.is_some() {
+            return self.draw_label(input, folds, column_width, band);
         }
+        let name = self.name(input);
+        group("pin", [label_text("lane", &name, column_width, band)])
+            .with_tooltip(&name)
+            .on_activate(DiagramClickAction::Open(name))
     }
 
     /// Draws the number of lost user messages, ending at `x`.
@@ -187,7 +190,6 @@ impl<'d> DiagramRow<'d> {
 
     /// Draws the lost messages of the row's topics.
     pub fn loss_bars(&self, input: &DiagramInput<'_>, track: &RowGeometry) -> Vec<Element> {
-        const MIN_VISIBLE_GAP: f64 = 2.0;
         let mut ranges: Vec<_> = self
             .members
             .iter()
@@ -195,19 +197,9 @@ impl<'d> DiagramRow<'d> {
             .flat_map(|losses| loss_ranges(input, losses))
             .collect();
         ranges.stable_sort();
-        // Ranges that would touch on the screen become one bar.
-        ranges.dedup_by(|(next_class, next), (class, last)| {
-            let is_touching =
-                next_class == class && track.x(next.from) - track.x(last.to) < MIN_VISIBLE_GAP;
-            if is_touching {
-                last.to = last.to.max(next.to);
-                last.messages = last.messages.saturating_add(next.messages);
-            }
-            is_touching
-        });
         let name = self.name(input);
         let mut bars = Vec::new();
-        for (class, LossRange { from, to, messages }) in ranges {
+        for (class, LossRange { from, to, messages }) in merge_touching_losses(ranges, track) {
             let paint = Paint::Loss(class);
             let state = input.language.text(paint.legend_text_key());
             let facts = facts! { name = &name, n = messages, state = state };
@@ -250,6 +242,38 @@ fn fold_arrow(is_open: bool, band: VerticalExtent) -> Element {
     } else {
         path("", format_args!("M{x} {y:.1}l5 4l-5 4z"))
     }
+}
+
+/// Draws an indented label, shortened to fit its column.
+pub(super) fn label_text(
+    class: &str,
+    label: &str,
+    column_width: f64,
+    band: VerticalExtent,
+) -> Element {
+    let shortened = shorten_to_width(label, column_width - 2.0 * INDENT);
+    text(class, INDENT, band.baseline(), shortened)
+}
+
+/// Merges the ranges of one class that would touch on the screen. `ranges` must be sorted.
+fn merge_touching_losses(
+    ranges: Vec<(LossClass, LossRange)>,
+    track: &RowGeometry,
+) -> Vec<(LossClass, LossRange)> {
+    const MIN_VISIBLE_GAP: f64 = 2.0;
+    let mut merged: Vec<(LossClass, LossRange)> = Vec::new();
+    for (class, range) in ranges {
+        if let Some((last_class, last)) = merged.last_mut()
+            && *last_class == class
+            && track.x(range.from) - track.x(last.to) < MIN_VISIBLE_GAP
+        {
+            last.to = last.to.max(range.to);
+            last.messages = last.messages.saturating_add(range.messages);
+        } else {
+            merged.push((class, range));
+        }
+    }
+    merged
 }
 
 /// Returns a width for the column of names that fits the longest of them, within limits.

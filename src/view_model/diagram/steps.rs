@@ -4,8 +4,8 @@ use super::commit_log::{self, CHECKPOINT_LABEL_HEIGHT, QUEUES_HEADING, SECTION_G
 use super::frame::{self, LOG_BAND};
 use super::log_row::{RowGeometry, commit_log_loss_ranges, row_name, size_and_state_label};
 use super::paint::Paint;
-use super::rows::{BAR_HEIGHT, DiagramRow, INDENT, ROW_PITCH};
-use super::svg::{Element, VerticalExtent, group, path, rect, shorten_to_width, text};
+use super::rows::{BAR_HEIGHT, DiagramRow, INDENT, ROW_PITCH, label_text};
+use super::svg::{Element, VerticalExtent, group, path, rect, text};
 use super::{CollapsibleRowGroup, Diagram, DiagramClickAction, DiagramInput, ExpandedRowGroups};
 use crate::facts;
 use crate::language::Language;
@@ -31,6 +31,7 @@ const TOPIC_ROWS: usize = 6;
 const QUEUE_ROWS: usize = 8;
 const COMPACT_ROWS: usize = 4;
 const UNFOLDED_ROWS: usize = 400;
+const QUEUE_BAR_HEIGHT: f64 = 9.0;
 const QUEUE_PITCH: f64 = 15.0;
 /// The minimum width in pixels at which the label of a deleted file also says "deleted".
 const DELETED_LABEL_WIDTH: f64 = 150.0;
@@ -56,6 +57,33 @@ pub struct StepDiagramOptions<'v> {
     /// True if the line for processOffset is already drawn at steps before recovery sets that
     /// offset. This is false in a lesson that asks the user to predict that offset.
     pub previews_process_offset: bool,
+}
+
+impl StepDiagramOptions<'_> {
+    /// Returns true if the diagram is interactive, and false if it is compact.
+    fn has_controls(&self) -> bool {
+        self.choice.is_some()
+    }
+
+    /// Returns the maximum number of rows if each queue has its own.
+    fn max_queue_rows(&self) -> usize {
+        if !self.has_controls() {
+            COMPACT_ROWS
+        } else if self.folds.is_open(CollapsibleRowGroup::More) {
+            UNFOLDED_ROWS
+        } else {
+            QUEUE_ROWS
+        }
+    }
+
+    /// Returns the maximum number of rows for user topics if the queues are grouped by topic.
+    fn max_topic_rows(&self) -> usize {
+        if self.has_controls() {
+            TOPIC_ROWS
+        } else {
+            COMPACT_ROWS
+        }
+    }
 }
 
 /// Returns the scale that [`draw`] uses. Add [`NAMES_WIDTH`] to its x coordinates to get positions
@@ -92,19 +120,15 @@ pub fn draw(input: &DiagramInput<'_>, view: &StepDiagramOptions<'_>, width: f64)
         input,
         view.now,
         &timeline,
-        QUEUES_HEADING,
         &index_track,
     ));
-    // The label's space is reserved at every step, so that the height stays the same.
+    // Only a broker that rebuilds entries (RocketMQ) has a checkpoint label. Its space is reserved
+    // at every step, so that the height stays the same.
     if input.outcome.broker.rebuilds_entries {
         y += CHECKPOINT_LABEL_HEIGHT;
     }
-    let step_count = input
-        .outcome
-        .trace
-        .steps
-        .last()
-        .map_or(0, |step| step.number);
+    let steps = &input.outcome.trace.steps;
+    let step_count = steps.last().map_or(0, |step| step.number);
     Diagram {
         width,
         height: y,
@@ -140,11 +164,7 @@ fn step_timeline(
         width: scale.width,
         window: view.window,
         queues: if is_grouped { &[] } else { view.queues },
-        queue_rows: match view.choice {
-            None => COMPACT_ROWS,
-            Some(_) if view.folds.is_open(CollapsibleRowGroup::More) => UNFOLDED_ROWS,
-            Some(_) => QUEUE_ROWS,
-        },
+        queue_rows: view.max_queue_rows(),
         language: input.language,
     };
     let mut timeline = timeline::lay_out_store_map(&options, scale, input.data.losses.last_time);
@@ -155,6 +175,7 @@ fn step_timeline(
         timeline.ticks = kafka_byte_axis_ticks(input, &scale);
     }
     if is_grouped {
+        // The description for screen readers also counts the queues that have no row.
         timeline.more = view.queues.len();
     }
     timeline
@@ -220,13 +241,12 @@ fn draw_log_files(
             .draw_bar((log.left + bar.x, bar.width), LOG_BAND)
             .with_tooltip(&bar.title)
     });
-    let losses = commit_log_loss_ranges(input)
-        .filter(|span| view.now.is_over && log.scale.overlaps(span.from, span.to));
-    let losses = losses.map(|span| {
-        log.draw_bar(&span)
-            .with_tooltip(size_and_state_label(input, &span))
-    });
-    let boxes = timeline
+    let losses = if view.now.is_over {
+        visible_loss_bars(input, log)
+    } else {
+        Vec::new()
+    };
+    let outlines = timeline
         .files
         .iter()
         .flat_map(|file| file_outline(file, log.left + file.x, input.language));
@@ -234,7 +254,17 @@ fn draw_log_files(
     group("log", [name])
         .with_children(bars)
         .with_children(losses)
-        .with_children(boxes)
+        .with_children(outlines)
+}
+
+fn visible_loss_bars(input: &DiagramInput<'_>, log: &RowGeometry) -> Vec<Element> {
+    commit_log_loss_ranges(input)
+        .filter(|span| log.scale.overlaps(span.from, span.to))
+        .map(|span| {
+            log.draw_bar(&span)
+                .with_tooltip(size_and_state_label(input, &span))
+        })
+        .collect()
 }
 
 /// Draws the outline of a file at `x`, and its name if that fits.
@@ -301,22 +331,21 @@ fn topic_rows(
     timeline: &Timeline,
     first_track: &RowGeometry,
 ) -> (Vec<Element>, f64) {
-    let has_controls = view.choice.is_some();
-    let capacity = if has_controls {
-        TOPIC_ROWS
-    } else {
-        COMPACT_ROWS
-    };
+    // A loss outside the scale would be drawn at its edge, so a zoomed diagram shows none.
     let shows_losses = view.now.is_over && view.window.is_none();
     let mut y = first_track.band.y;
     let mut elements = Vec::new();
-    for row in DiagramRow::visible_rows(input.data, view.folds, capacity) {
+    for row in DiagramRow::visible_rows(input.data, view.folds, view.max_topic_rows()) {
         let track = first_track.with_vertical_position(y, BAR_HEIGHT);
         let lanes = || row.members.iter().flat_map(|member| &member.lanes).copied();
         let is_chosen = lanes().any(|lane| Some(lane) == timeline.lane);
         let is_changed =
             lanes().any(|lane| step_changes::changed_range(view.before, view.now, lane).is_some());
-        let label = row.draw_label(input, view.folds, has_controls, NAMES_WIDTH, track.band);
+        let label = if view.has_controls() {
+            row.draw_button(input, view.folds, NAMES_WIDTH, track.band)
+        } else {
+            row.draw_label(input, view.folds, NAMES_WIDTH, track.band)
+        };
         let mut bars = row.entry_bars(input, view.now, &track);
         if shows_losses {
             bars.extend(row.loss_bars(input, &track));
@@ -330,7 +359,8 @@ fn topic_rows(
     (elements, y)
 }
 
-/// Draws one row per queue. Returns the rows and the y coordinate below them.
+/// Draws one row per queue, and the link that shows more or fewer queues. Returns the elements and
+/// the y coordinate below them.
 fn queue_rows(
     view: &StepDiagramOptions<'_>,
     timeline: &Timeline,
@@ -340,7 +370,7 @@ fn queue_rows(
     let mut y = first_track.band.y;
     let mut elements = Vec::new();
     for row in &timeline.queues {
-        let track = first_track.with_vertical_position(y, BAR_HEIGHT - 1.0);
+        let track = first_track.with_vertical_position(y, QUEUE_BAR_HEIGHT);
         let class = row_class(timeline.lane == Some(row.lane), row.changed);
         let element = group(class, [queue_name(row, view.choice, track.band, language)])
             .with_attribute("data-lane", &row.name)
@@ -352,8 +382,9 @@ fn queue_rows(
     }
     let is_open = view.folds.is_open(CollapsibleRowGroup::More);
     let can_collapse = is_open && timeline.queues.len() > QUEUE_ROWS;
-    if view.choice.is_some() && (timeline.more > 0 || can_collapse) {
-        elements.push(more_queues_toggle(is_open, timeline.more, y, language));
+    let hidden_queues = timeline.more;
+    if view.has_controls() && (hidden_queues > 0 || can_collapse) {
+        elements.push(more_queues_toggle(is_open, hidden_queues, y, language));
         y += QUEUE_PITCH;
     }
     (elements, y)
@@ -436,8 +467,7 @@ fn queue_name(
     let is_pinned = filter.is_some_and(|filter| filter.is_pinned(&row.name));
     let pin_mark = if is_pinned { "● " } else { "" };
     let caption = format!("{pin_mark}{}", row.name);
-    let shortened = shorten_to_width(&caption, NAMES_WIDTH - 2.0 * INDENT);
-    let label = text("lane", INDENT, band.baseline(), shortened);
+    let label = label_text("lane", &caption, NAMES_WIDTH, band);
     if filter.is_none() {
         return label.with_tooltip(&row.name);
     }

@@ -122,7 +122,8 @@ pub fn state_during(
     state
 }
 
-/// Returns the first `share` of a change, or `None` if the change is not animated.
+/// Returns the first `share` of a change, or `None` if the change shows only when its step is
+/// complete. New rows and files appear at once.
 fn partial_change(outcome: &Outcome, change: &Change, share: f64) -> Option<Change> {
     let interpolate =
         |from: i64, to: i64| from.saturating_add(to_int(to_float(to.saturating_sub(from)) * share));
@@ -150,6 +151,8 @@ fn partial_change(outcome: &Outcome, change: &Change, share: f64) -> Option<Chan
             })
         }
         Change::Wrote { file, from, to } => {
+            // A truncation starts at the end of the data, because removing unused space shows
+            // nothing.
             let data_end = truncated_data_end(outcome, file, from, to)?;
             let to = pos_of(interpolate(long_of(data_end), long_of(to)));
             Some(Change::Wrote { file, from, to })

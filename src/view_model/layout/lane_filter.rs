@@ -96,19 +96,18 @@ impl QueueRowFilter {
     }
 
     /// Filters and sorts `queues`, which must be in the order [`QueueSortOrder::Most`]. The sort
-    /// uses `last`, the state after the last recovery step, so that rows do not move while the user
-    /// steps through recovery.
+    /// uses the final state, so that rows do not move while the user steps through recovery.
     pub fn apply(
         &self,
         queues: &[(usize, String)],
-        last: &StoreStateAtStep,
+        final_state: &StoreStateAtStep,
     ) -> Vec<(usize, String)> {
         let mut rows: Vec<(usize, String)> = queues
             .iter()
             .filter(|(_, name)| self.is_pinned(name) || self.matches_name(name))
             .cloned()
             .collect();
-        let state_of = |index: &usize| last.lanes.get(*index);
+        let state_of = |index: &usize| final_state.lanes.get(*index);
         match self.sort {
             QueueSortOrder::Most => {}
             QueueSortOrder::Name => {

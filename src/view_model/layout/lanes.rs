@@ -123,9 +123,13 @@ fn queue_or_index_bars(
     title: &impl Fn(&LaneState, Tone, i64) -> String,
 ) -> Vec<Bar> {
     const MAX_MERGED_GAP: f64 = 0.5;
+    const MIN_READ_WIDTH: f64 = 1.0;
     let mut bars: Vec<Bar> = Vec::new();
-    let ranges = lane.stretches.iter();
-    for range in ranges.filter(|range| range.to >= 0 && range.entries > 0) {
+    for range in &lane.stretches {
+        let points_into_log = range.to >= 0 && range.entries > 0;
+        if !points_into_log {
+            continue;
+        }
         // When recovery deletes or rereads a queue or an index, the new bar replaces all its
         // earlier bars.
         if matches!(range.how, LaneMove::Read | LaneMove::Destroyed) {
@@ -134,16 +138,16 @@ fn queue_or_index_bars(
         let (tone, from) = match range.how {
             LaneMove::Read => (Tone::Trusted, range.from),
             LaneMove::Destroyed => (Tone::Lost, lane.lane.log_start.max(0)),
+            // Recovery keeps every entry that points before the end of the log.
             LaneMove::Cut => (Tone::Lost, range.from.max(log_end).min(range.to)),
             LaneMove::Rebuilt => (Tone::Rebuilt, range.from),
         };
         if !scale.overlaps(from, range.to) {
             continue;
         }
-        let min_width = if range.how == LaneMove::Read {
-            1.0
-        } else {
-            MIN_BAR_WIDTH
+        let min_width = match range.how {
+            LaneMove::Read => MIN_READ_WIDTH,
+            _ => MIN_BAR_WIDTH,
         };
         let (x, width) = scale.pixel_extent(from, range.to, min_width);
         let touches = |bar: &Bar| (bar.x..=bar.x + bar.width + MAX_MERGED_GAP).contains(&x);

@@ -87,15 +87,24 @@ pub fn file_regions(
         .clamp(covered_to, written_to.max(covered_to));
     push_region(&mut regions, covered_to, scan_position, Tone::Trusted);
     push_region(&mut regions, scan_position, written_to, Tone::Unread);
-    covered_to = written_to;
-    for (from, to) in overlapping_ranges(truncated, written_to, end) {
-        push_region(&mut regions, covered_to, from, Tone::Blank);
+    push_tail_regions(&mut regions, (written_to, end), truncated);
+    regions
+}
+
+/// Adds the part of a file after its write position: truncated data, and unused space around it.
+fn push_tail_regions(
+    regions: &mut Vec<LogRegion>,
+    (start, end): (i64, i64),
+    truncated: &[(i64, i64)],
+) {
+    let mut covered_to = start;
+    for (from, to) in overlapping_ranges(truncated, start, end) {
+        push_region(regions, covered_to, from, Tone::Blank);
         let to = to.min(end);
-        push_region(&mut regions, from.max(covered_to), to, Tone::Lost);
+        push_region(regions, from.max(covered_to), to, Tone::Lost);
         covered_to = covered_to.max(to);
     }
-    push_region(&mut regions, covered_to, end, Tone::Blank);
-    regions
+    push_region(regions, covered_to, end, Tone::Blank);
 }
 
 fn push_region(pieces: &mut Vec<LogRegion>, from: i64, to: i64, tone: Tone) {
@@ -153,30 +162,27 @@ pub struct FileBox {
 }
 
 impl FileBox {
-    /// Creates the box of `count` files, the first of which is `file` at `index`. A wide box leaves
-    /// a gap before the next one.
-    fn new(
-        index: usize,
-        count: usize,
-        file: &FileState,
-        (x, width): (f64, f64),
-        bars: Vec<Bar>,
-    ) -> Self {
-        let width = if width < MIN_BOX_WIDTH {
-            width
-        } else {
-            width - GAP
-        };
+    /// Creates the empty box of `count` files, the first of which is `file` at `index`.
+    fn new(index: usize, count: usize, file: &FileState, (x, width): (f64, f64)) -> Self {
         Self {
             file: index,
             count,
             x,
             width,
-            label: (width >= MIN_LABEL_WIDTH).then(|| short_name(file.file.path.name())),
+            label: (width - GAP >= MIN_LABEL_WIDTH).then(|| short_name(file.file.path.name())),
             deleted: file.deleted,
             created: file.created,
-            bars: clip_bars(bars, x + width),
+            bars: Vec::new(),
         }
+    }
+
+    /// Narrows a wide box to leave a gap before the next one, and clips `bars` to the box.
+    fn with_gap_and_bars(mut self, bars: Vec<Bar>) -> Self {
+        if self.width >= MIN_BOX_WIDTH {
+            self.width -= GAP;
+        }
+        self.bars = clip_bars(bars, self.x + self.width);
+        self
     }
 
     /// Returns true if this box holds narrow files, and the files at `x` are narrow and adjoin it.
@@ -311,6 +317,7 @@ pub fn file_boxes(
     scale: &Scale,
     title: &impl Fn(&FileState, LogRegion) -> String,
 ) -> Vec<FileBox> {
+    const MIN_WIDTH: f64 = 1.0;
     let coverage = ScanCoverage::new(state);
     let mut boxes: Vec<FileBox> = Vec::new();
     for group in group_narrow_files(log.between(scale.from, scale.to), scale) {
@@ -320,47 +327,43 @@ pub fn file_boxes(
         let Some(file) = state.files.get(first.file) else {
             continue;
         };
-        let is_single = group.len() == 1;
-        let regions = if is_single {
-            file_regions(file, &coverage, &log.dropped)
+        let extent = scale.pixel_extent(first.from, last.to, MIN_WIDTH);
+        let file_box = FileBox::new(first.file, group.len(), file, extent);
+        if group.len() == 1 {
+            let regions = file_regions(file, &coverage, &log.dropped);
+            let bars = region_bars(&regions, scale);
+            push_or_merge_box(&mut boxes, file_box, bars, |region| title(file, region));
         } else {
-            Vec::from_iter(
-                log.single_region_for_narrow_files(state, &coverage, first.from, last.to),
-            )
-        };
-        let tooltip = |region| {
-            if is_single {
-                title(file, region)
-            } else {
-                String::new()
-            }
-        };
-        let (x, width) = scale.pixel_extent(first.from, last.to, 1.0);
-        match boxes.last_mut() {
-            Some(previous) if previous.can_absorb(x, width) => {
-                previous.absorb(group.len(), x, width);
-                for (region, bar) in region_bars(&regions, scale) {
-                    merge_bar(&mut previous.bars, bar, || tooltip(region));
-                }
-            }
-            _ => {
-                let bars = region_bars(&regions, scale)
-                    .map(|(region, bar)| Bar {
-                        title: tooltip(region),
-                        ..bar
-                    })
-                    .collect();
-                boxes.push(FileBox::new(
-                    first.file,
-                    group.len(),
-                    file,
-                    (x, width),
-                    bars,
-                ));
-            }
+            // Several narrow files share one colour, and have no tooltip.
+            let region = log.single_region_for_narrow_files(state, &coverage, first.from, last.to);
+            let bars = region_bars(region.as_slice(), scale);
+            push_or_merge_box(&mut boxes, file_box, bars, |_| String::new());
         }
     }
     boxes
+}
+
+/// Adds `next` with its bars to `boxes`. A narrow box is merged into an adjoining narrow one.
+fn push_or_merge_box(
+    boxes: &mut Vec<FileBox>,
+    next: FileBox,
+    bars: impl Iterator<Item = (LogRegion, Bar)>,
+    title: impl Fn(LogRegion) -> String,
+) {
+    if let Some(previous) = boxes.last_mut()
+        && previous.can_absorb(next.x, next.width)
+    {
+        previous.absorb(next.count, next.x, next.width);
+        for (region, bar) in bars {
+            merge_bar(&mut previous.bars, bar, || title(region));
+        }
+        return;
+    }
+    let titled_bars = bars.map(|(region, bar)| Bar {
+        title: title(region),
+        ..bar
+    });
+    boxes.push(next.with_gap_and_bars(titled_bars.collect()));
 }
 
 /// Converts ranges to bars. Tooltips are added later, because with thousands of narrow files most

@@ -68,6 +68,7 @@ pub fn lay_out_magnified_records(
     let focused = records
         .iter()
         .position(|record| contains_offset(record, focus_offset));
+    // If no record contains the offset, the last records are shown.
     let centre = focused.unwrap_or(records.len().saturating_sub(1));
     let first = centre.saturating_sub(NEIGHBOURS_PER_SIDE);
     let shown: Vec<(usize, &LogRecordSpan)> = records
@@ -79,16 +80,16 @@ pub fn lay_out_magnified_records(
     let widths = box_widths(&shown, focused, width);
     let mut x = 0.0;
     let mut boxes = Vec::with_capacity(shown.len());
-    for ((index, record), width) in shown.into_iter().zip(widths) {
+    for ((index, record), box_width) in shown.into_iter().zip(widths) {
         boxes.push(RecordBox {
             record: index,
             x,
-            width,
+            width: box_width,
             tone: record_tone(record, scan_state),
             chosen: Some(index) == focused,
-            label: fitting_label(&record.label, width),
+            label: fitting_label(&record.label, box_width),
         });
-        x += width + GAP;
+        x += box_width + GAP;
     }
     boxes
 }

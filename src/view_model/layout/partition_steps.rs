@@ -12,6 +12,7 @@ use crate::recovery::{Change, Fact, Outcome, Step};
 use crate::sort::StableSort;
 use crate::view_model::browse::partitions;
 use crate::view_model::common::steps::{self, StepGroup};
+use std::ops::RangeInclusive;
 
 /// The steps of fewer partitions than this are easier to read one by one.
 const MIN_PARTITIONS_TO_FOLD: usize = 4;
@@ -37,8 +38,9 @@ pub fn step_groups(outcome: &Outcome, deciding: u32) -> Vec<StepGroup> {
     groups
 }
 
-/// Returns the runs of steps to fold, because they load unremarkable partitions with the same
-/// verdict. The step `deciding` is never folded.
+/// Returns the groups of steps to fold. A group has at least two steps, and loads one or more
+/// partitions that are not notable; see [`PartitionRun::can_absorb`]. The partition with the step
+/// `deciding` is left out.
 fn partition_groups(outcome: &Outcome, deciding: u32) -> Vec<StepGroup> {
     if outcome.partitions.len() < MIN_PARTITIONS_TO_FOLD {
         return Vec::new();
@@ -49,20 +51,16 @@ fn partition_groups(outcome: &Outcome, deciding: u32) -> Vec<StepGroup> {
             && !is_notable(partition, rank)
             && !(first..=last).contains(&deciding)
         {
-            let kind = (partition.verdict, is_internal_topic(&partition.name));
-            runs.push(PartitionRun { first, last, kind });
+            runs.push(PartitionRun {
+                first,
+                last,
+                verdict: partition.verdict,
+                is_internal: is_internal_topic(&partition.name),
+            });
         }
     }
-    runs.stable_sort();
-    runs.dedup_by(|next, run| {
-        let overlaps = next.first <= run.last;
-        let continues = next.kind == run.kind && next.first == run.last.saturating_add(1);
-        if overlaps || continues {
-            run.last = run.last.max(next.last);
-        }
-        overlaps || continues
-    });
-    runs.into_iter()
+    merge_runs(runs)
+        .into_iter()
         .filter(|run| run.first < run.last)
         .map(|run| mixed_group(run.first, run.last))
         .collect()
@@ -73,8 +71,32 @@ fn partition_groups(outcome: &Outcome, deciding: u32) -> Vec<StepGroup> {
 struct PartitionRun {
     first: u32,
     last: u32,
-    /// The verdict, and whether the topic is internal.
-    kind: (PartitionVerdict, bool),
+    verdict: PartitionVerdict,
+    is_internal: bool,
+}
+
+impl PartitionRun {
+    /// Returns true if `next` directly follows this run with the same verdict and kind of topic. A
+    /// run that overlaps this one is always absorbed, because groups must not overlap.
+    fn can_absorb(&self, next: &Self) -> bool {
+        let overlaps = next.first <= self.last;
+        let follows = next.first == self.last.saturating_add(1);
+        let is_same_kind = next.verdict == self.verdict && next.is_internal == self.is_internal;
+        overlaps || (follows && is_same_kind)
+    }
+}
+
+/// Sorts runs by their steps, and merges those that belong in one group.
+fn merge_runs(mut runs: Vec<PartitionRun>) -> Vec<PartitionRun> {
+    runs.stable_sort();
+    let mut merged: Vec<PartitionRun> = Vec::new();
+    for next in runs {
+        match merged.last_mut() {
+            Some(run) if run.can_absorb(&next) => run.last = run.last.max(next.last),
+            _ => merged.push(next),
+        }
+    }
+    merged
 }
 
 /// Returns true if a partition keeps its own steps. `rank` is 0 for the most affected partition.
@@ -155,25 +177,9 @@ pub fn group_sentence(outcome: &Outcome, group: &StepGroup, language: Language) 
 /// the worst truncations interrupt.
 pub fn startup_phases(outcome: &Outcome) -> Vec<PhaseSection> {
     let fates = &outcome.partitions;
-    let mut step_ranges: Vec<(u32, u32)> = fates.iter().filter_map(|fate| fate.steps).collect();
-    step_ranges.stable_sort();
-    let loads_partition = |number: u32| {
-        let begun = step_ranges.partition_point(|(first, _)| *first <= number);
-        let latest = begun
-            .checked_sub(1)
-            .and_then(|index| step_ranges.get(index));
-        latest.is_some_and(|(_, last)| number <= *last)
-    };
-    let truncation_steps = |fate: &PartitionFate| {
-        let (_, last) = fate.steps?;
-        Some(partitions::deciding_step(outcome, fate)?..=last)
-    };
-    let truncations: Vec<_> = fates
-        .iter()
-        .filter(|fate| fate.verdict == PartitionVerdict::Cut)
-        .take(MAX_TRUNCATION_SECTIONS)
-        .filter_map(truncation_steps)
-        .collect();
+    let mut partition_steps: Vec<(u32, u32)> = fates.iter().filter_map(|fate| fate.steps).collect();
+    partition_steps.stable_sort();
+    let truncations = worst_truncation_steps(outcome);
     let is_scanned = fates.iter().any(|fate| fate.walked_bytes > 0);
     let partition_phase = if is_scanned {
         Phase::Check
@@ -183,10 +189,35 @@ pub fn startup_phases(outcome: &Outcome) -> Vec<PhaseSection> {
     phase_strip::phases_by(&outcome.trace, |step| {
         if truncations.iter().any(|steps| steps.contains(&step.number)) {
             Phase::Truncate
-        } else if loads_partition(step.number) {
+        } else if contains_step(&partition_steps, step.number) {
             partition_phase
         } else {
             step.phase
         }
     })
+}
+
+/// Returns the steps of the worst truncated partitions, each from the step that decides the
+/// truncation to the partition's last one.
+fn worst_truncation_steps(outcome: &Outcome) -> Vec<RangeInclusive<u32>> {
+    let truncation_steps = |fate: &PartitionFate| {
+        let (_, last) = fate.steps?;
+        Some(partitions::deciding_step(outcome, fate)?..=last)
+    };
+    outcome
+        .partitions
+        .iter()
+        .filter(|fate| fate.verdict == PartitionVerdict::Cut)
+        .take(MAX_TRUNCATION_SECTIONS)
+        .filter_map(truncation_steps)
+        .collect()
+}
+
+/// Returns true if `step` is in the last of the sorted, inclusive `ranges` that begins by then.
+fn contains_step(ranges: &[(u32, u32)], step: u32) -> bool {
+    let begun_count = ranges.partition_point(|(first, _)| *first <= step);
+    let latest = begun_count
+        .checked_sub(1)
+        .and_then(|index| ranges.get(index));
+    latest.is_some_and(|(_, last)| step <= *last)
 }

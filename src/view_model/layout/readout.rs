@@ -65,26 +65,31 @@ pub fn describe_row(row: Option<&MessageRow>, language: Language) -> Vec<String>
         }
         RowContent::Record(record) => {
             let name = format!("{} #{}", row.place.file.parent(), record.offset);
+            let is_internal = record.means.is_some();
             let key = match &record.key {
-                Some(key) if record.means.is_none() => Some(key.text.as_str()),
+                Some(key) if !is_internal => Some(key.text.as_str()),
                 _ => None,
             };
             (name_with_key(name, key, language), record.time_ms)
         }
         RowContent::End(reason) => return vec![describe_gap(reason, row, language)],
     };
+    let mut lines = vec![title];
+    lines.extend(time_ms.map(numbers::time));
+    lines.push(language.text(fate_text_key(row)).to_owned());
+    lines
+}
+
+/// Returns the key of the text that says what recovery does to a row.
+fn fate_text_key(row: &MessageRow) -> &'static str {
     let is_damaged = !row.wrong.is_empty();
-    let fate_key = match row.fate {
+    match row.fate {
         RowFate::Kept if is_damaged => "readout.kept-damaged",
         RowFate::Kept => "readout.kept",
         RowFate::Cut if is_damaged => "readout.truncated-damaged",
         RowFate::Cut => "readout.truncated",
         RowFate::Unknown => "readout.undecided",
-    };
-    let mut lines = vec![title];
-    lines.extend(time_ms.map(numbers::time));
-    lines.push(language.text(fate_key).to_owned());
-    lines
+    }
 }
 
 fn name_with_key(name: String, key: Option<&str>, language: Language) -> String {

@@ -35,14 +35,14 @@ impl ReplayCache {
     /// Replays the steps that were added since the last call. The web worker sends an outcome in
     /// chunks: first the initial state of the files and queues, then the steps.
     pub fn replay_new_steps(&mut self, outcome: &Outcome) {
-        let indexed_files = self.last.files.len();
+        let indexed_count = self.last.files.len();
         if self.replayed_to == 0 {
             self.last.complete(&outcome.map);
             self.cached_states.insert(0, self.last.clone());
             // Reserve space for the files that the steps will create, because growing a large hash
             // table is slow.
             self.file_indices
-                .reserve(outcome.files.len().saturating_sub(indexed_files));
+                .reserve(outcome.files.len().saturating_sub(indexed_count));
         }
         let trace = &outcome.trace;
         let chunks =
@@ -54,7 +54,13 @@ impl ReplayCache {
             self.cached_states
                 .insert(self.replayed_to, self.last.clone());
         }
-        for index in indexed_files..self.last.files.len() {
+        self.index_files_from(indexed_count);
+    }
+
+    /// Adds the files from index `first` on to `file_indices`. A repeated path keeps its first
+    /// index.
+    fn index_files_from(&mut self, first: usize) {
+        for index in first..self.last.files.len() {
             if let Some(state) = self.last.files.get(index) {
                 self.file_indices
                     .entry(state.file.path.clone())

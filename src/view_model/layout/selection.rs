@@ -14,6 +14,7 @@ use crate::view_model::common::steps::{self, StepRow};
 /// Returns the step that decides the verdict. If startup fails or hangs, this is the step where it
 /// does. If the log is damaged, this is the step that stops the scan or truncates the worst
 /// partition. If the log is healthy, this is the end of the scan or the decision not to scan.
+/// Otherwise it is the last step. Steps count from 1, so an empty trace gives 0.
 pub fn deciding_step(outcome: &Outcome) -> u32 {
     let steps = &outcome.trace.steps;
     if outcome.end.kind != EndKind::Started

@@ -53,34 +53,26 @@ pub struct TimelineLayout {
 }
 
 impl TimelineLayout {
-    /// Computes the shared layout data. `last` is the state of the store after the last recovery
-    /// step.
-    pub fn new(outcome: &Outcome, last: &StoreStateAtStep) -> Self {
-        let log = LogLayout::new(last, &outcome.map.dirty);
-        let from = log.files.iter().map(|file| file.from).min().unwrap_or(0);
-        // Without log files, the axis covers the offsets that the queues point to.
-        let to = log
-            .files
-            .iter()
-            .map(|file| file.to)
-            .max()
-            .or_else(|| last.lanes.iter().map(|lane| lane.end.log_offset).max())
-            .unwrap_or(0);
+    /// Computes the shared layout data from the state of the store after the last recovery step.
+    pub fn new(outcome: &Outcome, final_state: &StoreStateAtStep) -> Self {
+        let log = LogLayout::new(final_state, &outcome.map.dirty);
+        let (from, to) = axis_range(&log, final_state);
         let mut rising = outcome.map.clock.clone();
         // Remove the points at which the store time goes backwards.
         rising.dedup_by(|(_, next), (_, latest)| next < latest);
-        let index_lanes = indices_where(&last.lanes, |lane| lane.lane.kind == LaneKind::Index);
+        let index_lanes =
+            indices_where(&final_state.lanes, |lane| lane.lane.kind == LaneKind::Index);
         Self {
             from,
-            to: to.max(from.saturating_add(1)),
-            queues: lanes::queues_by_impact(last)
+            to,
+            queues: lanes::queues_by_impact(final_state)
                 .into_iter()
-                .filter_map(|lane| Some((lane, last.lanes.get(lane)?.lane.name.clone())))
+                .filter_map(|lane| Some((lane, final_state.lanes.get(lane)?.lane.name.clone())))
                 .collect(),
             cut: process_offset_step(outcome),
-            fates: file_fates(outcome, last),
+            fates: file_fates(outcome, final_state),
             log,
-            index_files: indices_where(&last.files, |state| {
+            index_files: indices_where(&final_state.files, |state| {
                 index_lanes.binary_search(&state.file.lane).is_ok()
             }),
             index_lanes,
@@ -103,6 +95,16 @@ fn file_fates(outcome: &Outcome, last: &StoreStateAtStep) -> Vec<Option<Fate>> {
         }
     }
     shown().map(|path| *fates.get(path)?).collect()
+}
+
+/// Returns the range of log offsets that the axis covers, which is never empty. Without log files,
+/// it extends to the offsets that the queues point to.
+fn axis_range(log: &LogLayout, final_state: &StoreStateAtStep) -> (i64, i64) {
+    let from = log.files.iter().map(|file| file.from).min().unwrap_or(0);
+    let file_ends = log.files.iter().map(|file| file.to);
+    let lane_ends = final_state.lanes.iter().map(|lane| lane.end.log_offset);
+    let to = file_ends.max().or_else(|| lane_ends.max()).unwrap_or(0);
+    (from, to.max(from.saturating_add(1)))
 }
 
 fn indices_where<T>(all: impl IntoIterator<Item = T>, predicate: impl Fn(T) -> bool) -> Vec<usize> {
@@ -251,13 +253,12 @@ pub fn timeline(options: &TimelineOptions<'_>) -> Timeline {
     lay_out_store_map(options, Scale::new(from, to, options.width), None)
 }
 
-/// Lays out the store diagram on `scale`. `later` is the log offset and store time of one more
-/// message. If that message comes after the last one that recovery read, the time axis is extended
-/// to include it.
+/// Lays out the store diagram on `scale`. `last_message` is the log offset and store time of the
+/// last known message. If recovery did not read that far, the time axis is extended to include it.
 pub(crate) fn lay_out_store_map(
     options: &TimelineOptions<'_>,
     scale: Scale,
-    later: Option<(i64, i64)>,
+    last_message: Option<(i64, i64)>,
 ) -> Timeline {
     let TimelineOptions {
         outcome,
@@ -267,22 +268,15 @@ pub(crate) fn lay_out_store_map(
         language,
         ..
     } = *options;
-    let extension = later.filter(|point| comes_after_clock(&layout.rising, *point));
+    let extension = last_message.filter(|point| comes_after_clock(&layout.rising, *point));
     let clock: Vec<_> = outcome.map.clock.iter().copied().chain(extension).collect();
-    let rising: Vec<_> = layout.rising.iter().copied().chain(extension).collect();
+    let monotonic_clock: Vec<_> = layout.rising.iter().copied().chain(extension).collect();
     let file_title = |file: &FileState, region| region_tooltip(outcome, language, file, region);
     let lane_title =
         |lane: &LaneState, tone, entries| queue_or_index_tooltip(language, lane, tone, entries);
     let file_exists = |index: &&usize| now.files.get(**index).is_some_and(|file| !file.deleted);
     let highlight = |range| visible_highlight(&scale, range);
     let queues = queue_rows(options, &scale, &lane_title);
-    let current_offset = process_offset(now);
-    let coming = match (current_offset, layout.cut) {
-        (None, Some((offset, step))) => {
-            process_offset_marker(&scale, offset).map(|line| (line, step))
-        }
-        _ => None,
-    };
     Timeline {
         ticks: scale::ticks(&scale, &tick_candidates(layout, &scale)),
         files: log_bars::file_boxes(&layout.log, now, &scale, &file_title),
@@ -290,16 +284,31 @@ pub(crate) fn lay_out_store_map(
         queues,
         index: lanes::index_bars(now, &layout.index_lanes, &scale, &lane_title),
         index_files: layout.index_files.iter().filter(file_exists).count(),
-        coming,
-        process_offset: current_offset.and_then(|offset| process_offset_marker(&scale, offset)),
-        times: checkpoint_markers(&rising, now, &scale),
+        coming: pending_process_offset(layout, now, &scale),
+        process_offset: process_offset(now)
+            .and_then(|offset| process_offset_marker(&scale, offset)),
+        times: checkpoint_markers(&monotonic_clock, now, &scale),
         spot: options.chosen.in_log.and_then(highlight),
         lane: options.chosen.lane,
         changed: merge_highlights(now.log.since(&before.log).filter_map(highlight)),
-        clock: clock_ticks(&clock, &rising, &scale),
+        clock: clock_ticks(&clock, &monotonic_clock, &scale),
         words: RowLabels::new(outcome, language),
         scale,
     }
+}
+
+/// Returns the line at which processOffset will be set, and the number of the step that sets it.
+/// Returns `None` if it is already set in `state`, is never set, or is outside the scale.
+fn pending_process_offset(
+    layout: &TimelineLayout,
+    state: &StoreStateAtStep,
+    scale: &Scale,
+) -> Option<(MarkerLine, u32)> {
+    if process_offset(state).is_some() {
+        return None;
+    }
+    let (offset, step) = layout.cut?;
+    Some((process_offset_marker(scale, offset)?, step))
 }
 
 /// Returns true if a log offset and its store time can be appended to `clock` and keep it sorted.
@@ -440,8 +449,13 @@ fn offset_at_time(clock: &[(i64, i64)], time: i64) -> Option<i64> {
 }
 
 /// Returns ticks for round times, each at the offset that was being written at that time. `clock`
-/// holds pairs of log offset and store time, and `rising` those at which time does not go back.
-fn clock_ticks(clock: &[(i64, i64)], rising: &[(i64, i64)], scale: &Scale) -> Vec<ClockTick> {
+/// holds pairs of log offset and store time, and `monotonic_clock` those at which time does not go
+/// back.
+fn clock_ticks(
+    clock: &[(i64, i64)],
+    monotonic_clock: &[(i64, i64)],
+    scale: &Scale,
+) -> Vec<ClockTick> {
     let (Some((first_offset, _)), Some((last_offset, _))) = (clock.first(), clock.last()) else {
         return Vec::new();
     };
@@ -457,7 +471,7 @@ fn clock_ticks(clock: &[(i64, i64)], rising: &[(i64, i64)], scale: &Scale) -> Ve
     let max_ticks = (scale.x(to) - scale.x(from)) / MIN_CLOCK_TICK_SPACING;
     let mut ticks: Vec<ClockTick> = Vec::new();
     for time_ms in round_times(start_ms, end_ms, max_ticks) {
-        let Some(offset) = offset_at_time(rising, time_ms) else {
+        let Some(offset) = offset_at_time(monotonic_clock, time_ms) else {
             continue;
         };
         let x = scale.x(offset);

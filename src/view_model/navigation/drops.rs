@@ -91,28 +91,32 @@ pub struct Combination {
 /// Combines a drop with the open input. `store` is the path of the open store within that input.
 pub fn combine(open: Listing<'_>, store: &str, dropped: Listing<'_>) -> Combination {
     let keeps_folder = open.folder.is_some() && open.is_store() && !dropped.is_store();
-    let (open_prefix, drop_prefix) = match store {
-        "" | "." if keeps_folder => (String::new(), dropped.prefix()),
-        _ if keeps_folder => (String::new(), format!("{store}/{}", dropped.prefix())),
-        // The stores of two nodes usually have the same name.
-        _ if dropped.is_store() && open.folder == dropped.folder => {
-            (open.prefix(), dropped.prefix().replace('/', " (2)/"))
-        }
-        _ => (open.prefix(), dropped.prefix()),
+    let (open_prefix, drop_prefix) = if keeps_folder {
+        // Parts of a store go into the folder of the open store.
+        let drop_prefix = match store {
+            "" | "." => dropped.prefix(),
+            _ => format!("{store}/{}", dropped.prefix()),
+        };
+        (String::new(), drop_prefix)
+    } else if dropped.is_store() && open.folder == dropped.folder {
+        // The stores of two nodes usually have the same name, so the second becomes `name (2)/`.
+        (open.prefix(), dropped.prefix().replace('/', " (2)/"))
+    } else {
+        (open.prefix(), dropped.prefix())
     };
     let with_prefix = |prefix: &str, files: &[String]| -> Vec<String> {
         files.iter().map(|path| format!("{prefix}{path}")).collect()
     };
     let open_paths = with_prefix(&open_prefix, open.files);
-    let mut added_paths = with_prefix(&drop_prefix, dropped.files);
-    number_ambiguous_paths(&mut added_paths, &open_paths);
-    let replaced: HashSet<&String> = added_paths.iter().collect();
+    let mut dropped_paths = with_prefix(&drop_prefix, dropped.files);
+    number_ambiguous_paths(&mut dropped_paths, &open_paths);
+    let replaced: HashSet<&String> = dropped_paths.iter().collect();
     let unless_replaced = |path: String| (!replaced.contains(&path)).then_some(path);
     Combination {
         keeps_folder,
         prefixes: (open_prefix, drop_prefix),
         open: open_paths.into_iter().map(unless_replaced).collect(),
-        dropped: added_paths,
+        dropped: dropped_paths,
     }
 }
 

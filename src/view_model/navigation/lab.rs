@@ -102,43 +102,38 @@ pub fn describe_lab_action(
 ) -> Sentence {
     use SimulatedWriteOrFault as Action;
     let (key, mut facts) = match action {
-        Action::Empty | Action::Live { .. } => {
-            return describe_simulated_writes(outcome, action, language);
+        Action::Live { message, until } => {
+            return describe_simulated_writes(outcome, message, until, language);
         }
-        Action::Cut { at, .. } => ("lab.did.cut", facts! { at = long_of(*at) }),
-        Action::Flip { at, bit, .. } => (
-            "lab.did.flip",
-            facts! { at = long_of(*at), bit = i64::from(*bit) },
-        ),
+        Action::Empty => ("lab.did.empty", facts! {}),
+        Action::Cut { at, .. } => ("lab.did.cut", facts! { at = *at }),
+        Action::Flip { at, bit, .. } => {
+            ("lab.did.flip", facts! { at = *at, bit = i64::from(*bit) })
+        }
         Action::Zero { at, length, .. } => match length {
-            None => ("lab.did.unwritten", facts! { at = long_of(*at) }),
-            Some(length) => (
-                "lab.did.zero",
-                facts! { at = long_of(*at), n = long_of(*length) },
-            ),
+            None => ("lab.did.unwritten", facts! { at = *at }),
+            Some(length) => ("lab.did.zero", facts! { at = *at, n = *length }),
         },
         Action::Garbage {
             at, length, seed, ..
         } => (
             "lab.did.garbage",
-            facts! { at = long_of(*at), n = long_of(*length), seed = i64::from(*seed) },
+            facts! { at = *at, n = *length, seed = *seed },
         ),
         Action::Delete { .. } => ("lab.did.delete", facts! {}),
         Action::Create { .. } => ("lab.did.create", facts! {}),
         Action::Swap { with, .. } => ("lab.did.swap", facts! { with = with }),
-        Action::Set { field, value, .. } => (
-            "lab.did.set",
-            facts! { field = Fact::text(field.clone()), value = value },
-        ),
-        Action::Checksum { at, .. } => ("lab.did.checksum", facts! { at = long_of(*at) }),
+        Action::Set { field, value, .. } => {
+            ("lab.did.set", facts! { field = field, value = value })
+        }
+        Action::Checksum { at, .. } => ("lab.did.checksum", facts! { at = *at }),
         Action::PowerLoss { at, kept, .. } => match kept {
-            SurvivingPages::Nothing => ("lab.did.power-nothing", facts! { at = long_of(*at) }),
-            SurvivingPages::Log => ("lab.did.power-log", facts! { at = long_of(*at) }),
-            SurvivingPages::Queues => ("lab.did.power-queues", facts! { at = long_of(*at) }),
-            SurvivingPages::Some { seed } => (
-                "lab.did.power-some",
-                facts! { at = long_of(*at), seed = i64::from(*seed) },
-            ),
+            SurvivingPages::Nothing => ("lab.did.power-nothing", facts! { at = *at }),
+            SurvivingPages::Log => ("lab.did.power-log", facts! { at = *at }),
+            SurvivingPages::Queues => ("lab.did.power-queues", facts! { at = *at }),
+            SurvivingPages::Some { seed } => {
+                ("lab.did.power-some", facts! { at = *at, seed = *seed })
+            }
         },
     };
     if let Some(file) = action.file() {
@@ -149,12 +144,10 @@ pub fn describe_lab_action(
 
 fn describe_simulated_writes(
     outcome: &Outcome,
-    action: &SimulatedWriteOrFault,
+    message: &SimulatedMessageSpec,
+    until: &WriteStage,
     language: Language,
 ) -> Sentence {
-    let SimulatedWriteOrFault::Live { message, until } = action else {
-        return language.sentence("lab.did.empty", &facts! {});
-    };
     let facts = facts! {
         n = i64::from(message.count.max(1)),
         queue = Fact::queue(format!("{}/{}", message.topic, message.queue)),
@@ -352,6 +345,7 @@ fn damaging_actions(
         length: location.length.clamp(MIN_GARBAGE_BYTES, PAGE),
         seed: seed_from_offset(at),
     };
+    // The same fault has one label for a selected record and another for a single byte.
     let zero_rest_id = if location.length > 1 {
         "half"
     } else {

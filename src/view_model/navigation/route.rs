@@ -301,9 +301,11 @@ impl Route {
     /// Applies one parameter of the URL fragment. Unknown keys and invalid values are not errors,
     /// so that any link still opens.
     fn apply_parameter(&mut self, key: &str, value: &str) {
+        let options = &mut self.asked;
         if let Some(setting) = key.strip_prefix(SETTING) {
-            let settings = &mut self.asked.settings;
-            settings.insert(setting.to_owned(), value.to_owned());
+            options
+                .settings
+                .insert(setting.to_owned(), value.to_owned());
             return;
         }
         if let Some(view) = key.strip_prefix(FILTER).and_then(View::from_id) {
@@ -317,14 +319,14 @@ impl Route {
             STORE => self.source = Some(StoreSource::Own(value.to_owned())),
             CAPSULE => self.source = Some(StoreSource::Capsule(value.to_owned())),
             DESIGNS => self.designs = Some(FaultScenario::from_id(value).unwrap_or_default()),
-            FOLDER => self.asked.store = Some(value.to_owned()),
-            RELEASE => self.asked.release = Some(value.to_owned()),
-            STARTUP_TIME => self.asked.at = value.parse().ok(),
-            REPLICAS => self.asked.replicas = value.parse().ok().filter(|copies| *copies > 0),
-            USER => self.asked.user = value.parse().ok(),
-            TOPICS => self.asked.topics = serde_json::from_str(value).unwrap_or_default(),
-            EDITS => self.asked.edits = serde_json::from_str(value).unwrap_or_default(),
-            ACTIONS => self.asked.actions = serde_json::from_str(value).unwrap_or_default(),
+            FOLDER => options.store = Some(value.to_owned()),
+            RELEASE => options.release = Some(value.to_owned()),
+            STARTUP_TIME => options.at = value.parse().ok(),
+            REPLICAS => options.replicas = value.parse().ok().filter(|copies| *copies > 0),
+            USER => options.user = value.parse().ok(),
+            TOPICS => options.topics = serde_json::from_str(value).unwrap_or_default(),
+            EDITS => options.edits = serde_json::from_str(value).unwrap_or_default(),
+            ACTIONS => options.actions = serde_json::from_str(value).unwrap_or_default(),
             UNDONE => self.undone = serde_json::from_str(value).unwrap_or_default(),
             VIEW => self.view = View::from_id(value).unwrap_or_default(),
             STEP => self.step = value.parse().ok(),

@@ -26,14 +26,13 @@ pub struct Amounts {
     pub process_offset: Option<i64>,
 }
 
-/// Computes the totals of a recovery. `last` is the state of the store after the last recovery
-/// step.
-pub fn amounts(outcome: &Outcome, last: &StoreStateAtStep) -> Amounts {
-    let coverage = ScanCoverage::new(last);
-    let log_files: Vec<&FileState> = last
+/// Computes the totals of a recovery from its outcome and the state after its last step.
+pub fn amounts(outcome: &Outcome, final_state: &StoreStateAtStep) -> Amounts {
+    let coverage = ScanCoverage::new(final_state);
+    let log_files: Vec<&FileState> = final_state
         .files
         .iter()
-        .filter(|file| last.kind_of(file) == Some(LaneKind::Log))
+        .filter(|file| final_state.kind_of(file) == Some(LaneKind::Log))
         .collect();
     let readable = outcome.ledger.cut_readable;
     let unreadable = outcome.ledger.cut_unreadable;
@@ -45,7 +44,7 @@ pub fn amounts(outcome: &Outcome, last: &StoreStateAtStep) -> Amounts {
         .map(|partition| partition.cut_zeros)
         .fold(0, u64::saturating_add);
     Amounts {
-        verified: last.log.verified,
+        verified: final_state.log.verified,
         unread: log_bars::unread_bytes(&log_files, &coverage),
         dropped: long_of(readable.bytes.saturating_add(unreadable.bytes)),
         cut_messages: long_of(cut_messages),
@@ -53,6 +52,6 @@ pub fn amounts(outcome: &Outcome, last: &StoreStateAtStep) -> Amounts {
         torn: long_of(unreadable.bytes),
         zeros: long_of(zeros),
         total: long_of(outcome.ledger.total.bytes),
-        process_offset: timeline::process_offset(last),
+        process_offset: timeline::process_offset(final_state),
     }
 }

@@ -189,26 +189,26 @@ pub fn describe_counts_by_loss_kind(count: &LossCount, language: Language) -> St
 /// separately.
 fn describe_user_losses(count: &LossCount, broker: &BrokerUsed, language: Language) -> Sentence {
     let user_lost = count.lost_user_messages();
-    let readable = count.intact_lost_user_messages();
+    let refetched = count.refetched_user_messages();
+    let intact = count.intact_lost_user_messages();
     let others_lost = count.lost().saturating_sub(user_lost);
     let facts = facts! {
         lost = user_lost,
         how = describe_counts_by_loss_kind(count, language),
-        readable = readable,
+        readable = intact,
         others = others_lost,
         consumed = count.consumed,
-        refetched = count.refetched_user_messages(),
+        refetched = refetched,
         rest = count.permanently_lost_user_messages(),
     };
     let describe =
         |key| language.sentence(&broker_terms::key_for_broker(broker, key, language), &facts);
-    let refetched = count.refetched_user_messages();
     if user_lost > 0 && refetched == user_lost {
         return describe("losses.all-refetched");
     }
-    let intact_key = match readable {
+    let intact_key = match intact {
         0 => "losses.readable-none",
-        _ if readable == user_lost => "losses.readable-all",
+        _ if intact == user_lost => "losses.readable-all",
         _ => "losses.readable",
     };
     let parts = [

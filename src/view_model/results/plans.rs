@@ -97,23 +97,16 @@ pub fn describe_result(
     let expect = &plan.expect;
     let mut sentences = vec![describe_user_result(expect, unrepaired, language)];
     sentences.extend(describe_other_losses(expect, language));
-    for (release, lost) in &plan.elsewhere {
-        sentences.push(match lost {
-            Some(lost) => {
-                let facts = facts! { release = release, lost = *lost };
-                language.sentence("plan.why.elsewhere", &facts)
-            }
-            None => language.sentence("plan.why.elsewhere.no-start", &facts! { release = release }),
-        });
-    }
+    sentences.extend(describe_worse_releases(plan, language));
     if expect.starts
-        && let Some(lacks) = &plan.lacks
+        && let Some(remaining_problem) = &plan.lacks
     {
-        sentences.push(language.sentence(&format!("lacks.{lacks}"), &facts! {}));
+        sentences.push(language.sentence(&format!("lacks.{remaining_problem}"), &facts! {}));
     }
     sentences.extend(describe_consumer_problems(plan, language));
+    let has_known_losses = expect.losses.is_some();
     let saved_entries = unrepaired.index_lost.saturating_sub(expect.index_lost);
-    if saved_entries > 0 && expect.losses.is_some() {
+    if has_known_losses && saved_entries > 0 {
         sentences.push(language.sentence("plan.why.keeps-index", &facts! { n = saved_entries }));
     }
     if expect.lost_by_crash > 0 {
@@ -121,6 +114,18 @@ pub fn describe_result(
         sentences.push(language.sentence("plan.why.crash", &facts));
     }
     sentences
+}
+
+/// Describes each other possible release with which the plan loses more or does not start.
+fn describe_worse_releases(plan: &Plan, language: Language) -> Vec<Sentence> {
+    let describe = |(release, lost): &(String, Option<u64>)| match lost {
+        Some(lost) => {
+            let facts = facts! { release = release, lost = *lost };
+            language.sentence("plan.why.elsewhere", &facts)
+        }
+        None => language.sentence("plan.why.elsewhere.no-start", &facts! { release = release }),
+    };
+    plan.elsewhere.iter().map(describe).collect()
 }
 
 /// Says whether the broker starts with a plan, and how many user messages it loses or saves.

@@ -209,17 +209,8 @@ fn describe_log_result(outcome: &Outcome, amounts: &Amounts, language: Language)
     {
         return losses::headline(count, amounts, &outcome.broker, language);
     }
-    let key = match (amounts.dropped, amounts.cut_messages, amounts.unread) {
-        _ if amounts.total == 0 => "verdict.no-log",
-        (0, _, 0) if amounts.zeros > 0 => "verdict.cut-zeros.all-read",
-        (0, _, _) if amounts.zeros > 0 => "verdict.cut-zeros.unread",
-        (0, _, 0) => "verdict.cut-none.all-read",
-        (0, _, _) => "verdict.cut-none.unread",
-        (_, 0, 0) => "verdict.cut-bytes.all-read",
-        (_, 0, _) => "verdict.cut-bytes.unread",
-        (_, _, 0) => "verdict.cut.all-read",
-        (_, _, _) => "verdict.cut.unread",
-    };
+    let key = truncation_text_key(amounts);
+    // All of these texts share one set of values. An offset that is not known is given as -1.
     let facts = facts! {
         messages = amounts.cut_messages,
         bytes = amounts.dropped,
@@ -228,6 +219,29 @@ fn describe_log_result(outcome: &Outcome, amounts: &Amounts, language: Language)
         zeros = amounts.zeros,
     };
     language.sentence(&broker_specific_text_key(outcome, key, language), &facts)
+}
+
+/// Returns the key of the text that says what recovery truncates, and whether it reads the entire
+/// log.
+fn truncation_text_key(amounts: &Amounts) -> &'static str {
+    if amounts.total == 0 {
+        return "verdict.no-log";
+    }
+    let truncates_data = amounts.dropped != 0;
+    let (all_read, partly_read) = if truncates_data && amounts.cut_messages != 0 {
+        ("verdict.cut.all-read", "verdict.cut.unread")
+    } else if truncates_data {
+        ("verdict.cut-bytes.all-read", "verdict.cut-bytes.unread")
+    } else if amounts.zeros > 0 {
+        ("verdict.cut-zeros.all-read", "verdict.cut-zeros.unread")
+    } else {
+        ("verdict.cut-none.all-read", "verdict.cut-none.unread")
+    };
+    if amounts.unread == 0 {
+        all_read
+    } else {
+        partly_read
+    }
 }
 
 /// Describes the first two hazards. A hazard is a harmful effect of startup that the broker itself
@@ -247,7 +261,6 @@ fn describe_unreported_risks(outcome: &Outcome, language: Language) -> Sentence 
 
 /// Returns the reasons for the verdict and its consequences, the most important first.
 fn verdict_reasons(outcome: &Outcome, data: &VerdictData, language: Language) -> Vec<Sentence> {
-    const MAX_FINDINGS: usize = 3;
     let amounts = &data.amounts;
     if outcome.end.kind == EndKind::Unreadable {
         return reasons_for_no_result(outcome, language);
@@ -265,16 +278,9 @@ fn verdict_reasons(outcome: &Outcome, data: &VerdictData, language: Language) ->
         let key = broker_specific_text_key(outcome, "verdict.torn-too", language);
         reasons.push(language.sentence(&key, &facts! { bytes = amounts.torn }));
     }
-    // Findings about what was not simulated come before the other findings.
-    let (limits, others): (Vec<_>, Vec<_>) = outcome
-        .findings
-        .iter()
-        .filter(|finding| finding.severity != Severity::Info)
-        .partition(|finding| finding.limits);
-    for finding in limits.into_iter().chain(others).take(MAX_FINDINGS) {
-        reasons.push(language.finding(finding));
-    }
+    reasons.extend(main_findings(outcome).map(|finding| language.finding(finding)));
     reasons.extend(describe_entry_changes(&outcome.counts, amounts, language));
+    // Nothing is wrong. Say so only if the entire store was simulated.
     if reasons.is_empty() && !outcome.is_limited() {
         let key = if amounts.verified == 0 && amounts.unread > 0 {
             "verdict.none-read".to_owned()
@@ -284,6 +290,17 @@ fn verdict_reasons(outcome: &Outcome, data: &VerdictData, language: Language) ->
         reasons.push(language.sentence(&key, &Facts::new()));
     }
     reasons
+}
+
+/// Returns the first few warnings and errors. Those about what was not simulated come first.
+fn main_findings(outcome: &Outcome) -> impl Iterator<Item = &Finding> {
+    const MAX_FINDINGS: usize = 3;
+    let (limits, others): (Vec<_>, Vec<_>) = outcome
+        .findings
+        .iter()
+        .filter(|finding| finding.severity != Severity::Info)
+        .partition(|finding| finding.limits);
+    limits.into_iter().chain(others).take(MAX_FINDINGS)
 }
 
 /// Explains why recovery could not be simulated: by the findings, or else by the failed read.
@@ -428,10 +445,9 @@ fn reason_chips(outcome: &Outcome, data: &VerdictData, language: Language) -> Ve
     for finding in outcome.limits() {
         chips.push(ReasonChip {
             text: language.sentence(&format!("chip.{}", finding.id), &finding.facts),
-            tone: if finding.severity < Severity::Info {
-                Tone::Warn
-            } else {
-                Tone::Plain
+            tone: match finding.severity {
+                Severity::Error | Severity::Warning => Tone::Warn,
+                Severity::Info => Tone::Plain,
             },
             step: None,
         });
@@ -451,24 +467,24 @@ fn reason_chips(outcome: &Outcome, data: &VerdictData, language: Language) -> Ve
     chips
 }
 
-/// Returns the chip of a step. Without a short text for its rule, only a step that decides a loss
-/// gets one.
+/// Returns the chip of a step that ends a healthy scan, has a short text for its rule, or decides a
+/// loss. Any other step has none.
 fn step_chip(
     outcome: &Outcome,
     data: &VerdictData,
     step: &Step,
     language: Language,
 ) -> Option<ReasonChip> {
-    let decides = step.number == data.deciding;
+    let is_deciding = step.number == data.deciding;
     let key = format!("chip.{}", step.rule);
-    let tone = if decides {
+    let tone = if is_deciding {
         steps::tone(outcome, step)
     } else {
         Tone::Plain
     };
     // The scan of a healthy log also has a last step. That step gets a label with the end offset,
     // but is not coloured as damage.
-    let ends_healthy_scan = decides && tone == Tone::Plain && step.phase == Phase::Scan;
+    let ends_healthy_scan = is_deciding && tone == Tone::Plain && step.phase == Phase::Scan;
     let text = if ends_healthy_scan && let Some(offset) = data.amounts.process_offset {
         language.sentence("chip.end", &facts! { offset = offset })
     } else if language.find(&key).is_some() {
@@ -498,8 +514,8 @@ const QUEUE_REBUILT: TileKind = ("queue-rebuilt", "tile.queue-rebuilt", Tone::Re
 const INDEX_REBUILT: TileKind = ("index-rebuilt", "tile.index-rebuilt", Tone::Rebuilt);
 const INDEX_LOST: TileKind = ("index-lost", "tile.index-lost", Tone::Lost);
 
-/// Returns the labelled numbers that are shown next to the verdict. There are none if recovery
-/// could not be simulated, because zeros would look like a result.
+/// Returns the labelled numbers that are shown next to the verdict. There are none if a recovery
+/// rule ended the simulation without a result, because zeros would look like one.
 fn stat_tiles(outcome: &Outcome, amounts: &Amounts, language: Language) -> Vec<StatTile> {
     if outcome.end.kind == EndKind::Unreadable && outcome.end.rule.is_some() {
         return Vec::new();
@@ -528,25 +544,26 @@ fn stat_tiles(outcome: &Outcome, amounts: &Amounts, language: Language) -> Vec<S
         byte_tile(VERIFIED, amounts.verified),
         byte_tile(UNREAD, amounts.unread),
         byte_tile(TRUNCATED, amounts.dropped),
-        count_tile(QUEUE_TRUNCATED, counts.queue_entries_cut),
-        count_tile(QUEUE_REBUILT, counts.queue_entries_rebuilt),
-        count_tile(INDEX_REBUILT, counts.index_entries_rebuilt),
-        count_tile(INDEX_LOST, counts.index_entries_lost),
     ]);
-    // Leave out the numbers about consume queues if the store has none.
-    let is_about_queues = |tile: &StatTile| {
-        [QUEUE_TRUNCATED, QUEUE_REBUILT, INDEX_LOST]
-            .iter()
-            .any(|(id, ..)| *id == tile.id)
-    };
-    let has_queues = outcome.files.iter().any(|file| file.role == "consumeQueue");
-    let has_queue_counts = tiles
-        .iter()
-        .any(|tile| is_about_queues(tile) && tile.value != 0);
-    if !has_queues && !has_queue_counts {
-        tiles.retain(|tile| !is_about_queues(tile));
+    let has_queues = has_consume_queues(outcome);
+    if has_queues {
+        tiles.push(count_tile(QUEUE_TRUNCATED, counts.queue_entries_cut));
+        tiles.push(count_tile(QUEUE_REBUILT, counts.queue_entries_rebuilt));
+    }
+    // Both brokers rebuild indexes, so this tile is always shown.
+    tiles.push(count_tile(INDEX_REBUILT, counts.index_entries_rebuilt));
+    if has_queues {
+        tiles.push(count_tile(INDEX_LOST, counts.index_entries_lost));
     }
     tiles
+}
+
+/// Returns true if the store has consume queue files, or if recovery changes queue entries or loses
+/// index entries.
+fn has_consume_queues(outcome: &Outcome) -> bool {
+    outcome.files.iter().any(|file| file.role == "consumeQueue")
+        || outcome.counts.queue_entries_rebuilt > 0
+        || has_lost_entries(&outcome.counts)
 }
 
 #[doc(hidden)]

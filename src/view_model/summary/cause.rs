@@ -123,7 +123,8 @@ fn explain_no_result(context: &SummaryContext<'_>) -> Option<ProblemExplanation>
     Some(context.sentence("verdict.read-error", &facts).into())
 }
 
-/// Explains why the broker does not become ready.
+/// Explains why the broker does not become ready. Returns `None` if no rule ends the startup, or if
+/// that rule has neither a text nor a step.
 fn explain_failure(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
     let outcome = context.outcome;
     let rule = outcome.end.rule.as_ref()?;
@@ -134,25 +135,36 @@ fn explain_failure(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
         .filter(|step| step.rule == *rule);
     let location = step.and_then(|step| step.place.as_ref());
     let mut sentence = describe_failed_rule(context, rule, step)?;
+    // Point to the file, unless the text already names it.
     if let Some(location) = location
         && !sentence.to_string().contains(location.file.as_str())
     {
         sentence = sentence.then(context.sentence("cause.see", &facts! { path = &location.file }));
     }
-    // These findings only repeat that a file prevents startup. List them as covered by the cause,
-    // so that they do not become warnings.
-    let repeats = outcome.findings.iter().filter(|finding| {
-        finding.id == *rule || finding.id.ends_with("-stops") || finding.id == ids::FILE_STOPS_START
-    });
     let cause = ProblemExplanation {
         sentence,
-        findings: repeats.map(|finding| finding.id.clone()).collect(),
+        findings: findings_that_repeat_failure(outcome, rule),
     };
-    let mentions_losses = outcome.end.beside || location.is_none();
-    if mentions_losses && let Some(losses) = explain_losses(context) {
+    // Losses are explained too if the failure is unrelated to the log, or points to no file.
+    let is_unrelated_to_log = outcome.end.beside;
+    if (is_unrelated_to_log || location.is_none())
+        && let Some(losses) = explain_losses(context)
+    {
         return Some(cause.then(losses));
     }
     Some(cause)
+}
+
+/// Returns the IDs of the findings that only repeat that `rule` or a file prevents startup. The
+/// cause covers them, so that they do not become warnings.
+fn findings_that_repeat_failure(outcome: &Outcome, rule: &str) -> Vec<String> {
+    outcome
+        .findings
+        .iter()
+        .map(|finding| finding.id.as_str())
+        .filter(|&id| id == rule || id.ends_with("-stops") || id == ids::FILE_STOPS_START)
+        .map(str::to_owned)
+        .collect()
 }
 
 /// Describes the rule that ends startup with the rule's own text, or else with that of its step.
@@ -240,7 +252,9 @@ fn explain_queue_gap(context: &SummaryContext<'_>, loss: &Loss) -> ProblemExplan
     context.sentence("cause.queue-gap", &facts).into()
 }
 
-/// Explains why one message is lost. Returns `None` if it is not known which file held the message.
+/// Explains why one message is lost, by a specific cause or else by its location. Returns `None` if
+/// neither is known, or if retention deleted the message. `first_losses` are searched for a damaged
+/// batch that makes the message unreachable.
 fn explain_lost_message(
     context: &SummaryContext<'_>,
     loss: &Loss,
@@ -312,11 +326,17 @@ fn explain_missing_message(
     context: &SummaryContext<'_>,
     loss: &Loss,
 ) -> Option<ProblemExplanation> {
-    if let Some(cause) =
-        explain_missing_file(context, loss).or_else(|| explain_truncated_message(context, loss))
-    {
-        return Some(cause);
-    }
+    explain_missing_file(context, loss)
+        .or_else(|| explain_truncated_message(context, loss))
+        .or_else(|| explain_incomplete_segment(context, loss))
+}
+
+/// Explains a missing Kafka record by the segment that should contain it. Returns `None` if the
+/// record has a location of its own, or if there is no such segment.
+fn explain_incomplete_segment(
+    context: &SummaryContext<'_>,
+    loss: &Loss,
+) -> Option<ProblemExplanation> {
     if loss.place.is_some() {
         return None;
     }
@@ -330,8 +350,9 @@ fn explain_missing_message(
         .find(|partition| partition.name == folder)
         .and_then(|partition| partition.high_watermark.before)
         .unwrap_or(0);
+    let is_segment_empty = segment.before == Some(0);
     let key = match loss.evidence {
-        _ if segment.before == Some(0) => "cause.segment-empty",
+        _ if is_segment_empty => "cause.segment-empty",
         LossEvidence::Offset if watermark > offset => "cause.segment-below-watermark",
         LossEvidence::Offset => "cause.segment-short",
         _ => "cause.segment-gap",

@@ -92,16 +92,17 @@ fn advise_repair(context: &SummaryContext<'_>, plan: &Plan) -> Vec<Sentence> {
     };
     let saved = plans::messages_saved(context.plans).unwrap_or(0);
     // If the user edited the store, no plan can save the messages that the edit destroyed. The
-    // plans do not count those, so add them here.
-    let lost = plan.expect.user_lost().unwrap_or(0);
-    let lost = lost.max(context.lost_user_message_count().saturating_sub(saved));
-    let is_uncounted = plan
+    // plans do not count those, so the store's own count may be the higher one.
+    let lost_with_plan = plan.expect.user_lost().unwrap_or(0);
+    let not_saved = context.lost_user_message_count().saturating_sub(saved);
+    let lost = lost_with_plan.max(not_saved);
+    let has_uncounted_losses = plan
         .expect
         .effects
         .is_some_and(|effects| effects.uncounted_losses > 0);
     let key = match (saved, lost) {
-        (1.., _) if is_uncounted => "fix.saves-uncounted",
-        (0, _) if is_uncounted => "fix.loses-uncounted",
+        (1.., _) if has_uncounted_losses => "fix.saves-uncounted",
+        (0, _) if has_uncounted_losses => "fix.loses-uncounted",
         (1.., 0) => "fix.saves-all",
         (1.., _) => "fix.saves",
         (0, 0) => "fix.loses-none",

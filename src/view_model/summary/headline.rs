@@ -109,16 +109,9 @@ fn worst_consequence(
     context: &SummaryContext<'_>,
     unrepaired: &ExpectedPlanResult,
 ) -> Option<(&'static str, u64)> {
-    let losses = context.losses;
     let effects = unrepaired.effects.unwrap_or_default();
     let lost = context.lost_user_message_count();
-    let loss_key = if losses.readable == 0 && effects.committed_hidden == 0 {
-        "summary.wait.missing"
-    } else if losses.cut > losses.lost() / 2 {
-        "summary.wait.discards"
-    } else {
-        "summary.wait.loses"
-    };
+    let loss_key = lost_messages_key(context, unrepaired);
     // The headline names lost messages before other problems only if the advised repair or restore
     // would save some of those messages.
     let can_save_messages =
@@ -126,24 +119,44 @@ fn worst_consequence(
     if can_save_messages && lost > 0 {
         return Some((loss_key, lost));
     }
-    let deleted = match context.action {
+    // Retention is a reason to wait only if the advice is to change a setting.
+    let deleted_by_retention = match context.action {
         AdvisedAction::Configure => effects.deleted_by_retention,
         _ => 0,
     };
-    let internal = match lost {
+    // If no user message is lost, all remaining losses are internal records.
+    let internal_lost = match lost {
         0 => unrepaired.permanently_lost().unwrap_or(0),
         _ => 0,
     };
+    // The worst consequence comes first.
     let consequences = [
         ("summary.wait.metadata", effects.metadata_lost),
         ("summary.wait.stuck", count_consumer_blockers(unrepaired)),
         ("summary.wait.aborted", effects.aborted_delivered),
-        ("summary.wait.retention", deleted),
+        ("summary.wait.retention", deleted_by_retention),
         ("summary.wait.next-crash", unrepaired.lost_by_crash),
-        ("summary.wait.internal", internal),
+        ("summary.wait.internal", internal_lost),
         ("summary.wait.early", effects.delivered_early),
         ("summary.wait.shifts", effects.offsets_shifted),
         (loss_key, lost),
     ];
     consequences.into_iter().find(|(_, count)| *count > 0)
+}
+
+/// Returns the key of the headline that says whether the lost messages are already missing, mostly
+/// truncated by recovery, or lost in another way.
+fn lost_messages_key(
+    context: &SummaryContext<'_>,
+    unrepaired: &ExpectedPlanResult,
+) -> &'static str {
+    let losses = context.losses;
+    let effects = unrepaired.effects.unwrap_or_default();
+    if losses.readable == 0 && effects.committed_hidden == 0 {
+        "summary.wait.missing"
+    } else if losses.cut > losses.lost() / 2 {
+        "summary.wait.discards"
+    } else {
+        "summary.wait.loses"
+    }
 }

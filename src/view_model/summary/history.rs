@@ -33,15 +33,16 @@ pub(super) fn summarize_earlier_truncation<'r>(
     let cause = context
         .finding_text("problem", finding)
         .unwrap_or_else(|| context.first_sentence(finding));
-    let intact = history::intact_truncated_message_count(finding);
-    if intact > 0 {
+    let intact_count = history::intact_truncated_message_count(finding);
+    // Exporting the truncated messages that are still intact is more urgent than any plan.
+    if intact_count > 0 {
         let mut fix = vec![context.text("fix.export")];
         if context.action == AdvisedAction::Repair
             && let Some(saved) = plans::messages_saved(context.plans)
         {
             fix.push(context.count_sentence("fix.or-repair", saved));
         }
-        let headline = context.count_sentence("summary.copy-now", intact);
+        let headline = context.count_sentence("summary.copy-now", intact_count);
         return Some(EarlierTruncationSummary {
             finding,
             tone: Tone::Lost,
@@ -50,10 +51,10 @@ pub(super) fn summarize_earlier_truncation<'r>(
             fix: join_sentences(fix),
         });
     }
-    let is_harmless = context.action == AdvisedAction::Start
+    let is_next_startup_harmless = context.action == AdvisedAction::Start
         && plan.expect.lost() == Some(0)
         && plan.prerequisite.is_none();
-    is_harmless.then(|| EarlierTruncationSummary {
+    is_next_startup_harmless.then(|| EarlierTruncationSummary {
         finding,
         tone: Tone::Warn,
         headline: context.text("summary.start.truncated-earlier"),

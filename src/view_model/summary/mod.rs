@@ -117,47 +117,40 @@ pub fn summary(
     language: Language,
 ) -> Summary {
     let context = SummaryContext::new(outcome, plans, language);
-    let earlier = history::summarize_earlier_truncation(&context);
+    let assessment = match history::summarize_earlier_truncation(&context) {
+        Some(earlier) => Assessment::of_earlier_truncation(earlier),
+        None => Assessment::of_next_startup(&context),
+    };
     let mut conditions = fix::advice_conditions(&context);
     let mut options = options::plan_comparison_rows(&context);
     // If an earlier truncation left intact messages, exporting them is more urgent than any plan.
     // No plan is advised then, so the plans' conditions do not apply.
-    let is_fix_export = earlier
-        .as_ref()
-        .is_some_and(|earlier| earlier.tone == Tone::Lost);
-    if is_fix_export {
+    if assessment.is_fix_export {
         conditions.clear();
         for option in &mut options {
             option.is_advised = false;
         }
     }
-    let Assessment {
-        tone,
-        headline,
-        cause,
-        fix,
-    } = match earlier {
-        Some(earlier) => Assessment::of_earlier_truncation(earlier),
-        None => Assessment::of_next_startup(&context),
-    };
-    let explained = cause.as_ref().map_or(&[][..], |cause| &cause.findings);
+    let cause = assessment.cause;
+    let explained_ids = cause.as_ref().map_or(&[][..], |cause| &cause.findings);
     let branches = basis::branches(&context);
     Summary {
         action: context.action,
-        tone: match tone {
+        // Advice to start is shown as a warning if it depends on an unsettled premise.
+        tone: match assessment.tone {
             Tone::Verified | Tone::Trusted if branches.is_some() => Tone::Warn,
-            _ => tone,
+            tone => tone,
         },
-        headline,
+        headline: assessment.headline,
         branches,
         basis: basis::basis_line(&context),
-        fix,
-        is_fix_export,
+        fix: assessment.fix,
+        is_fix_export: assessment.is_fix_export,
         conditions,
         options,
         lost: context.lost_user_message_count(),
         numbers: options::impact_counts(&context),
-        warnings: warnings::warnings(&context, hazards, explained),
+        warnings: warnings::warnings(&context, hazards, explained_ids),
         cause: cause.map(|cause| cause.sentence),
     }
 }
@@ -168,6 +161,7 @@ struct Assessment {
     headline: Sentence,
     cause: Option<cause::ProblemExplanation>,
     fix: Option<Sentence>,
+    is_fix_export: bool,
 }
 
 impl Assessment {
@@ -178,6 +172,7 @@ impl Assessment {
             headline,
             cause: cause::find_cause(context),
             fix: fix::describe_fix(context),
+            is_fix_export: false,
         }
     }
 
@@ -188,6 +183,8 @@ impl Assessment {
             headline: earlier.headline,
             cause: Some(cause),
             fix: earlier.fix,
+            // An earlier truncation forbids a startup only if it left messages to export.
+            is_fix_export: earlier.tone == Tone::Lost,
         }
     }
 }

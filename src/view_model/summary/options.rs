@@ -81,31 +81,33 @@ pub(super) fn impact_counts(context: &SummaryContext<'_>) -> Vec<(Sentence, u64)
     let effects = effects.unwrap_or_default();
     let loses_user_messages = losses.lost_user_messages() > losses.refetched_user_messages();
     // The breakdown of the losses is left out if all lost user messages are fetched again.
-    let if_lossy = |count| if loses_user_messages { count } else { 0 };
-    // The headline also counts messages that the list of losses cannot show, so name both parts.
+    let (unconsumed, consumed, intact) = if loses_user_messages {
+        (
+            losses.unconsumed().unwrap_or(0),
+            losses.consumed,
+            losses.intact_lost_user_messages(),
+        )
+    } else {
+        (0, 0, 0)
+    };
+    // The listed losses need a row only if the headline's total also includes unlisted ones.
     let listed = match effects.unlisted_losses() {
         0 => 0,
         _ => losses.permanently_lost_user_messages(),
     };
-    let internal = losses.lost().saturating_sub(losses.lost_user_messages());
+    let internal = losses
+        .lost()
+        .saturating_sub(losses.lost_user_messages())
+        .saturating_sub(losses.refetched_other);
     let counts = [
         ("number.listed", listed),
         ("number.hidden", effects.committed_hidden),
         ("number.uncounted", effects.uncounted_losses),
-        (
-            "number.unconsumed",
-            if_lossy(losses.unconsumed().unwrap_or(0)),
-        ),
-        ("number.consumed", if_lossy(losses.consumed)),
-        (
-            "number.intact",
-            if_lossy(losses.intact_lost_user_messages()),
-        ),
+        ("number.unconsumed", unconsumed),
+        ("number.consumed", consumed),
+        ("number.intact", intact),
         ("number.refetched", losses.refetched_user_messages()),
-        (
-            "number.internal",
-            internal.saturating_sub(losses.refetched_other),
-        ),
+        ("number.internal", internal),
         ("number.redelivered", effects.redelivered),
         ("number.transactions", effects.transactions_affected()),
     ];

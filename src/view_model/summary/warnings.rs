@@ -5,7 +5,8 @@ use crate::recovery::{Finding, Severity};
 use crate::sort::StableSort;
 use std::collections::BTreeSet;
 
-/// Returns the warnings without duplicates, most severe first. `explained` holds the IDs of the
+/// Returns the warnings without duplicate texts. The first warning of each kind comes before all
+/// repetitions, and each of the two parts is sorted by severity. `explained` holds the IDs of the
 /// findings that the cause already covers.
 pub(super) fn warnings(
     context: &SummaryContext<'_>,
@@ -23,22 +24,28 @@ pub(super) fn warnings(
         .chain(context.earlier_truncations())
         .chain(hazards)
         .chain(prerequisite.map(|prerequisite| &prerequisite.finding))
-        .filter(|finding| finding.severity < Severity::Info && !explained.contains(&finding.id));
+        .filter(|finding| finding.severity != Severity::Info && !explained.contains(&finding.id));
     let mut seen_texts = BTreeSet::new();
+    let warnings = findings
+        .map(|finding| warning_for(context, finding))
+        .filter(|warning| seen_texts.insert(warning.short.to_string()));
     let mut seen_ids = BTreeSet::new();
-    let mut ranked = Vec::new();
-    for finding in findings {
-        let short = context
-            .finding_text("warning", finding)
-            .or_else(|| context.finding_text("headline", finding))
-            .unwrap_or_else(|| context.first_sentence(finding));
-        if seen_texts.insert(short.to_string()) {
-            let is_repeated = !seen_ids.insert(&finding.id);
-            let finding = finding.clone();
-            ranked.push(((is_repeated, finding.severity), Warning { short, finding }));
-        }
+    let (mut first_of_kind, mut repetitions): (Vec<_>, Vec<_>) =
+        warnings.partition(|warning| seen_ids.insert(warning.finding.id.clone()));
+    let severity = |warning: &Warning| warning.finding.severity;
+    first_of_kind.stable_sort_by_key(severity);
+    repetitions.stable_sort_by_key(severity);
+    first_of_kind.into_iter().chain(repetitions).collect()
+}
+
+/// Pairs a finding with its one-sentence form.
+fn warning_for(context: &SummaryContext<'_>, finding: &Finding) -> Warning {
+    let short = context
+        .finding_text("warning", finding)
+        .or_else(|| context.finding_text("headline", finding))
+        .unwrap_or_else(|| context.first_sentence(finding));
+    Warning {
+        short,
+        finding: finding.clone(),
     }
-    // The first warning of each kind comes before all repetitions.
-    ranked.stable_sort_by_key(|(rank, _)| *rank);
-    ranked.into_iter().map(|(_, warning)| warning).collect()
 }
