@@ -103,7 +103,8 @@ impl ReadAt for BlobFile {
     fn preferred_read_size(&self) -> usize {
         match &self.ahead {
             Some(ahead)
-                if ahead.workers.is_healthy() && self.size() > ahead.workers.config.least =>
+                if ahead.workers.is_healthy()
+                    && self.size() > ahead.workers.config.min_scan_bytes =>
             {
                 read_ahead::READ_BYTES
             }
@@ -113,7 +114,7 @@ impl ReadAt for BlobFile {
 
     fn start_parallel_scan(&self, task: ScanTask) -> Option<StripeResults> {
         let workers = &self.ahead.as_ref()?.workers;
-        workers.start_scan(&self.blob, &task, workers.config.stripe)
+        workers.start_scan(&self.blob, &task, workers.config.max_stripe_bytes)
     }
 
     fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {

@@ -44,7 +44,8 @@ fn main() {
     }
 }
 
-/// Answers requests until the page terminates this worker.
+/// Installs the handler that answers the page's requests, and tells the page that this worker is
+/// ready.
 fn serve_requests(scope: DedicatedWorkerGlobalScope) {
     forward_panics_to_page(scope.clone());
     let host = Rc::new(BrowserHost {
@@ -54,16 +55,10 @@ fn serve_requests(scope: DedicatedWorkerGlobalScope) {
     let handler = Rc::new(RefCell::new(RequestHandler::new(host.clone())));
     let is_verifying = Rc::new(Cell::new(false));
     let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
-        let data = event.data();
-        let result = wire::decode_message(&data).and_then(|request| {
-            host.receive_files(&request, &data)?;
-            let text = js::get_property(&data, wire::TEXT).and_then(|text| text.as_string());
-            let mut handler = handler.borrow_mut();
-            handler.answer(request, &text.unwrap_or_default())
-        });
-        if let Err(why) = result {
+        if let Err(why) = answer_request(&event.data(), &host, &handler) {
             host.post(&Response::Failed { why }, None);
         }
+        // The check reschedules itself until the result is final, so it is started only once.
         if handler.borrow().is_provisional() && !is_verifying.get() {
             is_verifying.set(true);
             schedule_unused_space_check(handler.clone(), host.clone(), is_verifying.clone());
@@ -78,6 +73,20 @@ fn serve_requests(scope: DedicatedWorkerGlobalScope) {
         &Response::Ready { build },
         WorkerMessageAttachments::default(),
     );
+}
+
+/// Decodes a message from the page, takes over its attached files, and answers it.
+fn answer_request(
+    message: &JsValue,
+    host: &BrowserHost,
+    handler: &RefCell<RequestHandler<BrowserHost>>,
+) -> Result<(), String> {
+    let request = wire::decode_message(message)?;
+    host.receive_files(&request, message)?;
+    let text = js::get_property(message, wire::TEXT).and_then(|text| text.as_string());
+    handler
+        .borrow_mut()
+        .answer(request, &text.unwrap_or_default())
 }
 
 /// Checks that the unused space of the files holds only zeros, as the provisional result assumes.

@@ -73,7 +73,7 @@ impl ReadAhead {
     /// Records a read, and returns true if enough bytes have been read sequentially to start
     /// reading ahead.
     fn record_read_and_check_sequential(&self, file: &Blob, read: Range<u64>) -> bool {
-        if read.start + self.workers.config.least > file.size() as u64
+        if read.start + self.workers.config.min_scan_bytes > file.size() as u64
             || read.end - read.start > MAX_DISTANCE
         {
             return false;
@@ -99,7 +99,7 @@ impl ReadAhead {
             results: self.workers.start_scan(
                 file,
                 &ScanTask { part, look },
-                self.workers.config.pipe.into(),
+                self.workers.config.ring_bytes.into(),
             )?,
             chunks: VecDeque::new(),
         })

@@ -28,9 +28,21 @@ pub const POOL_WORKER_NAME: &str = "ahead";
 #[derive(Clone, Copy, serde::Deserialize)]
 pub struct ScanPoolConfig {
     lanes: u32,
-    pub least: u64,
-    pub stripe: u64,
-    pub pipe: u32,
+    #[serde(rename = "least")]
+    pub min_scan_bytes: u64,
+    #[serde(rename = "stripe")]
+    pub max_stripe_bytes: u64,
+    #[serde(rename = "pipe")]
+    pub ring_bytes: u32,
+}
+
+impl ScanPoolConfig {
+    /// Returns the stripe size that gives each lane an equal share of a scan. A short scan uses
+    /// fewer lanes instead, because handing a stripe to a worker has a fixed cost.
+    fn even_stripe_bytes(self, scan_bytes: u64) -> u64 {
+        let min_stripe_bytes = 2 * self.min_scan_bytes;
+        scan_bytes.div_ceil(self.lanes.into()).max(min_stripe_bytes)
+    }
 }
 
 /// The workers that are available for parallel scans.
@@ -48,6 +60,14 @@ struct PoolWorker {
     /// and free shared memory slowly. Only the same worker reuses a buffer, so a cancelled stream
     /// that is still running cannot overwrite the data of the next one.
     spare_rings: RefCell<Vec<Uint8Array>>,
+}
+
+impl PoolWorker {
+    /// Returns a spare ring buffer, or allocates one of this size.
+    fn take_ring_buffer(&self, bytes: u32) -> Option<Uint8Array> {
+        let spare = self.spare_rings.borrow_mut().pop();
+        spare.or_else(|| new_ring_buffer(bytes))
+    }
 }
 
 impl WorkerPool {
@@ -73,7 +93,8 @@ impl WorkerPool {
     }
 
     /// Starts a parallel scan that splits the file into stripes of at most `max_stripe_bytes`, one
-    /// stripe per worker at a time. Returns `None` if the file is too small or the pool has failed.
+    /// stripe per worker at a time. Returns `None` if the range is too short, the pool has failed
+    /// or the browser refuses a call. The caller then reads the file itself.
     pub fn start_scan(
         self: &Rc<Self>,
         file: &Blob,
@@ -81,11 +102,10 @@ impl WorkerPool {
         max_stripe_bytes: u64,
     ) -> Option<StripeResults> {
         let config = self.config;
-        if !self.is_healthy() || task.size() < config.least {
+        if !self.is_healthy() || task.size() < config.min_scan_bytes {
             return None;
         }
-        let bytes_per_lane = task.size().div_ceil(config.lanes.into());
-        let stripe_bytes = bytes_per_lane.max(2 * config.least).min(max_stripe_bytes);
+        let stripe_bytes = config.even_stripe_bytes(task.size()).min(max_stripe_bytes);
         let stripe_count = task.size().div_ceil(stripe_bytes) as usize;
         let blob = file
             .slice_with_f64_and_f64(task.part.start as f64, task.part.end as f64)
@@ -97,12 +117,12 @@ impl WorkerPool {
         };
         for lane in (0..config.lanes).take(stripe_count) {
             let pool_worker = self.next_pool_worker()?;
-            let spare_ring = pool_worker.spare_rings.borrow_mut().pop();
-            let ring = spare_ring.or_else(|| new_ring_buffer(config.pipe))?;
+            let ring = pool_worker.take_ring_buffer(config.ring_bytes)?;
             let filled = Int32Array::new(&SharedArrayBuffer::new(size_of::<i32>() as u32));
             let pipe = SharedMemoryPipe::new(ring.clone(), filled.clone());
             results.pipes.push((pipe, pool_worker.clone()));
-            // `static/ahead.js` reads these properties.
+            // `static/ahead.js` reads these properties. It runs the scanner `look` on the stripes
+            // `first`, `first + every`, and so on.
             let job = js_object([
                 ("module", wasm_bindgen::module()),
                 ("look", task.look.serialize_for_worker().into()),
