@@ -143,8 +143,11 @@ impl Component for LandingPage {
             &link.callback(Msg::SetTheme),
         );
         // Only the full application can recover an example or follow a link to a local store.
-        let example = None;
-        let awaited_store = None;
+        let page = landing::LandingContent {
+            samples: &self.samples,
+            example: None,
+            awaited_store: None,
+        };
         html! {
             <div class="app" aria-busy={self.opening.to_string()}>
                 <header class="bar">
@@ -160,14 +163,7 @@ impl Component for LandingPage {
                         </section>
                     </main>
                 } else {
-                    { landing::render_landing_page(
-                        &self.samples,
-                        example,
-                        awaited_store,
-                        language,
-                        &on_files,
-                        &on_sample,
-                    ) }
+                    { page.render(language, &on_files, &on_sample) }
                 }
                 if self.dragging { { landing::render_drop_overlay(language) } }
             </div>

@@ -62,37 +62,44 @@ pub async fn load_language_or_english(language: Language) -> Language {
     language
 }
 
-/// Renders the landing page, with an optional example result. If the user followed a link to a
-/// local store that is not loaded, `awaited` is the name of that store, and the page asks the user
-/// to drop it.
-pub fn render_landing_page(
-    samples: &[Sample],
-    example: Option<Html>,
-    awaited: Option<&str>,
-    language: Language,
-    on_files: &Callback<DroppedOrPickedFiles>,
-    on_sample: &Callback<String>,
-) -> Html {
-    let text = |key| language.text(key);
-    let placeholder = || html! { <section class="card picture" aria-hidden="true"></section> };
-    html! {
-        <>
-            <main class="first">
-                <div class="hero">
-                    <div class="pitch">
-                        <div><h1>{ text("first.head") }</h1><p>{ text("first.lead") }</p></div>
-                        { render_drop_zone(awaited, language, on_files) }
+/// The parts of the landing page that vary.
+pub struct LandingContent<'c> {
+    pub samples: &'c [Sample],
+    /// An example of a recovery. Without one, an empty card takes its place.
+    pub example: Option<Html>,
+    /// The name of a local store that a link refers to, and that the user must drop.
+    pub awaited_store: Option<&'c str>,
+}
+
+impl LandingContent<'_> {
+    /// Renders the landing page. `on_sample` receives the id of the sample that the user opens.
+    pub fn render(
+        self,
+        language: Language,
+        on_files: &Callback<DroppedOrPickedFiles>,
+        on_sample: &Callback<String>,
+    ) -> Html {
+        let text = |key| language.text(key);
+        let placeholder = || html! { <section class="card picture" aria-hidden="true"></section> };
+        html! {
+            <>
+                <main class="first">
+                    <div class="hero">
+                        <div class="pitch">
+                            <div><h1>{ text("first.head") }</h1><p>{ text("first.lead") }</p></div>
+                            { render_drop_zone(self.awaited_store, language, on_files) }
+                        </div>
+                        { self.example.unwrap_or_else(placeholder) }
                     </div>
-                    { example.unwrap_or_else(placeholder) }
-                </div>
-                if !samples.is_empty() {
-                    { render_course(samples, language, on_sample) }
-                    { render_sample_stores(samples, language, on_sample) }
-                    <p><a id="to-designs" href="#designs">{ text("first.designs") }</a></p>
-                }
-            </main>
-            <footer class="foot"><span>{ text("first.foot") }</span></footer>
-        </>
+                    if !self.samples.is_empty() {
+                        { render_course(self.samples, language, on_sample) }
+                        { render_sample_stores(self.samples, language, on_sample) }
+                        <p><a id="to-designs" href="#designs">{ text("first.designs") }</a></p>
+                    }
+                </main>
+                <footer class="foot"><span>{ text("first.foot") }</span></footer>
+            </>
+        }
     }
 }
 
@@ -152,11 +159,11 @@ fn render_sample_stores(
 /// still open.
 fn render_course(samples: &[Sample], language: Language, on_sample: &Callback<String>) -> Html {
     let lessons = || samples.iter().filter(|sample| sample.lesson.is_some());
-    let is_done = |sample: &&Sample| preferences::is_lesson_answered(&sample.id);
-    let progress = facts! { done = lessons().filter(is_done).count(), of = lessons().count() };
+    let is_answered = |sample: &&Sample| preferences::is_lesson_answered(&sample.id);
+    let progress = facts! { done = lessons().filter(is_answered).count(), of = lessons().count() };
     let first_unanswered = (1usize..)
         .zip(lessons())
-        .find(|(_, lesson)| !is_done(lesson));
+        .find(|(_, lesson)| !is_answered(lesson));
     let links = lessons().filter_map(|sample| render_lesson_link(sample, language, on_sample));
     let next_button = first_unanswered.map(|(number, lesson)| {
         let id = lesson.id.clone();

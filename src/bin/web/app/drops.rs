@@ -28,7 +28,10 @@ impl App {
     /// Returns the user's own files that the page shows or is loading, if files can be added to
     /// them.
     pub(super) fn earlier_input(&self, action: Option<DropAction>) -> Option<EarlierInput> {
-        let store = match (self.load.as_ref().filter(|load| !load.hidden), &self.screen) {
+        let store = match (
+            self.load.as_ref().filter(|load| !load.is_example),
+            &self.screen,
+        ) {
             (Some(load), _) => {
                 let has_files = !matches!(load.stage, LoadStage::Walking(_));
                 (has_files && matches!(load.source, StoreSource::Own(_))).then(String::new)

@@ -31,6 +31,27 @@ impl App {
         self.cancel_slow_queries();
         self.cancel_recovery();
         self.send_comparison_worker_command(ComparisonWorkerCommand::Stop);
+        self.close_current_store();
+        let token = self.next_load_token();
+        self.load = Some(LoadJob {
+            token,
+            name: source.name().to_owned(),
+            stage: LoadStage::Walking(FolderWalkProgress::default()),
+            shows_progress: false,
+            is_example: false,
+            source,
+            options,
+            preview: None,
+        });
+        let link = ctx.link().clone();
+        self.render_timer = Some(Timeout::new(PROGRESS_DELAY_MS, move || {
+            link.send_message(AppMsg::LoadSlow(token))
+        }));
+        token
+    }
+
+    /// Forgets the open store, and the notices and the dialog that refer to it.
+    fn close_current_store(&mut self) {
         // Keep the result for the unmodified store. If the next load is an edited copy of that
         // store, the page shows both results.
         if let Some(current) = self.current.take()
@@ -45,22 +66,6 @@ impl App {
         self.is_revised = false;
         self.dialog = None;
         self.is_cancelled = false;
-        let token = self.next_load_token();
-        self.load = Some(LoadJob {
-            token,
-            name: source.name().to_owned(),
-            stage: LoadStage::Walking(FolderWalkProgress::default()),
-            visible: false,
-            hidden: false,
-            source,
-            options,
-            preview: None,
-        });
-        let link = ctx.link().clone();
-        self.timer = Some(Timeout::new(PROGRESS_DELAY_MS, move || {
-            link.send_message(AppMsg::StillWorking(token))
-        }));
-        token
     }
 
     /// Returns a token that no recent load has used.
@@ -107,19 +112,7 @@ impl App {
         if adds_to_open_store || is_stale {
             return;
         }
-        let link = ctx.link().clone();
-        // Forward only the preview of the result. The recovery worker will send all the other
-        // responses again.
-        let on_event = Callback::from(move |event| {
-            if let WorkerEvent::Response(response) = event
-                && let Response::Foreseen(preview) = *response
-            {
-                link.send_future(async move {
-                    let has_texts = fetch::load_localized_texts(Language::English).await.is_ok();
-                    AppMsg::PreviewReady(token, has_texts.then_some(preview))
-                });
-            }
-        });
+        let on_event = forward_preview(ctx, token);
         let source = StoreSource::Own(files.names.name.clone());
         let options = self
             .route
@@ -167,13 +160,14 @@ impl App {
         match &mut self.load {
             Some(load) if load.token == token => {
                 load.stage = stage;
-                load.visible
+                load.shows_progress
             }
             _ => false,
         }
     }
 
-    /// Sends the collected files to the workers and starts the recovery.
+    /// Sends the collected files to the workers and starts the recovery. Does nothing if another
+    /// load has replaced the one with this token.
     pub(super) fn on_files_ready(
         &mut self,
         token: u32,
@@ -185,17 +179,20 @@ impl App {
         let files = match files.and_then(reject_empty_input) {
             Ok(files) => files,
             // The user did not ask for the landing page's example, so its failure is not shown.
-            Err(_) if load.hidden => {
+            Err(_) if load.is_example => {
                 self.load = None;
                 return;
             }
             Err(error) => return self.fail_load(error),
         };
         load.name.clone_from(&files.names.name);
+        // A dropped store has no name until now. Its files are kept under that name, so that a link
+        // or the back button can reopen it.
         if let StoreSource::Own(name) = &mut load.source {
             name.clone_from(&files.names.name);
             self.inputs.insert(name.clone(), files.clone());
         }
+        // If the URL names this store, its options apply.
         if let Some(options) = self.route.recovery_options_for_store(&load.source) {
             load.options.clone_from(options);
         }
@@ -203,8 +200,11 @@ impl App {
         self.preview_worker = None;
         self.files = files;
         self.summary = None;
-        let opened = self.workers.open_store(&self.files);
-        if let Err(why) = opened.and_then(|()| self.workers.recover(&load.options)) {
+        let started = self
+            .workers
+            .open_store(&self.files)
+            .and_then(|()| self.workers.recover(&load.options));
+        if let Err(why) = started {
             self.fail_load(FailureCause::WorkerCrash(CrashReason::Error(why)));
         }
     }
@@ -241,16 +241,14 @@ impl App {
             token,
             name: id.clone(),
             stage: LoadStage::Starting,
-            visible: false,
-            hidden: true,
+            shows_progress: false,
+            is_example: true,
             source: StoreSource::Sample(id.clone()),
             options,
             preview: None,
         });
         self.current = None;
-        self.await_input_files(ctx, token, async move {
-            input::load_sample(&id).await.map_err(FailureCause::Fetch)
-        });
+        self.await_input_files(ctx, token, fetch_sample(id));
     }
 
     /// Opens a sample, an exported analysis or a local store with the given options. Reuses the
@@ -268,20 +266,14 @@ impl App {
         }
         match &source {
             StoreSource::Sample(id) => {
-                let id = id.clone();
+                let files = fetch_sample(id.clone());
                 let token = self.begin_load(ctx, source, options);
-                self.await_input_files(ctx, token, async move {
-                    input::load_sample(&id).await.map_err(FailureCause::Fetch)
-                });
+                self.await_input_files(ctx, token, files);
             }
             StoreSource::Capsule(address) => {
-                let address = address.clone();
+                let files = fetch_capsule(address.clone());
                 let token = self.begin_load(ctx, source, options);
-                self.await_input_files(ctx, token, async move {
-                    input::load_exported_analysis(&address)
-                        .await
-                        .map_err(FailureCause::Fetch)
-                });
+                self.await_input_files(ctx, token, files);
             }
             StoreSource::Own(name) => match self.inputs.get(name).cloned() {
                 Some(files) => {
@@ -353,6 +345,32 @@ impl App {
     ) -> bool {
         self.route.recovery_options_for_store(source) == Some(options)
     }
+}
+
+async fn fetch_sample(id: String) -> Result<InputFiles, FailureCause> {
+    input::load_sample(&id).await.map_err(FailureCause::Fetch)
+}
+
+async fn fetch_capsule(address: String) -> Result<InputFiles, FailureCause> {
+    input::load_exported_analysis(&address)
+        .await
+        .map_err(FailureCause::Fetch)
+}
+
+/// Returns the handler for the preview worker's events. It forwards only the preview, once the
+/// texts that describe it are loaded. The recovery worker will send the other responses again.
+fn forward_preview(ctx: &Context<App>, token: u32) -> Callback<WorkerEvent> {
+    let link = ctx.link().clone();
+    Callback::from(move |event| {
+        if let WorkerEvent::Response(response) = event
+            && let Response::Foreseen(preview) = *response
+        {
+            link.send_future(async move {
+                let has_texts = fetch::load_localized_texts(Language::English).await.is_ok();
+                AppMsg::PreviewReady(token, has_texts.then_some(preview))
+            });
+        }
+    })
 }
 
 /// Fails if the input has neither files nor a name.

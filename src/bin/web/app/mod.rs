@@ -73,7 +73,7 @@ pub enum AppMsg {
     OpenStore(String),
     /// Recovers the same store with another release, or with the detected release for `None`.
     OpenRelease(Option<String>),
-    Go(Navigation),
+    Navigate(Navigation),
     Cancel,
     StartOver,
     SetLanguage(Language),
@@ -86,11 +86,11 @@ pub enum AppMsg {
     Listed(u32, Rc<InputFiles>),
     PreviewReady(u32, Option<Box<StartupPreview>>),
     FilesReady(u32, Result<Rc<InputFiles>, FailureCause>),
-    StillWorking(u32),
-    Draw,
+    LoadSlow(u32),
+    Render,
     Samples(Vec<Sample>),
     Worker(WorkerRole, WorkerEvent),
-    Ask(QueryWithReplyCallback),
+    SendQuery(QueryWithReplyCallback),
     /// The query with this id has been running long enough for its progress to be shown.
     QuerySlow(u32),
     Compare(ComparisonWorkerCommand),
@@ -102,7 +102,7 @@ pub enum AppMsg {
     /// The user navigated with the browser's history or address bar.
     HistoryChanged(Route),
     /// Writes the current route to the address bar.
-    ShowRoute,
+    UpdateAddressBar,
 }
 
 /// The root component, which owns the workers, the route and the open store.
@@ -142,7 +142,7 @@ struct App {
     /// they repeat their queries.
     view_generation: u32,
     /// The receiver of the comparison worker's next reply.
-    comparing: Option<Callback<ComparisonWorkerEvent<Answer>>>,
+    on_comparison_reply: Option<Callback<ComparisonWorkerEvent<Answer>>>,
     workers: Workers,
     /// The worker that computes a preview from a large folder's listing, while the browser is still
     /// opening the files.
@@ -154,8 +154,9 @@ struct App {
     /// and dragging a slider causes many.
     address_bar_timer: Option<Timeout>,
     _listeners: Vec<EventListener>,
-    timer: Option<Timeout>,
-    partial: Rc<RefCell<PartialOutcome>>,
+    /// The timer that shows the progress of a slow load, or renders the result of a finished one.
+    render_timer: Option<Timeout>,
+    partial_outcome: Rc<RefCell<PartialOutcome>>,
     /// Sends queries that do not come from a view.
     on_query: QuerySender,
     /// True if the user cancelled a slow query and thereby terminated the worker that recovered the
@@ -178,13 +179,14 @@ impl Component for App {
     /// that `storescope open` serves.
     fn create(ctx: &Context<Self>) -> Self {
         let link = ctx.link();
-        let partial = Rc::default();
+        let partial_outcome = Rc::default();
         let workers = Workers::new(worker_events::worker_event_callback(
             ctx,
-            Rc::clone(&partial),
+            Rc::clone(&partial_outcome),
         ));
         let route = history::current_route();
         link.send_future(async {
+            // The page works without samples, so a failed fetch leaves the list empty.
             AppMsg::Samples(samples::fetch_sample_list().await.unwrap_or_default())
         });
         let inputs: Vec<InputFiles> = input::stores_served_by_cli().collect();
@@ -216,7 +218,7 @@ impl Component for App {
             pending: BTreeMap::new(),
             query_error: None,
             view_generation: 0,
-            comparing: None,
+            on_comparison_reply: None,
             workers,
             preview_worker: None,
             dragging: false,
@@ -224,9 +226,9 @@ impl Component for App {
             route,
             address_bar_timer: None,
             _listeners: Self::listen_to_window(ctx),
-            timer: None,
-            partial,
-            on_query: QuerySender(link.callback(AppMsg::Ask)),
+            render_timer: None,
+            partial_outcome,
+            on_query: QuerySender(link.callback(AppMsg::SendQuery)),
             is_cancelled: false,
             dialog: None,
         }
@@ -251,24 +253,18 @@ impl Component for App {
             AppMsg::OpenExample => self.open_example(ctx),
             AppMsg::OpenStore(folder) => return self.switch_store(ctx, folder),
             AppMsg::OpenRelease(release) => return self.switch_release(ctx, release),
-            AppMsg::Go(navigation) => return self.navigate(ctx, navigation),
+            AppMsg::Navigate(navigation) => return self.navigate(ctx, navigation),
             AppMsg::HistoryChanged(route) => self.apply_route(ctx, route),
-            AppMsg::ShowRoute => {
+            AppMsg::UpdateAddressBar => {
                 self.update_address_bar();
                 return false;
             }
             // Cancelling a load returns to the previous screen, if that is the landing page or the
             // workers still hold the previous store.
             AppMsg::Cancel if self.workers.has_outcome() || self.screen == Screen::Landing => {
-                self.cancel_recovery();
-                self.load = None;
+                self.cancel_load();
             }
-            AppMsg::Cancel | AppMsg::StartOver => {
-                self.cancel_recovery();
-                self.load = None;
-                self.screen = Screen::Landing;
-                self.navigate_to(ctx, Route::default());
-            }
+            AppMsg::Cancel | AppMsg::StartOver => self.start_over(ctx),
             AppMsg::SetLanguage(language) => {
                 ctx.link().send_future(async move {
                     AppMsg::LanguageLoaded(load_language_or_english(language).await)
@@ -292,17 +288,14 @@ impl Component for App {
                 let files = files.map(|files| self.apply_drop(token, files));
                 self.on_files_ready(token, files);
             }
-            AppMsg::StillWorking(token) => match &mut self.load {
-                Some(load) if load.token == token && !load.hidden => load.visible = true,
-                _ => return false,
-            },
+            AppMsg::LoadSlow(token) => return self.show_load_progress(token),
             AppMsg::Samples(samples) => {
                 self.samples = Some(samples);
                 self.load_landing_example(ctx);
             }
             AppMsg::Worker(role, event) => return self.on_worker_event(ctx, role, event),
-            AppMsg::Draw => {}
-            AppMsg::Ask(query) => {
+            AppMsg::Render => {}
+            AppMsg::SendQuery(query) => {
                 self.send_query(ctx, query);
                 return self.query_error.is_some();
             }
@@ -330,7 +323,7 @@ impl Component for App {
             _ => None,
         };
         let class = classes!("app", loaded.is_some().then_some("app-recovery"));
-        let is_busy = self.load.as_ref().is_some_and(|load| !load.hidden);
+        let is_busy = self.load.as_ref().is_some_and(|load| !load.is_example);
         html! {
             <div {class} aria-busy={is_busy.to_string()}>
                 { header::render_header(loaded, &self.route, self.theme, language, link) }
@@ -348,7 +341,7 @@ impl Component for App {
 
     fn rendered(&mut self, _: &Context<Self>, _: bool) {
         let has_something_to_show = match (&self.screen, &self.load) {
-            (Screen::Landing, Some(load)) if !load.hidden => load.visible,
+            (Screen::Landing, Some(load)) if !load.is_example => load.shows_progress,
             (Screen::Landing, _) => self.samples.is_some(),
             _ => true,
         };
@@ -372,6 +365,30 @@ impl App {
         listeners.extend(landing::paste::listen_for_pastes(root, on_files()));
         listeners.extend(takeover::listen_for_landing_page_files(on_files()));
         listeners
+    }
+
+    fn cancel_load(&mut self) {
+        self.cancel_recovery();
+        self.load = None;
+    }
+
+    /// Cancels any load and returns to the landing page.
+    fn start_over(&mut self, ctx: &Context<Self>) {
+        self.cancel_load();
+        self.screen = Screen::Landing;
+        self.navigate_to(ctx, Route::default());
+    }
+
+    /// Shows the progress of the load with this token. Returns false if that load has ended, or is
+    /// the landing page's example.
+    fn show_load_progress(&mut self, token: u32) -> bool {
+        match &mut self.load {
+            Some(load) if load.token == token && !load.is_example => {
+                load.shows_progress = true;
+                true
+            }
+            _ => false,
+        }
     }
 
     /// Navigates to a sample. Returns true if the route changed.
@@ -430,23 +447,19 @@ impl App {
     fn view_screen(&self, ctx: &Context<Self>) -> Html {
         let link = ctx.link();
         let language = self.language;
-        if let Some(load) = self.load.as_ref().filter(|load| load.visible) {
+        if let Some(load) = self.load.as_ref().filter(|load| load.shows_progress) {
             return progress::render_load_progress(load, language, link);
         }
         match &self.screen {
             Screen::Landing => self.view_landing_screen(ctx),
             Screen::NoStore(input) => {
                 let samples = self.samples.as_deref().unwrap_or_default();
-                explained_log::render_log_screen(input, samples, language, link).unwrap_or_else(
-                    || {
-                        no_store::render_no_store_screen(
-                            input,
-                            &self.file_actions(ctx),
-                            language,
-                            link,
-                        )
-                    },
-                )
+                if let Some(screen) =
+                    explained_log::render_log_screen(input, samples, language, link)
+                {
+                    return screen;
+                }
+                no_store::render_no_store_screen(input, &self.file_actions(ctx), language, link)
             }
             Screen::Failed(failure) => failure::render_failure_screen(failure, language, link),
             Screen::Recovery(loaded) => self.view_open_store(loaded, ctx),
@@ -459,13 +472,13 @@ impl App {
         let language = self.language;
         if let Some(scene) = self.route.designs {
             let step = self.route.step;
-            let on_navigate = link.callback(AppMsg::Go);
+            let on_navigate = link.callback(AppMsg::Navigate);
             return html! {
                 <BrokerDesignComparisonView key={scene.id()} {scene} {step} {language}
                     {on_navigate} />
             };
         }
-        let awaited = match &self.route.source {
+        let awaited_store = match &self.route.source {
             Some(StoreSource::Own(name)) => Some(name.as_str()),
             _ => None,
         };
@@ -476,7 +489,12 @@ impl App {
         let on_sample = link.callback(AppMsg::OpenSample);
         let samples = self.samples.as_deref().unwrap_or_default();
         let on_files = link.callback(AppMsg::FilesPicked);
-        landing::render_landing_page(samples, example, awaited, language, &on_files, &on_sample)
+        let page = landing::LandingContent {
+            samples,
+            example,
+            awaited_store,
+        };
+        page.render(language, &on_files, &on_sample)
     }
 
     /// Renders the views of a recovered store.
@@ -487,9 +505,9 @@ impl App {
             unmodified: self.unmodified.clone(),
             language: self.language,
             route: self.route.clone(),
-            queries: QuerySender(link.callback(AppMsg::Ask)),
+            queries: QuerySender(link.callback(AppMsg::SendQuery)),
             compare: ComparisonWorkerHandle(link.callback(AppMsg::Compare)),
-            on_navigate: link.callback(AppMsg::Go),
+            on_navigate: link.callback(AppMsg::Navigate),
             course: self.course_place(&loaded.source),
         });
         html! {
@@ -540,7 +558,7 @@ impl App {
             self.route = next;
             let link = ctx.link().clone();
             self.address_bar_timer = Some(Timeout::new(ADDRESS_BAR_DELAY_MS, move || {
-                link.send_message(AppMsg::ShowRoute)
+                link.send_message(AppMsg::UpdateAddressBar)
             }));
             return true;
         }
@@ -562,8 +580,7 @@ impl App {
         match self.route.source.clone() {
             Some(source) => self.open_store_source(ctx, source, self.route.asked.clone()),
             None => {
-                self.cancel_recovery();
-                self.load = None;
+                self.cancel_load();
                 self.screen = Screen::Landing;
             }
         }

@@ -74,9 +74,9 @@ pub struct LoadJob {
     pub name: String,
     pub stage: LoadStage,
     /// True once the load has run long enough to show its progress.
-    pub visible: bool,
+    pub shows_progress: bool,
     /// True for the background load of the landing page's example.
-    pub hidden: bool,
+    pub is_example: bool,
     pub source: StoreSource,
     /// The release and settings to recover with.
     pub options: RecoveryOptions,
@@ -160,12 +160,10 @@ impl PartialOutcome {
         overview: Overview,
     ) -> Option<LoadedStore> {
         let outcome = self.outcome?;
-        let diagram = DiagramData::new(
-            &outcome,
-            &overview.ground,
-            &self.replay.last,
-            LossMap::default(),
-        );
+        let layout = overview.ground;
+        let final_state = &self.replay.last;
+        // The worker sends the loss map and the retention findings after the outcome.
+        let diagram = DiagramData::new(&outcome, &layout, final_state, LossMap::default());
         Some(LoadedStore {
             diagram: diagram.into(),
             token,
@@ -175,12 +173,12 @@ impl PartialOutcome {
             chunks: self.chunks.into(),
             outcome,
             replay: self.replay.into(),
-            layout: overview.ground.into(),
-            basis: overview.basis,
-            runs: overview.runs,
+            layout: layout.into(),
+            verdict_data: overview.basis,
+            step_groups: overview.runs,
             phases: overview.phases,
-            first_hour: Vec::new(),
-            terms: RefCell::default(),
+            retention_findings: Vec::new(),
+            glossary_cache: RefCell::default(),
         })
     }
 }
@@ -197,15 +195,15 @@ pub struct LoadedStore {
     pub outcome: Outcome,
     /// Findings about the data that retention would delete within an hour if the broker started
     /// now. They are kept apart from the outcome, which does not depend on the clock.
-    pub first_hour: Vec<Finding>,
+    pub retention_findings: Vec<Finding>,
     pub replay: Rc<ReplayCache>,
     pub layout: Rc<TimelineLayout>,
     pub diagram: Rc<DiagramData>,
-    pub basis: VerdictData,
-    pub runs: Vec<StepGroup>,
+    pub verdict_data: VerdictData,
+    pub step_groups: Vec<StepGroup>,
     pub phases: Vec<PhaseSection>,
     /// Caches the glossary for the most recently used language.
-    pub(super) terms: RefCell<Option<(Language, Rc<Glossary>)>>,
+    pub(super) glossary_cache: RefCell<Option<(Language, Rc<Glossary>)>>,
 }
 
 impl LoadedStore {
@@ -306,12 +304,12 @@ impl LoadedStore {
             }
             _ => None,
         };
-        watched.unwrap_or(self.basis.deciding)
+        watched.unwrap_or(self.verdict_data.deciding)
     }
 
     /// Returns the glossary of this broker's terms, which the views show as tooltips.
     pub fn broker_glossary(&self, language: Language) -> Rc<Glossary> {
-        let mut cached = self.terms.borrow_mut();
+        let mut cached = self.glossary_cache.borrow_mut();
         cached.take_if(|(of, _)| *of != language);
         let find = || {
             (

@@ -3,7 +3,8 @@
 use super::crash_reason::CrashReason;
 use super::query_sender::{ComparisonWorkerCommand, ComparisonWorkerEvent, QueryWithReplyCallback};
 use super::state::{
-    FailureCause, InputWithoutStore, LoadStage, LoadedStore, PartialOutcome, PtrEqRc, Screen,
+    FailureCause, InputWithoutStore, LoadJob, LoadStage, LoadedStore, PartialOutcome, PtrEqRc,
+    Screen,
 };
 use super::views::widgets::failure;
 use super::worker_link::WorkerEvent;
@@ -15,6 +16,7 @@ use std::rc::Rc;
 use storescope::protocol::{Answer, OutcomeDetail, Response, StoreSummary};
 use storescope::recovery::result::losses::LossCount;
 use storescope::recovery::result::outcome::LARGE_LOG_BYTES;
+use storescope::recovery::result::preview::StartupPreview;
 use storescope::recovery::{Progress, Severity};
 use storescope::view_model::navigation::route::{Route, View};
 use storescope::view_model::results::overview::Overview;
@@ -57,7 +59,9 @@ impl App {
         event: WorkerEvent,
     ) -> bool {
         if role == WorkerRole::Compare {
-            return self.on_comparison_event(event);
+            // The view that waits for the comparison renders itself.
+            self.on_comparison_event(event);
+            return false;
         }
         match event {
             WorkerEvent::Response(response) => self.on_response(ctx, role, *response),
@@ -74,6 +78,7 @@ impl App {
     /// must be rendered again.
     fn on_response(&mut self, ctx: &Context<Self>, role: WorkerRole, response: Response) -> bool {
         match response {
+            // Both workers open the store, but only the recovery worker drives the load.
             Response::Opened(summary) if role == WorkerRole::Recover => {
                 self.on_store_opened(*summary)
             }
@@ -84,18 +89,16 @@ impl App {
             Response::Progress { bytes, of } if self.load.is_some() => {
                 self.set_current_load_stage(LoadStage::Reading { bytes, of })
             }
-            Response::Foreseen(preview) => match &mut self.load {
-                Some(load) => {
-                    load.preview = Some(preview);
-                    load.visible
-                }
-                None => false,
-            },
+            Response::Progress { bytes, of } | Response::Answering { bytes, of, .. } => {
+                self.on_query_progress(role, Progress { bytes, of })
+            }
+            Response::Foreseen(preview) => self.on_recovery_preview(preview),
             // Outcome chunks never get here. They arrive as `WorkerEvent::Part`, together with
             // their JSON.
             Response::Part(_) => false,
             Response::Verifying { bytes, of } => {
                 self.verifying = Some((bytes, of));
+                // This progress is shown with the result, so not during a load.
                 self.load.is_none()
             }
             Response::Revised => {
@@ -116,10 +119,7 @@ impl App {
             }
             Response::Recovered { overview, memory } => {
                 if self.on_recovered(*overview, memory) {
-                    // Render in a separate task. With thousands of partitions, loading and
-                    // rendering are each long enough to block input.
-                    let link = ctx.link().clone();
-                    self.timer = Some(Timeout::new(0, move || link.send_message(AppMsg::Draw)));
+                    self.render_in_next_task(ctx);
                 }
                 false
             }
@@ -129,13 +129,10 @@ impl App {
             }
             Response::FirstHour { hazards } => self.update_loaded_store(|loaded| {
                 loaded.is_users_live_store().then(|| LoadedStore {
-                    first_hour: hazards,
+                    retention_findings: hazards,
                     ..loaded.clone()
                 })
             }),
-            Response::Progress { bytes, of } | Response::Answering { bytes, of, .. } => {
-                self.on_query_progress(role, Progress { bytes, of })
-            }
             Response::Answered { id, answer } => self.on_query_answered(id, answer),
             Response::Failed { why } | Response::Died { why } => {
                 if let Some(id) = self.running_query_id(role) {
@@ -144,6 +141,22 @@ impl App {
                 self.on_worker_failure(role, FailureCause::RequestFailed(why))
             }
         }
+    }
+
+    /// Stores the preview of the running load's result. Returns true if it is visible.
+    fn on_recovery_preview(&mut self, preview: Box<StartupPreview>) -> bool {
+        let Some(load) = &mut self.load else {
+            return false;
+        };
+        load.preview = Some(preview);
+        load.shows_progress
+    }
+
+    /// Renders in a separate browser task. With thousands of partitions, loading and rendering are
+    /// each long enough to block input.
+    fn render_in_next_task(&mut self, ctx: &Context<Self>) {
+        let link = ctx.link().clone();
+        self.render_timer = Some(Timeout::new(0, move || link.send_message(AppMsg::Render)));
     }
 
     /// Records the progress of the running load. Returns true if that progress is visible.
@@ -186,7 +199,7 @@ impl App {
     /// Otherwise the page shows a notice and continues, and the next query starts a new worker.
     fn on_worker_failure(&mut self, role: WorkerRole, error: FailureCause) -> bool {
         match &self.load {
-            Some(load) if role == WorkerRole::Recover && load.hidden => self.load = None,
+            Some(load) if role == WorkerRole::Recover && load.is_example => self.load = None,
             Some(_) if role == WorkerRole::Recover => self.fail_load(error),
             _ if self.current.is_some() => self.query_error = Some(error),
             _ => return false,
@@ -196,16 +209,15 @@ impl App {
 
     /// Records the opened store, or shows why the input contains no store.
     pub(super) fn on_store_opened(&mut self, summary: StoreSummary) -> bool {
-        let hidden = self.load.as_ref().is_some_and(|load| load.hidden);
-        if !hidden
+        let is_example = self.load.as_ref().is_some_and(|load| load.is_example);
+        if !is_example
             && summary.stores.is_empty()
             && summary
                 .findings
                 .iter()
                 .any(|finding| finding.severity == Severity::Error)
         {
-            self.cancel_recovery();
-            self.load = None;
+            self.cancel_load();
             self.screen = Screen::NoStore(Rc::new(InputWithoutStore {
                 summary,
                 files: state::file_paths_and_sizes(&self.files),
@@ -218,7 +230,7 @@ impl App {
 
     /// Completes the outcome and shows it. Returns true if the page must be rendered again.
     pub(super) fn on_recovered(&mut self, overview: Overview, worker_memory: f64) -> bool {
-        let partial = self.partial.take();
+        let partial = self.partial_outcome.take();
         let (Some(load), Some(summary)) = (self.load.take(), self.summary.take()) else {
             // No load is in progress: a restarted worker has repeated the recovery, and the page
             // already has that outcome.
@@ -227,13 +239,20 @@ impl App {
         let Some(loaded) = partial.finish(&load, summary, overview) else {
             return false;
         };
-        let loaded = PtrEqRc(Rc::new(loaded));
+        let loaded = PtrEqRc::new(loaded);
         self.workers
             .set_outcome(loaded.clone(), OutcomeDetail::Nothing);
-        if load.hidden {
+        if load.is_example {
             self.example = Some(loaded);
-            return true;
+        } else {
+            self.show_recovered_store(loaded, load);
+            expose_outcome_to_js(self.on_query.clone(), worker_memory);
         }
+        true
+    }
+
+    /// Makes `loaded` the open store, and adds it to the history unless the route already names it.
+    fn show_recovered_store(&mut self, loaded: PtrEqRc<LoadedStore>, load: LoadJob) {
         self.pending.clear();
         self.current = Some(loaded.clone());
         self.unmodified
@@ -247,8 +266,6 @@ impl App {
             history::push_history_entry(&self.route);
         }
         self.screen = Screen::Recovery(loaded);
-        expose_outcome_to_js(self.on_query.clone(), worker_memory);
-        true
     }
 
     /// Replaces the provisional outcome with the corrected one, after the files' supposedly unused
@@ -256,7 +273,7 @@ impl App {
     /// hold the old outcome.
     fn on_outcome_revised(&mut self, overview: Overview) -> bool {
         self.is_revised = false;
-        let partial = self.partial.take();
+        let partial = self.partial_outcome.take();
         self.send_comparison_worker_command(ComparisonWorkerCommand::Stop);
         self.workers.terminate(WorkerRole::Inspect);
         self.drop_orphaned_queries();
@@ -391,7 +408,7 @@ impl App {
                 return self.finish_comparison(ComparisonWorkerEvent::Stopped);
             }
         };
-        self.comparing = Some(reply);
+        self.on_comparison_reply = Some(reply);
         if self.current.is_none() {
             return self.finish_comparison(ComparisonWorkerEvent::Stopped);
         }
@@ -405,22 +422,22 @@ impl App {
     }
 
     /// Forwards the comparison worker's progress, reply or failure to the view that is waiting for
-    /// it. Returns false, because that view renders itself.
-    fn on_comparison_event(&mut self, event: WorkerEvent) -> bool {
+    /// it.
+    fn on_comparison_event(&mut self, event: WorkerEvent) {
         let response = match event {
             WorkerEvent::Response(response) => *response,
-            WorkerEvent::Part(..) => return false,
+            WorkerEvent::Part(..) => return,
             WorkerEvent::Crashed(reason) => {
                 self.workers.terminate(WorkerRole::Compare);
                 let why =
                     failure::failure_message(&FailureCause::WorkerCrash(reason), self.language);
                 self.finish_comparison(ComparisonWorkerEvent::Failed(why));
-                return false;
+                return;
             }
         };
         match response {
             Response::Progress { bytes, of } | Response::Answering { bytes, of, .. } => {
-                if let Some(reply) = &self.comparing {
+                if let Some(reply) = &self.on_comparison_reply {
                     reply.emit(ComparisonWorkerEvent::Progress { bytes, of });
                 }
             }
@@ -444,11 +461,10 @@ impl App {
             | Response::ZeroTails(_)
             | Response::Recovered { .. } => {}
         }
-        false
     }
 
     fn finish_comparison(&mut self, compared: ComparisonWorkerEvent<Answer>) {
-        if let Some(reply) = self.comparing.take() {
+        if let Some(reply) = self.on_comparison_reply.take() {
             reply.emit(compared);
         }
     }

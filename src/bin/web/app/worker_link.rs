@@ -59,15 +59,7 @@ impl WorkerConnection {
                 on_event.emit(decode_event(&event.data()))
             })
         };
-        // The closure owns the timer, so that a later error or the end of the link cancels it.
-        let mut error_timer = None;
-        let on_error = Closure::<dyn FnMut(ErrorEvent)>::new(move |event: ErrorEvent| {
-            let on_event = on_event.clone();
-            let reason = CrashReason::from_browser_error(&event.message());
-            let _ = error_timer.insert(Timeout::new(PANIC_MESSAGE_WAIT_MS, move || {
-                on_event.emit(WorkerEvent::Crashed(reason));
-            }));
-        });
+        let on_error = delayed_error_handler(on_event);
         worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
         worker.set_onerror(Some(on_error.as_ref().unchecked_ref()));
         Ok(Self {
@@ -111,6 +103,7 @@ impl WorkerConnection {
         if self.outcome_detail >= needed {
             return;
         }
+        // Each `Hear` request carries one chunk, and `Learn` tells the worker that it has them all.
         let needed_chunks = loaded.chunks.iter().filter(|(detail, _)| *detail <= needed);
         for (_, json) in needed_chunks {
             let json = json.clone();
@@ -167,6 +160,20 @@ impl Drop for WorkerConnection {
         self.worker.set_onerror(None);
         self.worker.terminate();
     }
+}
+
+/// Returns a handler that reports a worker's error event as a crash after a delay, in which a more
+/// informative panic message may still arrive.
+fn delayed_error_handler(on_event: Callback<WorkerEvent>) -> Closure<dyn FnMut(ErrorEvent)> {
+    // The closure owns the timer, so that a later error or the end of the link cancels it.
+    let mut error_timer = None;
+    Closure::new(move |event: ErrorEvent| {
+        let on_event = on_event.clone();
+        let reason = CrashReason::from_browser_error(&event.message());
+        let _ = error_timer.insert(Timeout::new(PANIC_MESSAGE_WAIT_MS, move || {
+            on_event.emit(WorkerEvent::Crashed(reason));
+        }));
+    })
 }
 
 fn decode_event(data: &JsValue) -> WorkerEvent {

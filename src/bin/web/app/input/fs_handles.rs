@@ -14,8 +14,11 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::Worker;
 use yew::Callback;
 
-/// Opens all files in the given folders, and returns a map from each file's full path to the file.
+/// Opens the files in the given folders, and returns a map from each file's full path to the file.
 /// `on_progress` receives the number of files opened so far.
+///
+/// This is only a fast path. After a failure the map is incomplete or `None`, and the caller opens
+/// the remaining files through their entries, which reports any error.
 pub async fn open_files(handles: &JsValue, on_progress: Callback<usize>) -> Option<Map> {
     let folders = ready_folder_handles(handles).await?;
     if folders.length() == 0 {
@@ -32,19 +35,26 @@ pub async fn open_files(handles: &JsValue, on_progress: Callback<usize>) -> Opti
         let on_progress = on_progress.clone();
         listener = Some(EventListener::new(&worker, "message", move |event| {
             let Some(batch) = js::get_property(event, "data").filter(Array::is_array) else {
-                // Any message other than a batch means that the worker has finished.
-                return drop(resolve.call0(&JsValue::NULL));
+                // Any message other than a batch means that the worker has finished. Resolving a
+                // promise never throws.
+                let _ = resolve.call0(&JsValue::NULL);
+                return;
             };
-            for path_and_file in Array::from(&batch) {
-                let path_and_file: Array = path_and_file.unchecked_into();
-                files.set(&path_and_file.get(0), &path_and_file.get(1));
-            }
+            insert_batch(&files, &batch);
             on_progress.emit(files.size() as usize);
         }));
     });
     JsFuture::from(finished).await.ok()?;
     worker.terminate();
     Some(files)
+}
+
+/// Adds an array of `[path, file]` pairs to `files`.
+fn insert_batch(files: &Map, batch: &JsValue) {
+    for path_and_file in Array::from(batch) {
+        let path_and_file: Array = path_and_file.unchecked_into();
+        files.set(&path_and_file.get(0), &path_and_file.get(1));
+    }
 }
 
 /// Returns the folder handles that the browser has already provided.

@@ -37,35 +37,40 @@ pub async fn collect_files(
     on_progress: Callback<FolderWalkProgress>,
     on_listed: Callback<InputFiles>,
 ) -> Result<InputFiles, String> {
-    let entries = dropped_items_at(&input, ENTRIES_INDEX);
-    if entries.is_empty() {
-        return Ok(files_from_picker(&dropped_items_at(
-            &input,
-            PLAIN_FILES_INDEX,
-        )));
+    let roots = dropped_items_at(&input, ENTRIES_INDEX);
+    // A file picker provides no entries, only a flat list of files.
+    if roots.is_empty() {
+        let picked = dropped_items_at(&input, PLAIN_FILES_INDEX);
+        return Ok(files_from_picker(&picked));
     }
     let mut slicer = TimeSlicer {
         on_progress,
         slice_start_ms: js_sys::Date::now(),
     };
     let mut names = InputPaths::default();
-    let entries = list_recursively(entries, &mut names, &mut slicer).await?;
-    let listed = entries.len();
-    let mut opened_by_path = Map::new();
-    if listed > LARGE_FOLDER_FILES {
+    let entries = list_recursively(roots, &mut names, &mut slicer).await?;
+    let opened_by_path = if entries.len() > LARGE_FOLDER_FILES {
         if let Some(files) = files_for_preview(&names, &entries).await {
             yield_to_browser().await;
             on_listed.emit(files.strip_root_folder());
         }
-        let on_progress = slicer
-            .on_progress
-            .reform(move |opened| FolderWalkProgress { listed, opened });
-        let DroppedOrPickedFiles(parts) = &input;
-        let opened = fs_handles::open_files(&parts.get(FOLDER_HANDLES_INDEX), on_progress).await;
-        opened_by_path = opened.unwrap_or_default();
-    }
+        open_through_handles(&input, entries.len(), &slicer.on_progress).await
+    } else {
+        Map::new()
+    };
     let files = open_entries(names, &entries, &opened_by_path, &mut slicer).await?;
     Ok(files.strip_root_folder())
+}
+
+/// Returns, by full path, those of the `listed` files that the faster handle API can open.
+async fn open_through_handles(
+    DroppedOrPickedFiles(parts): &DroppedOrPickedFiles,
+    listed: usize,
+    on_progress: &Callback<FolderWalkProgress>,
+) -> Map {
+    let on_progress = on_progress.reform(move |opened| FolderWalkProgress { listed, opened });
+    let opened = fs_handles::open_files(&parts.get(FOLDER_HANDLES_INDEX), on_progress).await;
+    opened.unwrap_or_default()
 }
 
 /// Opens the file of each entry, unless `opened_by_path` already has it. `entries` is in the order
@@ -93,6 +98,7 @@ async fn open_entries(
         for (handle, path) in handles.into_iter().zip(&mut paths) {
             files.push(path, &handle);
         }
+        // The files in `opened_by_path` have been reported already, and progress must not go back.
         let opened = files.handles.len().max(opened_by_path.size() as usize);
         slicer
             .yield_if_due(FolderWalkProgress { listed, opened })

@@ -24,6 +24,7 @@ use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
 use storescope::contents::consumer_offsets::ConsumerOffsets;
 use storescope::language::Language;
+use storescope::recovery::Location;
 use storescope::recovery::replay::map::StoreStateAtStep;
 use storescope::recovery::result::plan::Plan;
 use storescope::view_model::browse::message_filter::{self, FilterFields};
@@ -98,7 +99,25 @@ impl ViewProps {
 
     /// Returns the repair plans, best first, once they have been simulated.
     pub fn repair_plans(&self) -> Option<&[Plan]> {
-        Some(self.background.plans.as_ref()?.as_ref().ok()?.as_slice())
+        self.background.found_plans()
+    }
+
+    /// Returns the route that opens the store with another release, given by its full name.
+    pub fn route_with_release(&self, release: &str) -> Route {
+        self.route.with_options(RecoveryOptions {
+            release: Some(release.to_owned()),
+            ..self.route.asked.clone()
+        })
+    }
+
+    /// Navigates to a route, as a new history entry.
+    pub fn navigate_to(&self, route: Route) {
+        self.on_navigate.emit(Navigation::To(Box::new(route)));
+    }
+
+    /// Selects a location in a file.
+    pub fn select(&self, location: Location) {
+        self.on_navigate.emit(Navigation::Choose(Some(location)));
     }
 
     /// Returns a click handler that navigates to a route.

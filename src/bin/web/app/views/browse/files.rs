@@ -8,6 +8,7 @@ use crate::app::views::widgets::view_links::render_show_in_view_buttons;
 use crate::app::views::{ViewProps, sentence};
 use std::collections::HashMap;
 use std::mem::discriminant;
+use storescope::decode::num::long_of;
 use storescope::facts;
 use storescope::language::{Language, numbers};
 use storescope::recovery::edit::Edit;
@@ -42,7 +43,8 @@ const COLUMN_KEYS: [&str; 6] = [
     "files.fate",
 ];
 
-/// The component of the Files view.
+/// Lists the files that match the filter, next to the details of the selected one. More rows are
+/// added as the user scrolls.
 #[function_component]
 pub fn FilesView(props: &ViewProps) -> Html {
     let language = props.language;
@@ -145,6 +147,9 @@ fn render_file_row(file: &FileFate, props: &ViewProps) -> Html {
         is_selected.then_some("on"),
         format!("fate-{}", file_rows::tone(file.fate).id())
     );
+    let retention_reason = file
+        .goes
+        .map(|deletion| file_rows::retention_reason(deletion, language));
     html! {
         <tr {class} data-file={file.path.as_str().to_owned()} {onclick}>
             <th scope="row">
@@ -158,9 +163,7 @@ fn render_file_row(file: &FileFate, props: &ViewProps) -> Html {
             <td class="number">{ format_size(file.written) }</td>
             <td class="fate">
                 { fate_label(file.fate, language) }
-                if let Some(retention) = file.goes {
-                    <small class="goes">{ file_rows::retention_reason(retention, language) }</small>
-                }
+                if let Some(reason) = retention_reason { <small class="goes">{ reason }</small> }
             </td>
         </tr>
     }
@@ -258,29 +261,33 @@ fn SimulateDeletionButton(props: &SimulateDeletionButtonProps) -> Html {
         "files.without.all"
     };
     let label = language.plain(key, &facts! { n = file_count });
-    let description = match &*summary {
-        Some(Ok(summary)) if summary.differs.is_empty() => {
-            language.text("files.without.same").to_owned()
-        }
-        Some(Ok(summary)) => side_by_side::describe_differences(&summary.differs, *language),
-        Some(Err(error)) => error.clone(),
-        None if *is_requested => language.text("files.without.running").to_owned(),
-        None => {
-            let onclick =
-                simulate_deletion_on_click(props, is_requested.setter(), summary.setter());
-            return html! {
-                <p>
-                    <button class="small" data-without={file_count.to_string()} {onclick}>
-                        { label }
-                    </button>
-                </p>
-            };
-        }
-    };
+    if !*is_requested {
+        let onclick = simulate_deletion_on_click(props, is_requested.setter(), summary.setter());
+        return html! {
+            <p>
+                <button class="small" data-without={file_count.to_string()} {onclick}>
+                    { label }
+                </button>
+            </p>
+        };
+    }
+    let description = describe_deletion((*summary).as_ref(), *language);
     html! {
         <p data-without={file_count.to_string()} data-known={summary.is_some().to_string()}>
             <b>{ label }</b>{ " " }{ description }
         </p>
+    }
+}
+
+/// Says how a deletion changes the recovery. `result` is `None` while it is being simulated.
+fn describe_deletion(result: Option<&DeletionResult>, language: Language) -> String {
+    match result {
+        Some(Ok(summary)) if summary.differs.is_empty() => {
+            language.text("files.without.same").to_owned()
+        }
+        Some(Ok(summary)) => side_by_side::describe_differences(&summary.differs, language),
+        Some(Err(error)) => error.clone(),
+        None => language.text("files.without.running").to_owned(),
     }
 }
 
@@ -319,10 +326,7 @@ fn role_label(file: &FileFate, language: Language) -> String {
 }
 
 fn format_size(bytes: Option<u64>) -> String {
-    bytes.map_or_else(
-        || "–".to_owned(),
-        |bytes| numbers::grouped(i64::try_from(bytes).unwrap_or(i64::MAX)),
-    )
+    bytes.map_or_else(|| "–".to_owned(), |bytes| numbers::grouped(long_of(bytes)))
 }
 
 /// Renders the detail pane: what recovery does to a file, why, and the effect of deleting it.
@@ -330,7 +334,13 @@ fn render_file_detail(detail: &FileDetail<'_>, location: &Location, props: &View
     let ViewProps {
         language, loaded, ..
     } = props;
-    let generic_key = format!("file.{}.about", detail.fate.role);
+    let FileDetail {
+        fate: file,
+        tone,
+        delete: deletion_text_key,
+        without: deletable_sets,
+    } = detail;
+    let generic_key = format!("file.{}.about", file.role);
     let about_key =
         broker_terms::broker_specific_text_key(&loaded.outcome, &generic_key, *language);
     html! {
@@ -339,10 +349,8 @@ fn render_file_detail(detail: &FileDetail<'_>, location: &Location, props: &View
             if let Some(about) = language.find(&about_key) { <p class="quiet">{ about }</p> }
             <dl class="facts">
                 <dt>{ language.text("files.fate") }</dt>
-                <dd class={format!("tone-{}", detail.tone.id())}>
-                    { fate_label(detail.fate.fate, *language) }
-                </dd>
-                if let Some(change) = file_rows::length_change(detail.fate) {
+                <dd class={format!("tone-{}", tone.id())}>{ fate_label(file.fate, *language) }</dd>
+                if let Some(change) = file_rows::length_change(file) {
                     <dt>{ language.text("files.change") }</dt>
                     <dd class="mono">{ format!("{change:+}") }</dd>
                 }
@@ -352,16 +360,16 @@ fn render_file_detail(detail: &FileDetail<'_>, location: &Location, props: &View
             <FileRecoveryStepList key={location.file.as_str()} file={location.file.clone()}
                 view={props.clone()} />
             <h3>{ language.text("files.delete") }</h3>
-            if let Some(delete) = &detail.delete {
+            if let Some(key) = deletion_text_key {
                 <p id="file-delete">
-                    { sentence::render_sentence(&language.sentence(delete, &facts! {})) }
+                    { sentence::render_sentence(&language.sentence(key, &facts! {})) }
                 </p>
             }
-            { for detail.without.iter().map(|files| html! {
+            { for deletable_sets.iter().map(|files| html! {
                 <SimulateDeletionButton key={format!("{}+{}", location.file, files.len())}
                     files={files.clone()} view={props.clone()} />
             }) }
-            if detail.delete.is_none() && detail.without.is_empty() {
+            if deletion_text_key.is_none() && deletable_sets.is_empty() {
                 <p id="file-delete">{ language.text("file.delete.unknown") }</p>
             }
         </div>

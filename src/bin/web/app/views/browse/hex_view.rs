@@ -6,7 +6,8 @@
 use super::message_panel;
 use crate::app::query;
 use crate::app::views::widgets::byte_fields::{
-    field_colour_class, field_name, format_field_value, page_range, run_classes,
+    AdjacentPages, byte_location, bytes_to_copy, decoded_fields, field_colour_class, field_name,
+    format_field_value, page_range, run_classes,
 };
 use crate::app::views::widgets::clipboard;
 use crate::app::views::widgets::form::{input_value, select_value};
@@ -15,6 +16,7 @@ use crate::app::views::{ViewProps, send_query};
 use std::ops::Range;
 use storescope::capsule::describe_read_error;
 use storescope::contents::InspectedBytes;
+use storescope::decode::num::long_of;
 use storescope::facts;
 use storescope::language::{Language, numbers};
 use storescope::recovery::Location;
@@ -23,7 +25,7 @@ use storescope::store::find::{self, SearchResult};
 use storescope::store::{ReadError, StorePath};
 use storescope::view_model::Tone;
 use storescope::view_model::browse::{byte_rows, field_gaps, file_rows};
-use storescope::view_model::navigation::route::{Navigation, View};
+use storescope::view_model::navigation::route::View;
 use yew::prelude::*;
 
 const BYTES_PER_ROW: u64 = 16;
@@ -93,9 +95,7 @@ impl Component for HexView {
     /// Applies a message, and returns true if the view must be rendered again. A message that only
     /// navigates returns false, because the new route causes a render.
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
-        let ViewProps {
-            route, on_navigate, ..
-        } = ctx.props();
+        let props = ctx.props();
         match msg {
             Msg::BytesLoaded(request_id, inspected) if request_id == self.request_id => {
                 self.inspected = Some(*inspected)
@@ -114,38 +114,25 @@ impl Component for HexView {
                 return false;
             }
             Msg::SelectSnapshot(snapshot) => {
-                if let Some(location) = &route.place {
-                    on_navigate.emit(Navigation::Choose(Some(
-                        location.clone().in_snapshot(snapshot),
-                    )));
+                if let Some(location) = &props.route.place {
+                    props.select(location.clone().in_snapshot(snapshot));
                 }
                 return false;
             }
             Msg::SelectFile(path) => {
-                let location = Location::before(&StorePath::new(&path), 0, 1);
-                on_navigate.emit(Navigation::Choose(Some(location)));
+                props.select(byte_location(&StorePath::new(&path), 0));
                 return false;
             }
             Msg::NeedleTyped(text) => {
                 self.needle = text;
                 self.search_error = None;
+                // A new id makes the reply to a running search stale.
                 self.search_id = self.search_id.wrapping_add(1);
                 self.is_searching = false;
             }
             Msg::Search => return self.start_search(ctx),
             Msg::SearchResult(search_id, _) if search_id != self.search_id => return false,
-            Msg::SearchResult(_, Ok(SearchResult::Found(offset))) => {
-                self.is_searching = false;
-                self.search_error = None;
-                let length =
-                    find::parse_search_term(&self.needle).map_or(1, |needle| needle.len() as u64);
-                select_bytes(ctx.props(), offset, length);
-            }
-            Msg::SearchResult(_, Ok(SearchResult::NotYet(next))) => self.search_from(ctx, next),
-            Msg::SearchResult(..) => {
-                self.is_searching = false;
-                self.search_error = Some("bytes.find.none");
-            }
+            Msg::SearchResult(_, result) => self.on_search_result(ctx, result),
         }
         true
     }
@@ -164,6 +151,7 @@ impl Component for HexView {
             }
             Some(Ok(inspected)) => self.render_bytes(inspected, location, ctx),
         };
+        // The Messages view also embeds this component, under a heading of its own.
         let is_full_page = ctx.props().route.view == View::Bytes;
         html! {
             <div class={classes!("byte-view", is_full_page.then_some("view"))} id="byte-view"
@@ -206,6 +194,24 @@ impl HexView {
         self.is_searching = true;
         self.search_from(ctx, location.offset.saturating_add(1));
         true
+    }
+
+    /// Selects the match, continues with the next chunk, or ends the search without a match.
+    fn on_search_result(&mut self, ctx: &Context<Self>, result: Result<SearchResult, ReadError>) {
+        match result {
+            Ok(SearchResult::Found(offset)) => {
+                self.is_searching = false;
+                self.search_error = None;
+                let length =
+                    find::parse_search_term(&self.needle).map_or(1, |needle| needle.len() as u64);
+                select_bytes(ctx.props(), offset, length);
+            }
+            Ok(SearchResult::NotYet(next)) => self.search_from(ctx, next),
+            _ => {
+                self.is_searching = false;
+                self.search_error = Some("bytes.find.none");
+            }
+        }
     }
 
     fn request_bytes(&mut self, ctx: &Context<Self>, from: Option<u64>) {
@@ -315,33 +321,27 @@ impl HexView {
         location: &Location,
         ctx: &Context<Self>,
     ) -> Html {
-        let link = ctx.link();
         let language = ctx.props().language;
-        let fields = Some(&inspected.fields).filter(|fields| !fields.rows.is_empty());
+        let fields = decoded_fields(inspected);
         let rows =
             byte_rows::rows_of_width(BYTES_PER_ROW, inspected.from, &inspected.bytes, fields);
-        let end = page_range(inspected).end;
         let hex_rows = rows
             .iter()
             .map(|row| self.render_hex_row(row, inspected, location, ctx));
-        let previous_page = (inspected.from > 0).then(|| inspected.from.saturating_sub(PAGE_BYTES));
-        let next_page = (end < inspected.file_size).then_some(end);
-        let range_facts = facts! { from = inspected.from, to = end, size = inspected.file_size };
-        let bytes_to_copy = byte_rows::field_bytes(
-            inspected.from,
-            &inspected.bytes,
-            &inspected.fields,
-            self.selected_field,
-        );
-        let on_key =
-            link.batch_callback(move |event| turn_page_on_key(&event, previous_page, next_page));
+        let pages = AdjacentPages::of(inspected, PAGE_BYTES);
+        let range = page_range(inspected);
+        let range_facts = facts! { from = range.start, to = range.end, size = inspected.file_size };
+        let copyable = bytes_to_copy(inspected, self.selected_field);
+        let on_key = ctx
+            .link()
+            .batch_callback(move |event| turn_page_on_key(&event, pages));
         html! {
             <>
                 <div class="byte-range">
-                    { render_page_button("bytes.earlier", previous_page, ctx) }
-                    { render_page_button("bytes.later", next_page, ctx) }
+                    { render_page_button("bytes.earlier", pages.previous, ctx) }
+                    { render_page_button("bytes.later", pages.next, ctx) }
                     <span class="quiet">{ language.plain("bytes.range", &range_facts) }</span>
-                    { clipboard::render_copy_buttons(bytes_to_copy, &ctx.props().copy, language) }
+                    { clipboard::render_copy_buttons(copyable, &ctx.props().copy, language) }
                 </div>
                 <div class="byte-panes">
                     <div class="hex wide" id="hex" tabindex="0" data-own-keys="true"
@@ -370,8 +370,7 @@ impl HexView {
         let mut runs = Vec::new();
         let mut start = row.offset;
         for run in &row.runs {
-            // Each byte is two digits and a space, but the last space may be missing.
-            let end = start + (run.hex.len() as u64 + 1) / 3;
+            let end = start + byte_count(run);
             let field = run.field;
             let is_highlighted =
                 self.selected_field.is_none() && overlaps_short_selection(start..end, location);
@@ -380,16 +379,16 @@ impl HexView {
                 is_highlighted.then_some("chosen")
             );
             let title = field_name(run, inspected);
-            let onclick = ctx.link().batch_callback(move |_: MouseEvent| match field {
-                Some(_) => vec![Msg::SelectField(field)],
+            let onclick = ctx.link().callback(move |_: MouseEvent| match field {
+                Some(_) => Msg::SelectField(field),
                 // The clicked bytes belong to no field of the decoded record. Move the selection
                 // there, so that their own record is decoded.
-                None => vec![Msg::SelectByte(start)],
+                None => Msg::SelectByte(start),
             });
             runs.push(html! { <span {class} {title} {onclick}>{ &run.hex }</span> });
             start = end;
         }
-        let decimal_offset = numbers::offset(i64::try_from(row.offset).unwrap_or(i64::MAX));
+        let decimal_offset = numbers::offset(long_of(row.offset));
         html! {
             <div class="row">
                 <span class="at" title={decimal_offset}>{ format!("{:08x}", row.offset) }</span>
@@ -470,6 +469,12 @@ impl HexView {
     }
 }
 
+/// Returns the number of bytes in a run. Each byte is two digits and a space, but the last space
+/// may be missing.
+fn byte_count(run: &byte_rows::ByteRun) -> u64 {
+    (run.hex.len() as u64 + 1) / 3
+}
+
 /// Moves the selection within the selected file.
 fn select_bytes(props: &ViewProps, offset: u64, length: u64) {
     if let Some(selected) = &props.route.place {
@@ -478,7 +483,7 @@ fn select_bytes(props: &ViewProps, offset: u64, length: u64) {
             length,
             ..selected.clone()
         };
-        props.on_navigate.emit(Navigation::Choose(Some(location)));
+        props.select(location);
     }
 }
 
@@ -515,14 +520,10 @@ fn render_page_button(label_key: &'static str, page: Option<u64>, ctx: &Context<
 }
 
 /// Handles the Page Up and Page Down keys, given the offsets of the adjacent pages.
-fn turn_page_on_key(
-    event: &KeyboardEvent,
-    previous_page: Option<u64>,
-    next_page: Option<u64>,
-) -> Option<Msg> {
+fn turn_page_on_key(event: &KeyboardEvent, pages: AdjacentPages) -> Option<Msg> {
     let start = match event.key().as_str() {
-        "PageDown" => next_page?,
-        "PageUp" => previous_page?,
+        "PageDown" => pages.next?,
+        "PageUp" => pages.previous?,
         _ => return None,
     };
     event.prevent_default();

@@ -6,6 +6,7 @@ use crate::app::views::widgets::byte_fields::format_field_value;
 use crate::app::views::widgets::clipboard;
 use storescope::contents::rows::{MessageDetails, PayloadPart};
 use storescope::decode::Value;
+use storescope::decode::num::long_of;
 use storescope::facts;
 use storescope::language::{Language, numbers};
 use storescope::view_model::browse::{byte_rows, payload};
@@ -151,31 +152,20 @@ fn render_payloads(tab: MessageTab, message: &MessageDetails, props: &ViewProps)
 fn render_payload(tab: MessageTab, part: &PayloadPart, props: &ViewProps) -> Html {
     let language = props.language;
     let id = format!("message-{}", part.name);
-    let notice =
-        |text: &str| html! { <p class="quiet say" id={id.clone()}>{ text.to_owned() }</p> };
-    let bytes = match &part.bytes {
-        None => return notice(language.text("message.null")),
-        Some(bytes) if bytes.is_empty() => {
-            return notice(props.broker_specific_text("message.no-body"));
-        }
-        Some(bytes) => bytes,
+    let Some(bytes) = &part.bytes else {
+        return render_notice(language.text("message.null"), id);
     };
+    if bytes.is_empty() {
+        return render_notice(props.broker_specific_text("message.no-body"), id);
+    }
     let omitted_bytes = part.size.saturating_sub(bytes.len() as u64);
     let content = match tab {
         MessageTab::Hex => render_hex_dump(part, bytes, &id),
         // A payload that was only partly fetched cannot be parsed as JSON.
-        MessageTab::Json if omitted_bytes > 0 => notice(language.text("message.long-json")),
-        MessageTab::Json => match payload::pretty_json(bytes) {
-            Ok(json) => html! { <pre class="carried" {id}>{ json }</pre> },
-            Err(error) => {
-                let key = broker_terms::broker_specific_text_key(
-                    &props.loaded.outcome,
-                    "message.no-json",
-                    language,
-                );
-                notice(&language.plain(&key, &facts! { why = error }))
-            }
-        },
+        MessageTab::Json if omitted_bytes > 0 => {
+            render_notice(language.text("message.long-json"), id)
+        }
+        MessageTab::Json => render_json(bytes, id, props),
         _ => html! {
             <pre class="carried" {id}>{ String::from_utf8_lossy(bytes).into_owned() }</pre>
         },
@@ -195,6 +185,26 @@ fn render_payload(tab: MessageTab, part: &PayloadPart, props: &ViewProps) -> Htm
     }
 }
 
+fn render_notice(text: &str, id: String) -> Html {
+    html! { <p class="quiet say" {id}>{ text }</p> }
+}
+
+/// Renders a payload as indented JSON, or says why it is not JSON.
+fn render_json(bytes: &[u8], id: String, props: &ViewProps) -> Html {
+    let language = props.language;
+    match payload::pretty_json(bytes) {
+        Ok(json) => html! { <pre class="carried" {id}>{ json }</pre> },
+        Err(error) => {
+            let key = broker_terms::broker_specific_text_key(
+                &props.loaded.outcome,
+                "message.no-json",
+                language,
+            );
+            render_notice(&language.plain(&key, &facts! { why = error }), id)
+        }
+    }
+}
+
 fn render_hex_dump(part: &PayloadPart, bytes: &[u8], id: &str) -> Html {
     const MAX_HEX_BYTES: usize = 8 << 10;
     let bytes = bytes.get(..MAX_HEX_BYTES).unwrap_or(bytes);
@@ -204,7 +214,7 @@ fn render_hex_dump(part: &PayloadPart, bytes: &[u8], id: &str) -> Html {
             { for rows.iter().map(|row| html! {
                 <div class="row">
                     <span class="at"
-                          title={numbers::offset(i64::try_from(row.offset).unwrap_or(i64::MAX))}>
+                          title={numbers::offset(long_of(row.offset))}>
                         { format!("{:08x}", row.offset) }
                     </span>
                     <span class="hexes">

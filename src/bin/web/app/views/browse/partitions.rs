@@ -9,6 +9,7 @@ use crate::app::views::widgets::virtual_table::{
     self, RowMove as GridStep, ScrollState, VirtualTable, render_virtual_table,
 };
 use crate::app::views::{ViewProps, sentence};
+use storescope::decode::num::long_of;
 use storescope::facts;
 use storescope::language::numbers;
 use storescope::recovery::result::outcome::BeforeAfter;
@@ -164,8 +165,8 @@ impl PartitionsView {
             total: rows.len() as u64,
             slice,
             node: &self.node,
-            scrolled: link.callback(Msg::Scrolled),
-            stepped: link.callback(Msg::MoveSelection),
+            on_scroll: link.callback(Msg::Scrolled),
+            on_move: link.callback(Msg::MoveSelection),
         };
         render_virtual_table(&table, visible_rows.collect())
     }
@@ -209,7 +210,7 @@ fn render_row(partition: &PartitionFate, is_selected: bool, ctx: &Context<Partit
     let verdict = partitions::verdict_label(partition.verdict, ctx.props().language);
     let truncated = match partition.cut_bytes() {
         0 => String::new(),
-        bytes => numbers::bytes(i64::try_from(bytes).unwrap_or(i64::MAX)),
+        bytes => numbers::bytes(long_of(bytes)),
     };
     html! {
         <tr {class} data-partition={partition.name.clone()} aria-selected={is_selected.to_string()}
@@ -237,7 +238,7 @@ fn set_filter(props: &ViewProps, choice: &PartitionFilter) {
 
 fn select_partition(props: &ViewProps, name: &str) {
     let location = Location::whole(&StorePath::new(name), 0);
-    props.on_navigate.emit(Navigation::Choose(Some(location)));
+    props.select(location);
 }
 
 /// Returns the partitions that match the filter.

@@ -8,22 +8,19 @@ use storescope::contents::rows::{
     TargetMessage,
 };
 use storescope::decode::Value;
+use storescope::decode::num::long_of;
 use storescope::facts;
 use storescope::language::{Language, numbers};
 use storescope::recovery::Location;
 use storescope::recovery::replay::trace::StoreSnapshotPoint;
-use storescope::view_model::navigation::route::{Route, View};
+use storescope::view_model::navigation::route::View;
 use yew::prelude::*;
 
 /// The size of one entry of a RocketMQ consume queue.
 const QUEUE_ENTRY_BYTES: i64 = 20;
 
 /// Renders a button that opens the message that an entry points to.
-pub fn render_message_link(
-    target: &TargetMessage,
-    props: &ViewProps,
-    on_navigate: Callback<Box<Route>>,
-) -> Html {
+pub fn render_message_link(target: &TargetMessage, props: &ViewProps) -> Html {
     let location = Location {
         image: StoreSnapshotPoint::Before,
         ..target.place.clone()
@@ -32,14 +29,14 @@ pub fn render_message_link(
     let is_truncated = target.fate == RowFate::Cut;
     // Kafka offsets are per partition, so show the batch's byte position instead of a log offset.
     let offset = if props.loaded.outcome.broker.has_records() {
-        i64::try_from(target.place.offset).unwrap_or(i64::MAX)
+        long_of(target.place.offset)
     } else {
         target.log_offset
     };
     html! {
         <p class="to-message">
             <button class="small" data-message={target.log_offset.to_string()}
-                    onclick={move |_| on_navigate.emit(Box::new(route.clone()))}>
+                    onclick={props.navigate_on_click(route)}>
                 { &target.label }
                 <span class="quiet">{ format!(" @ {}", numbers::offset(offset)) }</span>
             </button>
@@ -56,11 +53,7 @@ pub fn render_reason(group: &str, reason: &Explanation, language: Language) -> H
 }
 
 /// Renders a RocketMQ key lookup: the matching messages, and the hash chain in each index file.
-pub fn render_key_lookup(
-    lookup: &KeyQueryResult,
-    props: &ViewProps,
-    on_navigate: Callback<Box<Route>>,
-) -> Html {
+pub fn render_key_lookup(lookup: &KeyQueryResult, props: &ViewProps) -> Html {
     let language = props.language;
     let match_count = lookup.found.iter().filter(|hit| hit.has_key).count();
     let hashing = language.sentence(
@@ -75,7 +68,7 @@ pub fn render_key_lookup(
                 { for lookup.found.iter().map(|hit| html! {
                     <li data-has-key={hit.has_key.to_string()}>
                         if let Some(target) = &hit.target {
-                            { render_message_link(target, props, on_navigate.clone()) }
+                            { render_message_link(target, props) }
                         } else {
                             <code>{ numbers::offset(hit.log_offset) }</code>
                         }
@@ -100,6 +93,12 @@ fn render_hash_chain(file: &IndexFileSearch, language: Language) -> Html {
             _ => "–".to_owned(),
         }
     };
+    let slot_description = file.slot.as_ref().map(|slot| {
+        language.sentence(
+            "look.slot",
+            &facts! { slot = slot.number, entry = slot.value },
+        )
+    });
     html! {
         <section class="chain" data-file={file.file.as_str().to_owned()}>
             <h4 class="mono">{ file.file.name() }</h4>
@@ -107,13 +106,8 @@ fn render_hash_chain(file: &IndexFileSearch, language: Language) -> Html {
                 { format!("{} – {}", header_time("beginTimestamp"), header_time("endTimestamp")) }
             </p>
             <p>{ render_reason("look", &file.why, language) }</p>
-            if let Some(slot) = &file.slot {
-                <p>
-                    { sentence::render_sentence(&language.sentence(
-                        "look.slot",
-                        &facts! { slot = slot.number, entry = slot.value },
-                    )) }
-                </p>
+            if let Some(description) = &slot_description {
+                <p>{ sentence::render_sentence(description) }</p>
             }
             if !file.chain.is_empty() { { render_chain_entries(file, language) } }
             if let Some(ended) = &file.ended {
@@ -150,35 +144,29 @@ fn render_chain_entries(file: &IndexFileSearch, language: Language) -> Html {
 }
 
 /// Renders a RocketMQ pull: its status, and each queue entry that it returned or skipped.
-pub fn render_pull_result(
-    pull: &PullResponse,
-    props: &ViewProps,
-    on_navigate: Callback<Box<Route>>,
-) -> Html {
+pub fn render_pull_result(pull: &PullResponse, props: &ViewProps) -> Html {
     let language = props.language;
-    let status_key = format!("pull.{}", pull.status);
-    let returned_count = pull.units.iter().filter(|entry| entry.taken).count();
+    let entries = &pull.units;
+    let tag_codes = &pull.codes;
+    let returned_count = entries.iter().filter(|entry| entry.taken).count();
     let bounds = facts! { min = pull.min_offset, max = pull.max_offset, next = pull.next_offset };
     html! {
         <div id="pulled" data-status={pull.status.clone()} data-taken={returned_count.to_string()}>
-            <p>
-                <b class="mono">{ &pull.status }</b>{ " " }
-                { language.find(&status_key).unwrap_or("") }
-            </p>
+            { render_status("pull", &pull.status, language) }
             <p class="quiet">{ language.plain("pull.bounds", &bounds) }</p>
-            if !pull.codes.is_empty() {
+            if !tag_codes.is_empty() {
                 <p class="quiet">
-                    { for pull.codes.iter().map(|(tag, code)| html! {
+                    { for tag_codes.iter().map(|(tag, code)| html! {
                         <><code>{ format!("{tag} → {code}") }</code>{ " " }</>
                     }) }
                 </p>
             }
             <ol class="found-list">
-                { for pull.units.iter().map(|pulled| html! {
+                { for entries.iter().map(|pulled| html! {
                     <li data-taken={pulled.taken.to_string()}>
                         <span class="no">{ describe_entry_position(pulled.entry.number) }</span>
                         if let Some(target) = &pulled.entry.target {
-                            { render_message_link(target, props, on_navigate.clone()) }
+                            { render_message_link(target, props) }
                         }
                         <span class={classes!((!pulled.taken).then_some("quiet"))}>
                             { render_reason("pulled", &pulled.why, language) }
@@ -190,6 +178,12 @@ pub fn render_pull_result(
     }
 }
 
+/// Renders the broker's status code, and its explanation from the texts in `group`.
+fn render_status(group: &str, status: &str, language: Language) -> Html {
+    let explanation = language.find(&format!("{group}.{status}")).unwrap_or("");
+    html! { <p><b class="mono">{ status }</b>{ " " }{ explanation }</p> }
+}
+
 /// Shows how an entry's number gives its byte offset in the queue.
 fn describe_entry_position(number: i64) -> String {
     let offset = numbers::offset(number.saturating_mul(QUEUE_ENTRY_BYTES));
@@ -197,36 +191,23 @@ fn describe_entry_position(number: i64) -> String {
 }
 
 /// Renders each step of a Kafka fetch, with a link to the bytes that the step read.
-pub fn render_fetch_result(
-    response: &FetchResponse,
-    props: &ViewProps,
-    on_navigate: Callback<Box<Route>>,
-) -> Html {
+pub fn render_fetch_result(response: &FetchResponse, props: &ViewProps) -> Html {
     let language = props.language;
-    let status_key = format!("fetch.{}", response.status);
     let bytes_button = |location: &Location| {
-        let route = props.route.at(View::Bytes, location.clone());
-        let on_navigate = on_navigate.clone();
-        html! {
-            <button class="small" onclick={move |_| on_navigate.emit(Box::new(route.clone()))}>
-                { language.text("nav.bytes") }
-            </button>
-        }
+        let onclick = props.navigate_on_click(props.route.at(View::Bytes, location.clone()));
+        html! { <button class="small" {onclick}>{ language.text("nav.bytes") }</button> }
     };
     html! {
         <div id="fetched" data-status={response.status.clone()}
              data-steps={response.steps.len().to_string()}>
-            <p>
-                <b class="mono">{ &response.status }</b>{ " " }
-                { language.find(&status_key).unwrap_or("") }
-            </p>
+            { render_status("fetch", &response.status, language) }
             <ol class="found-list">
                 { for response.steps.iter().map(|step| html! {
                     <li data-looked={step.why.id.clone()}>
                         <span>{ render_reason("fetch", &step.why, language) }</span>{ " " }
                         if let Some(location) = &step.place { { bytes_button(location) } }
                         if let Some(target) = &step.target {
-                            { render_message_link(target, props, on_navigate.clone()) }
+                            { render_message_link(target, props) }
                         }
                     </li>
                 }) }

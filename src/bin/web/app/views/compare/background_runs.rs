@@ -7,6 +7,7 @@ use crate::app::query_sender::ComparisonWorkerEvent;
 use crate::app::state::{LoadedStore, PtrEqRc};
 use crate::app::views::ViewProps;
 use std::collections::{BTreeMap, VecDeque};
+use storescope::language::Language;
 use storescope::recovery::result::outcome::EndKind;
 use storescope::recovery::result::plan::{Plan, Repair};
 use storescope::report::script::Script;
@@ -22,9 +23,9 @@ const MAX_AUTOMATIC_BYTES: u64 = 256 << 20;
 /// A request to start or stop a background simulation, or an event from the worker that runs it.
 pub enum BackgroundRunMsg {
     /// Simulates every broker release that is compatible with the files, and every later release.
-    All,
+    AllReleases,
     /// Simulates one broker release, given by its full name.
-    One(String),
+    Release(String),
     /// Searches for repair plans that lose fewer messages than an unrepaired startup.
     Plans,
     /// Generates the shell script that carries out the repair plan with this index.
@@ -59,7 +60,7 @@ pub struct BackgroundSimulationQueue {
     pub archives: BTreeMap<usize, Result<String, String>>,
     pub repairs: Option<Result<PtrEqRc<Vec<Repair>>, String>>,
     /// The edits that the user simulated most recently, and the result of that simulation.
-    pub tried: Option<(WhatIf, ComparisonResult)>,
+    pub latest_what_if: Option<(WhatIf, ComparisonResult)>,
     pub running: Option<BackgroundJob>,
     waiting: VecDeque<BackgroundJob>,
     /// True if the user has cancelled the background simulations.
@@ -115,17 +116,19 @@ impl BackgroundSimulationQueue {
         on_event: Callback<ComparisonWorkerEvent<BackgroundJobResult>>,
     ) -> bool {
         match msg {
-            BackgroundRunMsg::All => self.enqueue(BackgroundJob::ReleaseGroups),
-            BackgroundRunMsg::One(release) => self.enqueue(BackgroundJob::Release(release)),
+            BackgroundRunMsg::AllReleases => self.enqueue(BackgroundJob::ReleaseGroups),
+            BackgroundRunMsg::Release(release) => self.enqueue(BackgroundJob::Release(release)),
             BackgroundRunMsg::Plans => self.enqueue(BackgroundJob::Plans),
             BackgroundRunMsg::Script(plan) => self.enqueue(BackgroundJob::Script(plan)),
             BackgroundRunMsg::Archive(plan) => self.enqueue(BackgroundJob::Archive(plan)),
             BackgroundRunMsg::Repairs => self.enqueue(BackgroundJob::Repairs),
             BackgroundRunMsg::WhatIf(what_if) => self.enqueue(BackgroundJob::WhatIf(what_if)),
             BackgroundRunMsg::Stop => {
+                // The queue is cleared when the `Stopped` event arrives.
                 props.compare.stop();
                 return false;
             }
+            // The screen that owns this queue records the progress.
             BackgroundRunMsg::Worker(ComparisonWorkerEvent::Progress { .. }) => return false,
             BackgroundRunMsg::Worker(ComparisonWorkerEvent::Finished(result)) => {
                 self.running = None;
@@ -196,7 +199,7 @@ impl BackgroundSimulationQueue {
             }
             BackgroundJobResult::Repairs(repairs) => self.repairs = Some(repairs),
             BackgroundJobResult::WhatIf(what_if, comparison) => {
-                self.tried = Some((*what_if, comparison))
+                self.latest_what_if = Some((*what_if, comparison))
             }
         }
     }
@@ -211,7 +214,9 @@ impl BackgroundSimulationQueue {
                 self.archives.insert(plan, Err(error));
             }
             Some(BackgroundJob::Repairs) => self.repairs = Some(Err(error)),
-            Some(BackgroundJob::WhatIf(what_if)) => self.tried = Some((*what_if, Err(error))),
+            Some(BackgroundJob::WhatIf(what_if)) => {
+                self.latest_what_if = Some((*what_if, Err(error)))
+            }
             Some(BackgroundJob::Script(plan)) => {
                 self.scripts.insert(plan, Err(error));
             }
@@ -231,6 +236,11 @@ impl BackgroundSimulationQueue {
         }
     }
 
+    /// Returns the repair plans, best first, if the search for them has succeeded.
+    pub fn found_plans(&self) -> Option<&[Plan]> {
+        Some(self.plans.as_ref()?.as_ref().ok()?.as_slice())
+    }
+
     /// Sends the query for a job. Returns `None` if the job refers to a plan that does not exist.
     fn send_job(
         &self,
@@ -239,7 +249,6 @@ impl BackgroundSimulationQueue {
         on_event: &Callback<ComparisonWorkerEvent<BackgroundJobResult>>,
     ) -> Option<()> {
         let worker = &props.compare;
-        let plans = self.plans.as_ref().and_then(|plans| plans.as_ref().ok());
         match job {
             BackgroundJob::ReleaseGroups => worker.send(
                 query::ReleaseGroups,
@@ -254,17 +263,13 @@ impl BackgroundSimulationQueue {
             }
             BackgroundJob::Plans => request_repair_plans(props, on_event.clone()),
             BackgroundJob::Script(index) => {
-                let query = query::ExportScript {
-                    plan: Box::new(plans?.get(index)?.clone()),
-                    unrepaired: plans?.iter().find(|plan| plan.is_unrepaired())?.expect,
-                    language: props.language,
-                };
+                let query = script_query(self.found_plans()?, index, props.language)?;
                 worker.send(query, on_event, move |reply| {
                     BackgroundJobResult::Script(index, reply.map(PtrEqRc::new))
                 });
             }
             BackgroundJob::Archive(index) => {
-                let steps = plans?.get(index)?.steps().cloned().collect();
+                let steps = self.found_plans()?.get(index)?.steps().cloned().collect();
                 worker.send(query::ExportArchive { steps }, on_event, move |reply| {
                     BackgroundJobResult::Archive(index, reply)
                 });
@@ -339,6 +344,16 @@ impl BackgroundSimulationQueue {
             };
         self.release_group_results(loaded).map(other).collect()
     }
+}
+
+/// Returns the query for the script of the plan at `index`, or `None` if that plan or the
+/// unrepaired startup is not among `plans`.
+fn script_query(plans: &[Plan], index: usize, language: Language) -> Option<query::ExportScript> {
+    Some(query::ExportScript {
+        plan: Box::new(plans.get(index)?.clone()),
+        unrepaired: plans.iter().find(|plan| plan.is_unrepaired())?.expect,
+        language,
+    })
 }
 
 /// Asks the recovery worker for the repair plans, not the comparison worker. The recovery worker

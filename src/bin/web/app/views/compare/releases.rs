@@ -9,14 +9,14 @@ use crate::app::views::ViewProps;
 use crate::app::views::sentence;
 use crate::app::views::widgets::release_picker::{self, selected_release};
 use crate::app::views::widgets::table_head::render_table_head;
-use storescope::broker::RecoveryOptions;
 use storescope::facts;
 use storescope::language::Language;
 use storescope::view_model::compare::side_by_side::{self, RecoveryComparison};
-use storescope::view_model::navigation::route::{Navigation, Route, View};
+use storescope::view_model::navigation::route::{Navigation, View};
 use yew::prelude::*;
 
-/// The component of the release comparison.
+/// Compares the shown recovery with that of the release that the route selects, or of a default
+/// one. The comparison with another store and the list of tested releases follow.
 #[component]
 pub fn ReleaseComparison(props: &BackgroundRunProps) -> Html {
     let view = &props.view;
@@ -31,7 +31,7 @@ pub fn ReleaseComparison(props: &BackgroundRunProps) -> Html {
         (requested.clone(), needs_simulation),
         move |(requested, needs_simulation)| {
             if *needs_simulation && let Some(release) = requested {
-                run.emit(BackgroundRunMsg::One(release.clone()));
+                run.emit(BackgroundRunMsg::Release(release.clone()));
             }
         },
     );
@@ -63,7 +63,7 @@ fn render_comparison_with(release: &str, view: &ViewProps) -> Html {
     let name = view.loaded.outcome.broker.display_name(release);
     match view.background.by_release.get(release) {
         Some(Ok(comparison)) => {
-            let route = Some(route_with_release(release, view));
+            let route = Some(view.route_with_release(release));
             let other = ComparedRecovery {
                 name,
                 comparison,
@@ -121,14 +121,6 @@ fn default_release_to_compare(
     differs.or(known.last()).map(|(release, _)| release.clone())
 }
 
-/// Returns the route that opens the store with another release.
-fn route_with_release(release: &str, view: &ViewProps) -> Route {
-    view.route.with_options(RecoveryOptions {
-        release: Some(release.to_owned()),
-        ..view.route.asked.clone()
-    })
-}
-
 /// Returns a click handler that compares the shown release with `release`.
 fn compare_click_handler(release: &str, view: &ViewProps) -> Callback<MouseEvent> {
     view.navigate_on_click(view.route.in_filtered(View::Releases, release.to_owned()))
@@ -148,15 +140,12 @@ fn render_release_selector(chosen: Option<&str>, view: &ViewProps) -> Html {
     let current = current_release(view);
     let mut releases = release_picker::supported_releases(&view.loaded);
     releases.retain(|release| *release != current);
-    // A link may name a release that is not in the list.
-    if let Some(chosen) = chosen
-        && !releases.iter().any(|release| release == chosen)
-    {
-        releases.insert(0, chosen.to_owned());
-    }
-    let broker = &view.loaded.outcome.broker;
-    let options = releases.iter().map(|release| { let selected = chosen == Some(release);
-html! { <option value={release.clone()} {selected}>{ broker.display_name(release) }</option> } });
+    release_picker::include_chosen(&mut releases, chosen);
+    let options = releases.iter().map(|release| {
+        let selected = chosen == Some(release);
+        let name = view.loaded.outcome.broker.display_name(release);
+        html! { <option value={release.clone()} {selected}>{ name }</option> }
+    });
     let label = language.plain(
         "beside.choose",
         &facts! { release = current_release_label(view) },
@@ -184,7 +173,9 @@ fn render_run_all_button(props: &BackgroundRunProps) -> Html {
     if background.running.is_some() {
         return html! {};
     }
-    let all = props.run.reform(|_: MouseEvent| BackgroundRunMsg::All);
+    let all = props
+        .run
+        .reform(|_: MouseEvent| BackgroundRunMsg::AllReleases);
     html! {
         <>
             if background.is_stopped {

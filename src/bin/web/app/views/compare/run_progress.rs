@@ -53,6 +53,7 @@ fn progress_text(job: &BackgroundJob, props: &BackgroundRunProps) -> String {
         BackgroundJob::Archive(_) => ("plans.archive.making", "plans.archive.making-of"),
         BackgroundJob::Release(_) => ("beside.running", "beside.running-of"),
     };
+    // Only the texts for a release's simulation have a placeholder for its name.
     let release = match job {
         BackgroundJob::Release(release) => loaded.outcome.broker.display_name(release),
         _ => String::new(),

@@ -74,38 +74,27 @@ impl<Q: Query> Component for SecondStoreComparison<Q> {
 
     /// Applies a message, and returns true if the component must be rendered again.
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
-        // The reply is `Ok(None)` while the worker is still busy.
-        let reply = match msg {
+        match msg {
             Msg::Chosen(index) => {
                 self.chosen = Some(index);
-                match self.nodes.get(index).cloned() {
-                    Some(files) => self.start_worker(ctx, files).map(|()| None),
-                    None => Ok(None),
+                if let Some(files) = self.nodes.get(index).cloned() {
+                    let started = self.start_worker(ctx, files);
+                    self.await_reply(started);
                 }
             }
             Msg::Dropped(files) => {
                 self.chosen = None;
-                files
-                    .and_then(|files| self.start_worker(ctx, files))
-                    .map(|()| None)
+                let started = files.and_then(|files| self.start_worker(ctx, files));
+                self.await_reply(started);
             }
-            Msg::Worker(WorkerEvent::Response(response)) => match *response {
-                Response::Opened(summary) if ctx.props().baseline.is_some() => {
-                    self.send_query(ctx, Some(summary)).map(|()| None)
-                }
-                Response::Answered { answer, .. } => Ok(Q::reply_from(answer).map(Rc::new)),
-                Response::Failed { why } | Response::Died { why } => Err(why),
-                _ => return false,
-            },
+            Msg::Worker(WorkerEvent::Response(response)) => {
+                return self.on_response(ctx, *response);
+            }
             Msg::Worker(WorkerEvent::Crashed(reason)) => {
                 let cause = FailureCause::WorkerCrash(reason);
-                Err(failure_message(&cause, ctx.props().language))
+                self.finish(Err(failure_message(&cause, ctx.props().language)));
             }
             Msg::Worker(WorkerEvent::Part(..)) => return false,
-        };
-        self.result = reply.transpose();
-        if self.result.is_some() {
-            self.worker = None;
         }
         true
     }
@@ -113,33 +102,14 @@ impl<Q: Query> Component for SecondStoreComparison<Q> {
     /// Renders the choice of the second store, and the reply or the error once there is one.
     fn view(&self, ctx: &Context<Self>) -> Html {
         let SecondStoreComparisonProps {
-            id,
-            lead,
-            language,
-            show,
-            ..
+            id, lead, language, ..
         } = ctx.props();
         let on_files = ctx.link().callback_future(|entries| async {
-            Msg::Dropped(input::collect_files(entries, Callback::noop(), Callback::noop()).await)
+            let on_progress = Callback::noop();
+            let on_listed = Callback::noop();
+            Msg::Dropped(input::collect_files(entries, on_progress, on_listed).await)
         });
-        let ondrop = {
-            let on_files = on_files.clone();
-            move |event: DragEvent| {
-                // Mark the drop as handled, so that the window's listener does not open the files
-                // as the main store.
-                event.prevent_default();
-                if let Some(transfer) = event.data_transfer() {
-                    on_files.emit(DroppedOrPickedFiles::from_drop(&transfer));
-                }
-            }
-        };
-        let result =
-            self.result
-                .clone()
-                .map(|result| match result.and_then(|reply| show.emit(reply)) {
-                    Ok(content) => content,
-                    Err(error) => html! { <p class="problem-inline" role="alert">{ error }</p> },
-                });
+        let ondrop = drop_handler(on_files.clone());
         html! {
             <section id={*id} {ondrop}>
                 if self.nodes.is_empty() {
@@ -153,13 +123,56 @@ impl<Q: Query> Component for SecondStoreComparison<Q> {
                 if self.worker.is_some() {
                     <p class="quiet say" role="status">{ language.text("nodes.running") }</p>
                 }
-                { for result }
+                { for self.render_result(ctx) }
             </section>
         }
     }
 }
 
 impl<Q: Query> SecondStoreComparison<Q> {
+    /// Handles a response of the worker. Returns true if the component must be rendered again.
+    fn on_response(&mut self, ctx: &Context<Self>, response: Response) -> bool {
+        match response {
+            // With a baseline, the query needs the summary of the second store.
+            Response::Opened(summary) if ctx.props().baseline.is_some() => {
+                let sent = self.send_query(ctx, Some(summary));
+                self.await_reply(sent);
+            }
+            Response::Answered { answer, .. } => match Q::reply_from(answer) {
+                Some(reply) => self.finish(Ok(Rc::new(reply))),
+                None => self.result = None,
+            },
+            Response::Failed { why } | Response::Died { why } => self.finish(Err(why)),
+            _ => return false,
+        }
+        true
+    }
+
+    /// Clears the previous result if a request was sent, and otherwise shows why it was not.
+    fn await_reply(&mut self, sent: Result<(), String>) {
+        match sent {
+            Ok(()) => self.result = None,
+            Err(error) => self.finish(Err(error)),
+        }
+    }
+
+    /// Stores the result and terminates the worker.
+    fn finish(&mut self, result: Result<Rc<Q::Reply>, String>) {
+        self.result = Some(result);
+        self.worker = None;
+    }
+
+    /// Renders the reply or the error, once there is one.
+    fn render_result(&self, ctx: &Context<Self>) -> Option<Html> {
+        let result = self.result.clone()?;
+        Some(
+            match result.and_then(|reply| ctx.props().show.emit(reply)) {
+                Ok(content) => content,
+                Err(error) => html! { <p class="problem-inline" role="alert">{ error }</p> },
+            },
+        )
+    }
+
     /// Renders a button for each served node, and a link that opens the selected one.
     fn render_node_buttons(&self, ctx: &Context<Self>) -> Html {
         let SecondStoreComparisonProps {
@@ -211,6 +224,17 @@ impl<Q: Query> SecondStoreComparison<Q> {
         worker.send_single_query(query);
         Ok(())
     }
+}
+
+/// Returns a handler that passes dropped files to `on_files`. It marks the drop as handled, so that
+/// the window's listener does not open the files as the main store.
+fn drop_handler(on_files: Callback<DroppedOrPickedFiles>) -> Callback<DragEvent> {
+    Callback::from(move |event: DragEvent| {
+        event.prevent_default();
+        if let Some(transfer) = event.data_transfer() {
+            on_files.emit(DroppedOrPickedFiles::from_drop(&transfer));
+        }
+    })
 }
 
 /// Returns the name of a served store without the suffix that marks it as served.

@@ -2,6 +2,7 @@
 //! linked to the timeline.
 
 use crate::app::views::{ViewProps, sentence};
+use storescope::decode::num::long_len;
 use storescope::facts;
 use storescope::language::Language;
 use storescope::recovery::Step;
@@ -27,7 +28,8 @@ pub fn render_side_by_side(left: &str, other: &ComparedRecovery<'_>, view: &View
     let left_outcome = &view.loaded.outcome;
     let right_outcome = &other.comparison.outcome;
     let lines = side_by_side::comparison_rows(left_outcome, right_outcome, language);
-    let difference_count = lines.iter().filter(|line| line.is_otherwise).count();
+    let differs = |line: &&ComparisonRow| line.is_otherwise;
+    let difference_count = lines.iter().filter(differs).count();
     let summary = if difference_count == 0 {
         language.text("beside.same").to_owned()
     } else {
@@ -89,35 +91,29 @@ fn render_grouped_lines(lines: &[ComparisonRow], language: Language) -> Html {
 /// shown recovery.
 fn render_divergent_steps(left: &str, other: &ComparedRecovery<'_>, view: &ViewProps) -> Html {
     let language = view.language;
-    let ComparedRecovery {
-        name: right,
-        comparison,
-        route: other_route,
-    } = other;
-    if comparison.all_parted == 0 {
+    let listed_steps = &other.comparison.parted;
+    let total_count = other.comparison.all_parted;
+    if total_count == 0 {
         return html! {
             <p class="say" id="beside-no-steps">{ language.text("beside.no-steps") }</p>
         };
     }
-    let listed_count = i64::try_from(comparison.parted.len()).unwrap_or(i64::MAX);
-    let hidden_count = comparison.all_parted.saturating_sub(listed_count);
+    let hidden_count = total_count.saturating_sub(long_len(listed_steps.len()));
+    let rows = listed_steps
+        .iter()
+        .map(|pair| render_divergent_step(pair, other.route.as_ref(), view));
     html! {
         <>
-            <h2>{ language.plain("beside.steps", &facts! { n = comparison.all_parted }) }</h2>
-            <table class="list" id="beside-steps" data-steps={comparison.all_parted.to_string()}>
+            <h2>{ language.plain("beside.steps", &facts! { n = total_count }) }</h2>
+            <table class="list" id="beside-steps" data-steps={total_count.to_string()}>
                 <thead>
                     <tr>
                         <th scope="col">{ left }</th>
-                        <th scope="col">{ right }</th>
+                        <th scope="col">{ &other.name }</th>
                         <th scope="col">{ language.text("beside.rule") }</th>
                     </tr>
                 </thead>
-                <tbody>
-                    { for comparison
-                        .parted
-                        .iter()
-                        .map(|pair| render_divergent_step(pair, other_route.as_ref(), view)) }
-                </tbody>
+                <tbody>{ for rows }</tbody>
             </table>
             if hidden_count > 0 {
                 <p class="quiet say">
@@ -135,25 +131,18 @@ fn render_divergent_step(
     other_route: Option<&Route>,
     view: &ViewProps,
 ) -> Html {
-    let open_left = pair
-        .left
-        .as_ref()
-        .map(|step| open_step_on_click(&view.route, step, view));
-    let open_right = pair
-        .right
-        .as_ref()
+    let left = pair.left.as_ref();
+    let right = pair.right.as_ref();
+    let open_left = left.map(|step| open_step_on_click(&view.route, step, view));
+    let open_right = right
         .zip(other_route)
         .map(|(step, route)| open_step_on_click(route, step, view));
     let onclick = open_left.clone().or(open_right.clone());
-    let rule = pair
-        .left
-        .as_ref()
-        .or(pair.right.as_ref())
-        .map(|step| step.rule.to_string());
+    let rule = left.or(right).map(|step| step.rule.to_string());
     html! {
         <tr {onclick} data-rule={rule}>
-            { render_step_cell(pair.left.as_ref(), "left", open_left, view.language) }
-            { render_step_cell(pair.right.as_ref(), "right", open_right, view.language) }
+            { render_step_cell(left, "left", open_left, view.language) }
+            { render_step_cell(right, "right", open_right, view.language) }
             <td>{ render_rule_and_effect(pair, view) }</td>
         </tr>
     }

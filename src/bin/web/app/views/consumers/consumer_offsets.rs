@@ -32,6 +32,13 @@ const COLUMNS: [(&str, Option<&str>); 7] = [
     ("lag", Some("number")),
     ("next", None),
 ];
+/// The columns of the summary by group, in the format of [`COLUMNS`].
+const SUMMARY_COLUMNS: [(&str, Option<&str>); 4] = [
+    ("group", None),
+    ("legend-again", Some("number")),
+    ("legend-skipped", Some("number")),
+    ("waiting", Some("number")),
+];
 /// The maximum number of rows in a table. `storescope offsets` prints them all.
 const MAX_ROWS: usize = 300;
 /// The summary by group starts expanded only up to this many groups, so that the findings below it
@@ -112,11 +119,12 @@ fn user_groups(offsets: &Offsets) -> BTreeSet<&str> {
     of_users.map(|row| row.group.as_str()).collect()
 }
 
-/// Renders a table with the totals of each consumer group. If every group has only one queue, the
-/// table would repeat the main table and is omitted.
+/// Renders a table with the totals of each of the user's consumer groups. If every group has only
+/// one queue, the table would repeat the main table and is omitted.
 fn render_group_summary(offsets: &Offsets, language: Language) -> Html {
     let mut group_totals = consumer_offsets::totals_by_group(offsets);
-    if group_totals.len() == offsets.groups.len() {
+    let has_one_queue_per_group = group_totals.len() == offsets.groups.len();
+    if has_one_queue_per_group {
         return html! {};
     }
     let user_groups = user_groups(offsets);
@@ -125,38 +133,35 @@ fn render_group_summary(offsets: &Offsets, language: Language) -> Html {
         return html! {};
     }
     let hidden_count = group_totals.len().saturating_sub(MAX_ROWS);
-    let column_ids = ["group", "legend-again", "legend-skipped", "waiting"];
-    let row = |totals: &consumer_offsets::GroupTotals<'_>| {
-        let counts = [long_of(totals.again), long_of(totals.never), totals.waiting];
-        html! {
-            <tr>
-                <th scope="row"><code>{ totals.group }</code></th>
-                { for counts.map(|count| html! {
-                    <td class="number">{ numbers::grouped(count) }</td>
-                }) }
-            </tr>
-        }
-    };
     html! {
         <details open={group_totals.len() <= MAX_EXPANDED_GROUPS}>
             <summary>
                 { language.plain("positions.by-group", &facts! { n = group_totals.len() }) }
             </summary>
             <table class="list" id="positions-by-group">
-                <thead>
-                    <tr>
-                        { for column_ids.map(|head| html! {
-                            <th scope="col" class={(head != "group").then_some("number")}>
-                                { language.find(&format!("positions.{head}")).unwrap_or_default() }
-                            </th>
-                        }) }
-                    </tr>
-                </thead>
-                <tbody>{ for group_totals.iter().take(MAX_ROWS).map(row) }</tbody>
+                { render_headings(&SUMMARY_COLUMNS, language) }
+                <tbody>{ for group_totals.iter().take(MAX_ROWS).map(render_totals_row) }</tbody>
             </table>
             { render_omitted_row_count(hidden_count, language) }
         </details>
     }
+}
+
+/// Renders how many messages a group receives again, skips, and has yet to receive.
+fn render_totals_row(totals: &consumer_offsets::GroupTotals<'_>) -> Html {
+    let counts = [long_of(totals.again), long_of(totals.never), totals.waiting];
+    let cells = counts.map(|count| html! { <td class="number">{ numbers::grouped(count) }</td> });
+    html! { <tr><th scope="row"><code>{ totals.group }</code></th>{ for cells }</tr> }
+}
+
+fn render_headings(columns: &[(&str, Option<&'static str>)], language: Language) -> Html {
+    let headings = columns.iter().map(|&(column, class)| {
+        let label = language
+            .find(&format!("positions.{column}"))
+            .unwrap_or_default();
+        html! { <th scope="col" {class}>{ label }</th> }
+    });
+    html! { <thead><tr>{ for headings }</tr></thead> }
 }
 
 /// Renders the first finding of each kind, with the others of that kind collapsed under it. The
@@ -265,18 +270,12 @@ fn render_group_table(
             let ends = ends_by_queue.get(&(group.topic.as_str(), group.queue_id));
             render_group_row(group, ends.copied(), language)
         });
-    let headings = COLUMNS.map(|(column, class)| {
-        let label = language
-            .find(&format!("positions.{column}"))
-            .unwrap_or_default();
-        html! { <th scope="col" {class}>{ label }</th> }
-    });
     html! {
         <>
             <div class="wide-table" tabindex="0" role="region"
                  aria-label={language.text("nav.positions")}>
                 <table class="list group-offsets" {id} data-rows={groups.len().to_string()}>
-                    <thead><tr>{ for headings }</tr></thead>
+                    { render_headings(&COLUMNS, language) }
                     <tbody>{ for rows }</tbody>
                 </table>
             </div>

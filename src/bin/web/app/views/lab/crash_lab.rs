@@ -11,6 +11,7 @@ use crate::app::views::timeline::map::diagram::{LogDiagramOptions, render_log_di
 use crate::app::views::timeline::map::magnifier::render_nearby_records_strip;
 use crate::app::views::timeline::map::phase_strip::NAME_COLUMN_WIDTH;
 use crate::app::views::timeline::messages::RecordsRequest;
+use crate::app::views::widgets::byte_fields::byte_location;
 use crate::app::views::widgets::form::{input_value, select_value};
 use crate::app::views::widgets::width_observer::WidthObserver;
 use crate::app::views::{StepRenderContext, ViewProps, send_query, sentence};
@@ -28,7 +29,7 @@ use storescope::view_model::compare::side_by_side::{ComparedValue, RecoveryCompa
 use storescope::view_model::layout::log_bars::short_name;
 use storescope::view_model::layout::timeline;
 use storescope::view_model::navigation::lab::{self, SuggestedLabAction};
-use storescope::view_model::navigation::route::{Navigation, Route, View};
+use storescope::view_model::navigation::route::{Route, View};
 use storescope::view_model::results::plans;
 use storescope::view_model::summary::consequence;
 use storescope::what_if::WhatIf;
@@ -131,7 +132,8 @@ impl Component for DamageSimulatorView {
     /// Applies a message, and returns true if the view must be rendered again. Replies about a
     /// location that is no longer selected are ignored.
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
-        let ViewProps { on_navigate, .. } = ctx.props();
+        let props = ctx.props();
+        let is_selected = |location: &Location| selected_location(props) == Some(location);
         match msg {
             Msg::Width(width) => self.width = width,
             Msg::DiagramClicked(event) => {
@@ -145,22 +147,20 @@ impl Component for DamageSimulatorView {
             Msg::SelectRecordAt(offset, records) => {
                 let starts_before = |record: &&LogRecordSpan| record.log_offset <= offset;
                 if let Some(record) = records.iter().rfind(starts_before) {
-                    on_navigate.emit(Navigation::Choose(Some(record.place.clone())));
+                    props.select(record.place.clone());
                 }
                 return false;
             }
             Msg::Select(location) => {
-                on_navigate.emit(Navigation::Choose(Some(location)));
+                props.select(location);
                 return false;
             }
             Msg::RecordsLoaded(records) => self.records = Some(records),
-            Msg::Inspected(location, inspected)
-                if selected_location(ctx.props()) == Some(&location) =>
-            {
+            Msg::Inspected(location, inspected) if is_selected(&location) => {
                 self.inspected = Some(inspected)
             }
-            Msg::AtRisk(location, at_risk) if selected_location(ctx.props()) == Some(&location) => {
-                self.at_risk = Some(at_risk);
+            Msg::AtRisk(location, at_risk) if is_selected(&location) => {
+                self.at_risk = Some(at_risk)
             }
             Msg::Inspected(..) | Msg::AtRisk(..) => return false,
             Msg::Baseline(comparison) => self.baseline = Some(comparison),
@@ -171,8 +171,7 @@ impl Component for DamageSimulatorView {
             Msg::ValueTyped(value) => self.value = Some(value),
             Msg::SwapWith(file) => self.swap_with = Some(file),
             Msg::Apply(action) => {
-                let route = route_with_pinned_release(ctx.props()).with_lab_action(action);
-                on_navigate.emit(Navigation::To(Box::new(route)));
+                props.navigate_to(route_with_pinned_release(props).with_lab_action(action));
                 return false;
             }
         }
@@ -192,7 +191,7 @@ impl Component for DamageSimulatorView {
                     { self.render_damage_buttons(ctx) }
                     { self.render_location_form(ctx) }
                 </div>
-                { self.render_action_history(ctx) }
+                { self.render_side_pane(ctx) }
             </div>
         }
     }
@@ -225,6 +224,36 @@ fn request_records_around(
     });
 }
 
+/// Returns the log offset of a location, or `None` if it is not in a log file.
+fn log_offset_of(location: &Location, props: &ViewProps) -> Option<i64> {
+    let mut files = props.loaded.outcome.map.files.iter();
+    let log_file = files.find(|file| file.lane == LOG_LANE && file.path == location.file)?;
+    let offset_in_file = i64::try_from(location.offset).unwrap_or(0);
+    Some(log_file.start.saturating_add(offset_in_file))
+}
+
+fn request_power_loss_risk(ctx: &Context<DamageSimulatorView>, location: Location) {
+    let query = query::AtRisk {
+        location: location.clone(),
+    };
+    send_query(ctx, query, move |at_risk| {
+        Some(Msg::AtRisk(location.clone(), at_risk.ok()?))
+    });
+}
+
+/// Requests the fields of the record at a location. The lab shows no hex dump, so a page of one
+/// byte is enough.
+fn request_fields(ctx: &Context<DamageSimulatorView>, location: Location) {
+    let query = query::Inspect {
+        location: location.clone(),
+        from: None,
+        length: 1,
+    };
+    send_query(ctx, query, move |inspected| {
+        Some(Msg::Inspected(location.clone(), Box::new(inspected.ok()?)))
+    });
+}
+
 impl DamageSimulatorView {
     /// Requests the fields at the selected location, the records around it, and the unflushed data
     /// after it that a power failure could lose.
@@ -235,34 +264,14 @@ impl DamageSimulatorView {
         let Some(selected) = selected_location(props).cloned() else {
             return;
         };
-        let mut files = props.loaded.outcome.map.files.iter();
-        if let Some(log_file) =
-            files.find(|file| file.lane == LOG_LANE && file.path == selected.file)
-        {
-            let offset_in_file = i64::try_from(selected.offset).unwrap_or(0);
-            let around = log_file.start.saturating_add(offset_in_file);
+        if let Some(around) = log_offset_of(&selected, props) {
             request_records_around(ctx, around, move |records| {
                 let records = Some(Ok(records));
                 Msg::RecordsLoaded(RecordsRequest { around, records })
             });
-            let reply_location = selected.clone();
-            let location = selected.clone();
-            send_query(ctx, query::AtRisk { location }, move |at_risk| {
-                Some(Msg::AtRisk(reply_location.clone(), at_risk.ok()?))
-            });
+            request_power_loss_risk(ctx, selected.clone());
         }
-        let reply_location = selected.clone();
-        let query = query::Inspect {
-            location: selected,
-            from: None,
-            length: 1,
-        };
-        send_query(ctx, query, move |inspected| {
-            Some(Msg::Inspected(
-                reply_location.clone(),
-                Box::new(inspected.ok()?),
-            ))
-        });
+        request_fields(ctx, selected);
     }
 
     /// Gets the recovery of the undamaged store, for comparison. The page usually has that result
@@ -370,12 +379,12 @@ impl DamageSimulatorView {
         let file = selected.map(|location| location.file.clone());
         let on_file_change = link.callback(|event: Event| {
             let file = StorePath::new(&select_value(&event));
-            Msg::Select(Location::before(&file, 0, 1))
+            Msg::Select(byte_location(&file, 0))
         });
         let on_offset_change = file.clone().map(|file| {
             link.batch_callback(move |event: Event| {
                 let offset = input_value(&event).trim().parse().ok()?;
-                Some(Msg::Select(Location::before(&file, offset, 1)))
+                Some(Msg::Select(byte_location(&file, offset)))
             })
         });
         html! {
@@ -449,12 +458,7 @@ impl DamageSimulatorView {
         let Some(file) = selected_location(props).map(|location| location.file.clone()) else {
             return html! {};
         };
-        let siblings: Vec<&str> = file_rows::files_listed_in_menu(files, Some(&file))
-            .iter()
-            .copied()
-            .filter(|&other| other.parent() == file.parent() && *other != file)
-            .map(StorePath::as_str)
-            .collect();
+        let siblings = sibling_paths(files, &file);
         let chosen = self
             .swap_with
             .as_deref()
@@ -512,7 +516,7 @@ impl DamageSimulatorView {
             .iter()
             .any(|record| record.place == *location && record.kind == RecordKind::Message);
         let heading = lab::describe_location(location, records, language);
-        let buttons = |actions: Vec<SuggestedLabAction>| {
+        let button_row = |actions: Vec<SuggestedLabAction>| {
             let buttons = actions
                 .into_iter()
                 .map(|action| render_damage_button(action, ctx));
@@ -521,12 +525,13 @@ impl DamageSimulatorView {
         html! {
             <section class="lab-do">
                 <h2 id="lab-at">{ sentence::render_sentence(&heading) }</h2>
-                { buttons(damage_actions) }
+                { button_row(damage_actions) }
                 if let Some(actions) = power_loss_actions {
                     if !actions.is_empty() {
                         <h2>{ language.text("lab.power") }</h2>
-                        { buttons(actions) }
+                        { button_row(actions) }
                     } else if is_message {
+                        // A power failure cannot lose this message, so say that instead.
                         <p class="quiet" id="lab-forced">{ language.text("lab.forced") }</p>
                     }
                 }
@@ -534,8 +539,9 @@ impl DamageSimulatorView {
         }
     }
 
-    /// Renders the list of applied actions, with buttons to remove, undo and redo them.
-    fn render_action_history(&self, ctx: &Context<Self>) -> Html {
+    /// Renders the side pane: the applied actions with buttons to remove, undo and redo them, the
+    /// actions that need no selected location, and a link to the timeline.
+    fn render_side_pane(&self, ctx: &Context<Self>) -> Html {
         let props = ctx.props();
         let route = &props.route;
         let language = props.language;
@@ -580,6 +586,16 @@ impl DamageSimulatorView {
             </aside>
         }
     }
+}
+
+/// Returns the other files of the drop-down list that are in the folder of `file`.
+fn sibling_paths<'f>(files: &[&'f StorePath], file: &StorePath) -> Vec<&'f str> {
+    file_rows::files_listed_in_menu(files, Some(file))
+        .iter()
+        .copied()
+        .filter(|&other| other.parent() == file.parent() && other != file)
+        .map(StorePath::as_str)
+        .collect()
 }
 
 /// Renders the verdict of the undamaged store, and the main values that the damage has changed.

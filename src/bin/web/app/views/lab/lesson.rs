@@ -138,7 +138,16 @@ impl LessonView {
     fn render_lesson(&self, lesson: &LessonContent, ctx: &Context<Self>) -> Html {
         let language = ctx.props().language;
         let glossary = ctx.props().broker_glossary();
-        let chosen_index = selected_answer(ctx);
+        let course_position = ctx.props().course.as_ref().map(|course| {
+            language.plain(
+                "lesson.number",
+                &facts! { number = course.number, of = course.of },
+            )
+        });
+        let crash_description = lesson_sentence(&lesson.happened, ctx);
+        let question = lesson_sentence(&lesson.ask, ctx);
+        let explanation =
+            selected_answer(ctx).map(|index| self.render_explanation(lesson, index, ctx));
         let choices = lesson
             .choices
             .iter()
@@ -147,34 +156,18 @@ impl LessonView {
         html! {
             <div class="lesson" id="lesson">
                 <section class="card">
-                    if let Some(course) = &ctx.props().course {
-                        <p id="lesson-number" class="quiet">
-                            { language.plain(
-                                "lesson.number",
-                                &facts! { number = course.number, of = course.of },
-                            ) }
-                        </p>
+                    if let Some(position) = course_position {
+                        <p id="lesson-number" class="quiet">{ position }</p>
                     }
                     <h2>{ lesson.title.in_language(language).to_owned() }</h2>
-                    <p>
-                        { render_with_glossary_tooltips(
-                            &lesson_sentence(&lesson.happened, ctx),
-                            &glossary,
-                        ) }
-                    </p>
+                    <p>{ render_with_glossary_tooltips(&crash_description, &glossary) }</p>
                     <div ref={self.node.clone()}>{ self.render_log_diagram(ctx) }</div>
                     { render_step_legend(language) }
                 </section>
                 <section class="card" aria-labelledby="lesson-ask">
-                    <h2 id="lesson-ask">
-                        { sentence::render_sentence(&lesson_sentence(&lesson.ask, ctx)) }
-                    </h2>
+                    <h2 id="lesson-ask">{ sentence::render_sentence(&question) }</h2>
                     <div class="choices">{ for choices }</div>
-                    <div role="status" ref={self.explanation.clone()}>
-                        { chosen_index.map(|chosen_index| {
-                            self.render_explanation(lesson, chosen_index, ctx)
-                        }) }
-                    </div>
+                    <div role="status" ref={self.explanation.clone()}>{ explanation }</div>
                 </section>
             </div>
         }
@@ -205,7 +198,8 @@ impl LessonView {
         render_log_diagram(&context, None, &options)
     }
 
-    /// Renders whether the answer was right, and the explanation.
+    /// Renders whether the answer was right, the explanation, and what to try next. Renders nothing
+    /// until the worker has sent the outcome, which determines the correct answer.
     fn render_explanation(
         &self,
         lesson: &LessonContent,
@@ -271,12 +265,12 @@ fn render_verdict(
     correct_answer: &Value,
     language: Language,
 ) -> Html {
-    let is_answer = |choice: &&AnswerChoice| choice.is == *correct_answer;
+    let matches_outcome = |choice: &AnswerChoice| choice.is == *correct_answer;
     let is_correct = lesson
         .choices
         .get(chosen_index)
-        .is_some_and(|choice| is_answer(&choice));
-    let answer_text = match lesson.choices.iter().find(is_answer) {
+        .is_some_and(matches_outcome);
+    let answer_text = match lesson.choices.iter().find(|choice| matches_outcome(choice)) {
         Some(choice) => choice.says.in_language(language).to_owned(),
         None => correct_answer.to_string(),
     };

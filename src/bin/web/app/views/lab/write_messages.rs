@@ -61,14 +61,14 @@ const ROCKETMQ_FIELDS: &[FormField] = &[
     },
 ];
 
-/// The component of the form.
+/// Lets the user describe a message, and choose how far the simulated broker gets with writing it.
 #[component]
 pub fn WriteMessagesForm(props: &ViewProps) -> Html {
     let language = props.language;
     let outcome = &props.loaded.outcome;
     let message = use_state(|| initial_message(props));
-    let has_records = outcome.broker.has_records();
-    let extra_fields = if has_records { &[] } else { ROCKETMQ_FIELDS };
+    let is_rocketmq = !outcome.broker.has_records();
+    let extra_fields = if is_rocketmq { ROCKETMQ_FIELDS } else { &[] };
     let inputs = COMMON_FIELDS
         .iter()
         .chain(extra_fields)
@@ -76,15 +76,6 @@ pub fn WriteMessagesForm(props: &ViewProps) -> Html {
     let write_buttons = lab::write_stages(outcome)
         .into_iter()
         .map(|(id, stage)| render_write_button(id, stage, &message, props));
-    let toggle_half = {
-        let message = message.clone();
-        move |_: Event| {
-            message.set(SimulatedMessageSpec {
-                half: !message.half,
-                ..(*message).clone()
-            })
-        }
-    };
     let empty_store = props.navigate_on_click(route_with_pinned_release(props).emptied(outcome));
     html! {
         <section class="lab-write" aria-labelledby="lab-write">
@@ -93,16 +84,32 @@ pub fn WriteMessagesForm(props: &ViewProps) -> Html {
                 { language.text("lab.write.empty") }
             </button>
             <div class="lab-fields">{ for inputs }</div>
-            if !has_records {
-                <label>
-                    <input type="checkbox" data-write="half" checked={message.half}
-                           onchange={toggle_half} />
-                    { language.text("lab.write.half") }
-                </label>
-            }
+            if is_rocketmq { { render_half_message_checkbox(&message, props) } }
             <p class="quiet">{ language.text("lab.write.lead") }</p>
             <div class="lab-until">{ for write_buttons }</div>
         </section>
+    }
+}
+
+/// Renders the checkbox that makes the message a RocketMQ half (transactional) message.
+fn render_half_message_checkbox(
+    message: &UseStateHandle<SimulatedMessageSpec>,
+    props: &ViewProps,
+) -> Html {
+    let onchange = {
+        let message = message.clone();
+        move |_: Event| {
+            message.set(SimulatedMessageSpec {
+                half: !message.half,
+                ..(*message).clone()
+            })
+        }
+    };
+    html! {
+        <label>
+            <input type="checkbox" data-write="half" checked={message.half} {onchange} />
+            { props.language.text("lab.write.half") }
+        </label>
     }
 }
 

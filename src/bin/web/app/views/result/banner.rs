@@ -29,7 +29,7 @@ pub fn summary_with_recommendation(view: &ViewProps) -> Option<Summary> {
         summary::summary(
             &loaded.outcome,
             view.repair_plans(),
-            &loaded.first_hour,
+            &loaded.retention_findings,
             view.language,
         )
     })
@@ -60,21 +60,18 @@ pub fn render_full_banner(view: &ViewProps, summary: Option<&Summary>) -> Html {
 /// the user, and the folded assumptions.
 fn render_banner_details(summary: &Summary, view: &ViewProps) -> Html {
     let language = view.language;
-    let labelled =
-        |id: &'static str, label_key: &'static str, text: Option<&Sentence>| {
-            text.map(|text| html! {
-                <p {id}>
-                    <b>{ language.text(label_key) }</b>{ " " }{ sentence::render_sentence(text) }
-                </p>
-            })
-        };
+    let labelled = |id: &'static str, label_key: &'static str, text: Option<&Sentence>| {
+        let text = sentence::render_sentence(text?);
+        Some(html! { <p {id}><b>{ language.text(label_key) }</b>{ " " }{ text }</p> })
+    };
     let basis = Basis::of(&view.loaded.outcome, view.repair_plans());
-    let minor_condition = unflushed_data_as_background(summary, &basis, view);
-    let (folded, conditions): (Vec<_>, Vec<_>) = summary
+    // A condition that does not affect the advice is listed with the assumptions.
+    let background = unflushed_data_as_background(summary, &basis, view);
+    let (background_conditions, conditions): (Vec<_>, Vec<_>) = summary
         .conditions
         .iter()
-        .partition(|condition| Some(*condition) == minor_condition.as_ref());
-    let assumptions = [&summary.basis].into_iter().chain(folded);
+        .partition(|condition| Some(*condition) == background.as_ref());
+    let assumptions = std::iter::once(&summary.basis).chain(background_conditions);
     html! {
         <>
             <div class="branches">
@@ -202,14 +199,21 @@ fn render_plan_button(view: &ViewProps) -> Html {
 /// Offers to say whether the node has replicas, if the answer decides the action or has already
 /// been given. This is the page's `--replicas`.
 fn render_replicas_prompt(view: &ViewProps, basis: &Basis) -> Html {
+    const ONLY_COPY: u32 = 1;
+    const SEVERAL_COPIES: u32 = 2;
     let chosen = view.route.asked.replicas;
     let is_relevant = chosen.is_some() || basis.role.is_decisive;
     if !is_relevant || !view.loaded.has_file_contents() {
         return html! {};
     }
+    // The buttons only distinguish one copy from several.
+    let answer = chosen.map(|copies| match copies {
+        ONLY_COPY => ONLY_COPY,
+        _ => SEVERAL_COPIES,
+    });
     let button = |id: &'static str, label: &'static str, copies: u32| {
-        // The buttons only distinguish one copy from several. A second click clears the answer.
-        let is_chosen = chosen.is_some_and(|chosen| (chosen == 1) == (copies == 1));
+        let is_chosen = answer == Some(copies);
+        // A second click clears the answer.
         let options = RecoveryOptions {
             replicas: (!is_chosen).then_some(copies),
             ..view.route.asked.clone()
@@ -223,8 +227,8 @@ fn render_replicas_prompt(view: &ViewProps, basis: &Basis) -> Html {
     };
     html! {
         <p id="which-role">
-            { button("only-copy", "ask.replicas.none", 1) }{ " " }
-            { button("has-replicas", "ask.replicas.some", 2) }
+            { button("only-copy", "ask.replicas.none", ONLY_COPY) }{ " " }
+            { button("has-replicas", "ask.replicas.some", SEVERAL_COPIES) }
         </p>
     }
 }
@@ -235,7 +239,6 @@ fn render_release_prompt(view: &ViewProps) -> Html {
     let ViewProps {
         loaded,
         language,
-        route,
         background,
         ..
     } = view;
@@ -255,11 +258,7 @@ fn render_release_prompt(view: &ViewProps) -> Html {
     let guessed_release = format!("{} {}", broker.family, broker.release);
     let question = language.sentence("ask.release", &facts! { release = guessed_release });
     let choose_on_click = |release: &str| {
-        let options = RecoveryOptions {
-            release: Some(broker.release_option(release)),
-            ..route.asked.clone()
-        };
-        view.navigate_on_click(route.with_options(options))
+        view.navigate_on_click(view.route_with_release(&broker.release_option(release)))
     };
     html! {
         <div id="which-release" class="words">

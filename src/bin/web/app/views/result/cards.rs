@@ -38,13 +38,9 @@ fn format_count(value: Option<u64>, view: &ViewProps) -> String {
     )
 }
 
-/// Renders the table of the ways to start the broker: the advised one, starting without repairs,
-/// and the best other repairs.
-fn render_startup_options_card(view: &ViewProps, summary: &Summary) -> Html {
-    if summary.options.is_empty() {
-        return html! {};
-    }
-    let text = |key| view.language.text(key);
+/// Returns the startup options that the card lists: the advised one, starting without repairs, and
+/// the best others. An option with unknown losses counts only if the advice is to restore.
+fn listed_options<'s>(view: &ViewProps, summary: &'s Summary) -> Vec<&'s PlanComparisonRow> {
     let is_unrepaired = |option: &PlanComparisonRow| {
         view.repair_plans()
             .and_then(|plans| plans.get(option.plan))
@@ -53,10 +49,26 @@ fn render_startup_options_card(view: &ViewProps, summary: &Summary) -> Html {
     let is_relevant = |rank: usize, option: &PlanComparisonRow| {
         rank < MAX_REPAIRS && (option.lost.is_some() || summary.action == AdvisedAction::Restore)
     };
-    let options = summary.options.iter().enumerate();
-    let shown = options.filter(|(rank, option)| {
-        option.is_advised || is_unrepaired(option) || is_relevant(*rank, option)
-    });
+    summary
+        .options
+        .iter()
+        .enumerate()
+        .filter(|(rank, option)| {
+            option.is_advised || is_unrepaired(option) || is_relevant(*rank, option)
+        })
+        .map(|(_, option)| option)
+        .collect()
+}
+
+/// Renders the table of the ways to start the broker.
+fn render_startup_options_card(view: &ViewProps, summary: &Summary) -> Html {
+    if summary.options.is_empty() {
+        return html! {};
+    }
+    let text = |key| view.language.text(key);
+    let rows = listed_options(view, summary)
+        .into_iter()
+        .map(|option| render_startup_option(option, view));
     html! {
         <section class="card" id="options">
             <h2>{ text("result.options") }</h2>
@@ -68,7 +80,7 @@ fn render_startup_options_card(view: &ViewProps, summary: &Summary) -> Html {
                         <th scope="col">{ text("result.redelivered") }</th>
                     </tr>
                 </thead>
-                <tbody>{ for shown.map(|(_, option)| render_startup_option(option, view)) }</tbody>
+                <tbody>{ for rows }</tbody>
             </table>
         </section>
     }

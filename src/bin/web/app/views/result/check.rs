@@ -3,7 +3,7 @@
 
 use super::server_log::ServerLogComparison;
 use crate::app::query;
-use crate::app::views::widgets::view_links::render_show_in_view_buttons;
+use crate::app::views::widgets::view_links::{render_show_in_view_buttons, render_step_button};
 use crate::app::views::{ViewProps, send_query, sentence};
 use storescope::facts;
 use storescope::recovery::result::check_report::CheckReport;
@@ -50,6 +50,10 @@ impl Component for IntegrityCheckView {
         };
         let findings = merge_findings(&report.findings, &ctx.props().loaded.outcome.findings);
         let hidden_count = findings.len().saturating_sub(MAX_FINDINGS);
+        let items = findings
+            .iter()
+            .take(MAX_FINDINGS)
+            .map(|finding| render_untitled_finding(finding, ctx.props()));
         html! {
             <div class="view check-view" id="check-view"
                  data-findings={report.findings.len().to_string()}>
@@ -60,12 +64,7 @@ impl Component for IntegrityCheckView {
                 if findings.is_empty() {
                     <p class="say"><b>{ language.text("check.nothing") }</b></p>
                 }
-                <ul class="findings-list" tabindex="0" data-own-keys="true">
-                    { for findings
-                        .iter()
-                        .take(MAX_FINDINGS)
-                        .map(|finding| render_untitled_finding(finding, ctx.props())) }
-                </ul>
+                <ul class="findings-list" tabindex="0" data-own-keys="true">{ for items }</ul>
                 if hidden_count > 0 {
                     <p class="quiet say">
                         { language.plain("check.more", &facts! { n = hidden_count }) }
@@ -136,13 +135,7 @@ pub fn render_finding(finding: &Finding, title: Option<String>, props: &ViewProp
                 <p class="quiet">
                     <code>{ &finding.id }</code>
                     if finding.decisive { { " · " }{ language.text("check.decisive") } }
-                    if let Some(step) = step {
-                        { " " }
-                        <button class="small" data-step={step.to_string()}
-                                onclick={props.navigate_on_click(props.route.at_step(step))}>
-                            { language.plain("check.step", &facts! { step = step }) }
-                        </button>
-                    }
+                    if let Some(step) = step { { " " }{ render_step_button(step, props) } }
                     if let Some(location) = &finding.place {
                         { " · " }{ render_byte_range(location) }
                     }

@@ -4,11 +4,11 @@
 use super::lost_topics::{render_filter_toggle, render_losses_by_topic};
 use crate::app::query;
 use crate::app::views::widgets::download;
-use crate::app::views::widgets::form::input_value;
+use crate::app::views::widgets::form::{input_value, render_unknown_filter_terms};
 use crate::app::views::widgets::term_tooltips::render_with_glossary_tooltips;
 use crate::app::views::widgets::view_links::render_show_in_view_buttons;
 use crate::app::views::widgets::virtual_table::{
-    self, ScrollState, VirtualTable, render_virtual_table,
+    self, ScrollState, VirtualTable, aria_row_index, render_placeholder_row, render_virtual_table,
 };
 use crate::app::views::{ViewProps, send_query, sentence};
 use crate::js;
@@ -47,7 +47,7 @@ pub enum Msg {
 /// The state of the download of lost messages.
 #[derive(Clone, PartialEq)]
 pub enum DownloadState {
-    No,
+    Idle,
     Confirming,
     Saved,
     Failed(String),
@@ -68,7 +68,7 @@ pub struct LossesView {
     cached_rows: RowCache<Loss>,
     scroll: ScrollState,
     selected_row: Option<u64>,
-    export: DownloadState,
+    download: DownloadState,
     node: NodeRef,
 }
 
@@ -102,7 +102,7 @@ impl Component for LossesView {
             cached_rows: RowCache::default(),
             scroll: ScrollState::default(),
             selected_row: None,
-            export: DownloadState::No,
+            download: DownloadState::Idle,
             node: NodeRef::default(),
         };
         view.request_losses(ctx);
@@ -134,29 +134,19 @@ impl Component for LossesView {
                     .emit(Navigation::Filter(View::Losses, text));
                 return false;
             }
-            Msg::RowsLoaded(search, ..) if search != self.search_id => return false,
             Msg::StartScan => {
                 self.is_scan_enabled = true;
                 self.request_losses(ctx);
             }
             Msg::TopicsLoaded(topics) => self.topics = topics,
+            Msg::RowsLoaded(search, ..) if search != self.search_id => return false,
             Msg::RowsLoaded(_, _, Err(read_error)) => {
                 self.read_error = Some(read_error);
                 // Forget the cached rows and pending requests, so that the next scroll repeats the
                 // failed query.
                 self.cached_rows = RowCache::default();
             }
-            Msg::RowsLoaded(_, from, Ok(rows)) => {
-                let needs_render = self.read_error.take().is_some()
-                    || self.row_count != rows.total
-                    || !self
-                        .cached_rows
-                        .has(self.scroll.visible_rows(self.row_count));
-                self.row_count = rows.total;
-                self.cached_rows.put(from, rows.rows);
-                self.request_visible_rows(ctx);
-                return needs_render;
-            }
+            Msg::RowsLoaded(_, from, Ok(page)) => return self.on_rows_loaded(ctx, from, page),
             Msg::Scrolled(scroll) => {
                 self.scroll = scroll;
                 self.request_visible_rows(ctx);
@@ -168,7 +158,7 @@ impl Component for LossesView {
                 }
             }
             Msg::SelectRow(row) => self.selected_row = Some(row),
-            Msg::SetDownloadState(state) => self.export = state,
+            Msg::SetDownloadState(state) => self.download = state,
             Msg::Save(format) => {
                 self.export_losses(ctx, format);
                 return false;
@@ -194,7 +184,7 @@ impl Component for LossesView {
         html! {
             <div class="view losses-view" id="losses-view" data-lost={count.lost().to_string()}>
                 <p class="say" id="losses-sum">{ sentence::render_sentence(&totals) }</p>
-                { render_other_startup_side_effects(ctx.props()) }
+                { render_unlisted_harm(ctx.props()) }
                 { render_losses_by_topic(ctx.props(), &self.topics, self.lists_user_messages(ctx)) }
                 { self.render_toolbar(ctx) }
                 if let Some(error) = &self.read_error {
@@ -210,6 +200,18 @@ impl Component for LossesView {
 }
 
 impl LossesView {
+    /// Caches fetched rows. Returns true if that may change what the table shows.
+    fn on_rows_loaded(&mut self, ctx: &Context<Self>, from: u64, page: LostRows) -> bool {
+        let had_error = self.read_error.take().is_some();
+        let has_new_total = self.row_count != page.total;
+        let visible_rows = self.scroll.visible_rows(self.row_count);
+        let shows_placeholders = !self.cached_rows.has(visible_rows);
+        self.row_count = page.total;
+        self.cached_rows.put(from, page.rows);
+        self.request_visible_rows(ctx);
+        had_error || has_new_total || shows_placeholders
+    }
+
     /// Renders the reason why there is no list, or the button that starts the scan.
     fn render_scan_status(&self, ctx: &Context<Self>) -> Html {
         let ViewProps {
@@ -224,11 +226,9 @@ impl LossesView {
             };
         }
         if !outcome.end.is_loaded() {
-            return sentence::render_sentence(&losses::describe_totals(
-                None,
-                &outcome.broker,
-                *language,
-            ));
+            // The broker does not load the store, so there is no count.
+            let reason = losses::describe_totals(None, &outcome.broker, *language);
+            return sentence::render_sentence(&reason);
         }
         if self.is_scan_enabled {
             return html! {
@@ -316,20 +316,19 @@ impl LossesView {
         let toggle =
             |term: String, label: &str| render_filter_toggle(&[term], html! { label }, ctx.props());
         let count = ctx.props().loaded.outcome.losses.unwrap_or_default();
-        let fates = LossFate::ALL
+        let fate_toggles = LossFate::ALL
             .into_iter()
-            .filter(|fate| count.count_for_fate(*fate) > 0);
+            .filter(|fate| count.count_for_fate(*fate) > 0)
+            .map(|fate| {
+                let term = format!("fate:{}", fate.as_str());
+                toggle(term, losses::loss_kind_label(fate, language))
+            });
         html! {
             <div class="toolbar">
-                <input id="losses-filter" type="search" value={filter.clone()} {onchange}
+                <input id="losses-filter" type="search" value={filter} {onchange}
                        spellcheck="false" placeholder={language.text("losses.filter.example")}
                        aria-label={language.text("messages.filter")} />
-                { for fates.map(|fate| {
-                    toggle(
-                        format!("fate:{}", fate.as_str()),
-                        losses::loss_kind_label(fate, language),
-                    )
-                }) }
+                { for fate_toggles }
                 if count.readable > 0 {
                     { toggle("is:readable".to_owned(), language.text("losses.whole")) }
                 }
@@ -337,14 +336,7 @@ impl LossesView {
                       data-rows={self.row_count.to_string()}>
                     { language.plain("messages.found", &facts! { n = self.row_count }) }
                 </span>
-                if !self.parsed.unknown.is_empty() {
-                    <span class="problem-inline" role="alert">
-                        { language.plain(
-                            "messages.unknown",
-                            &facts! { words = self.parsed.unknown.join(", ") },
-                        ) }
-                    </span>
-                }
+                { render_unknown_filter_terms(&self.parsed.unknown, language) }
                 { self.render_download_button(ctx) }
             </div>
         }
@@ -353,45 +345,26 @@ impl LossesView {
     /// Renders the download button. It asks for confirmation first, because the file contains real
     /// topics and keys.
     fn render_download_button(&self, ctx: &Context<Self>) -> Html {
-        let link = ctx.link();
+        if self.download == DownloadState::Confirming {
+            return render_download_confirmation(ctx);
+        }
         let language = ctx.props().language;
-        let set_state = |state: DownloadState| {
-            link.callback(move |_: MouseEvent| Msg::SetDownloadState(state.clone()))
-        };
-        let save = |format: ExportFormat| link.callback(move |_: MouseEvent| Msg::Save(format));
-        match &self.export {
-            DownloadState::Confirming => html! {
-                <span class="ask" role="group" aria-label={language.text("losses.export")}>
-                    { language.text("losses.export.names") }{ " " }
-                    <button id="losses-csv" class="small primary" onclick={save(ExportFormat::Csv)}>
-                        { "CSV" }
-                    </button>
-                    <button id="losses-json" class="small primary"
-                            onclick={save(ExportFormat::Json)}>
-                        { "JSON Lines" }
-                    </button>
-                    <button class="small" onclick={set_state(DownloadState::No)}>
-                        { language.text("action.cancel") }
-                    </button>
-                </span>
-            },
-            state => html! {
-                <>
-                    <button id="losses-export" class="small"
-                            disabled={self.row_count == 0 || !self.lists_user_messages(ctx)}
-                            onclick={set_state(DownloadState::Confirming)}>
-                        { language.text("losses.export") }
-                    </button>
-                    if *state == DownloadState::Saved {
-                        <span class="quiet" role="status">
-                            { language.text("losses.exported") }
-                        </span>
-                    }
-                    if let DownloadState::Failed(reason) = state {
-                        <span class="problem-inline" role="alert">{ reason }</span>
-                    }
-                </>
-            },
+        let disabled = self.row_count == 0 || !self.lists_user_messages(ctx);
+        let onclick = ctx
+            .link()
+            .callback(|_| Msg::SetDownloadState(DownloadState::Confirming));
+        html! {
+            <>
+                <button id="losses-export" class="small" {disabled} {onclick}>
+                    { language.text("losses.export") }
+                </button>
+                if self.download == DownloadState::Saved {
+                    <span class="quiet" role="status">{ language.text("losses.exported") }</span>
+                }
+                if let DownloadState::Failed(reason) = &self.download {
+                    <span class="problem-inline" role="alert">{ reason }</span>
+                }
+            </>
         }
     }
 
@@ -413,8 +386,8 @@ impl LossesView {
                 total: self.row_count,
                 slice,
                 node: &self.node,
-                scrolled: link.callback(Msg::Scrolled),
-                stepped: link.callback(Msg::MoveSelection),
+                on_scroll: link.callback(Msg::Scrolled),
+                on_move: link.callback(Msg::MoveSelection),
             },
             rows.collect(),
         )
@@ -423,21 +396,12 @@ impl LossesView {
     /// Renders one lost message, or a placeholder until it has been fetched.
     fn render_row(&self, number: u64, ctx: &Context<Self>) -> Html {
         let language = ctx.props().language;
-        let aria_index = (number + 1).to_string();
+        let aria_index = aria_row_index(number);
         let Some(loss) = self.cached_rows.row(number) else {
-            return html! {
-                <tr key={self.cached_rows.key(number)} aria-rowindex={aria_index} class="coming">
-                    <td colspan={COLUMNS.len().to_string()}>{ "…" }</td>
-                </tr>
-            };
+            return render_placeholder_row(self.cached_rows.key(number), number, COLUMNS.len());
         };
         let is_selected = self.selected_row == Some(number);
-        let keys: Vec<&str> = loss
-            .keys
-            .iter()
-            .chain(&loss.uniq_key)
-            .map(String::as_str)
-            .collect();
+        let keys = joined_keys(loss);
         let time = loss.store_timestamp.map(numbers::time).unwrap_or_default();
         let readable_key = if loss.readable {
             "losses.yes"
@@ -465,7 +429,7 @@ impl LossesView {
                 <td class="c-tag" title={loss.tag.clone()}>
                     { loss.tag.as_deref().unwrap_or("") }
                 </td>
-                <td class="c-keys" title={keys.join(" ")}>{ keys.join(" ") }</td>
+                <td class="c-keys" title={keys.clone()}>{ keys }</td>
             </tr>
         }
     }
@@ -493,21 +457,50 @@ impl LossesView {
     }
 }
 
-/// Lists the harmful side effects of startup that the broker does not report, other than the
-/// messages counted as lost.
-fn render_other_startup_side_effects(view: &ViewProps) -> Html {
+/// Returns a lost message's keys and its unique key, separated by spaces.
+fn joined_keys(loss: &Loss) -> String {
+    let keys: Vec<&str> = loss
+        .keys
+        .iter()
+        .chain(&loss.uniq_key)
+        .map(String::as_str)
+        .collect();
+    keys.join(" ")
+}
+
+/// Warns that the download contains real names, and offers its formats.
+fn render_download_confirmation(ctx: &Context<LossesView>) -> Html {
+    let link = ctx.link();
+    let language = ctx.props().language;
+    let save = |format: ExportFormat| link.callback(move |_: MouseEvent| Msg::Save(format));
+    let cancel = link.callback(|_| Msg::SetDownloadState(DownloadState::Idle));
+    html! {
+        <span class="ask" role="group" aria-label={language.text("losses.export")}>
+            { language.text("losses.export.names") }{ " " }
+            <button id="losses-csv" class="small primary" onclick={save(ExportFormat::Csv)}>
+                { "CSV" }
+            </button>
+            <button id="losses-json" class="small primary" onclick={save(ExportFormat::Json)}>
+                { "JSON Lines" }
+            </button>
+            <button class="small" onclick={cancel}>{ language.text("action.cancel") }</button>
+        </span>
+    }
+}
+
+/// Renders the harm that the table does not show: a note on the losses that it cannot list, and the
+/// side effects of startup that the broker does not report.
+fn render_unlisted_harm(view: &ViewProps) -> Html {
     let language = view.language;
     let glossary = view.broker_glossary();
-    let side_effects = view.loaded.outcome.hazards();
-    let side_effects = side_effects.filter(|hazard| !hazard.blocks_startup());
-    let items = side_effects.map(|hazard| {
-        html! {
-            <li data-finding={hazard.id.clone()}>
-                { render_with_glossary_tooltips(&language.finding(hazard), &glossary) }
-            </li>
-        }
-    });
-    let items: Vec<Html> = items.collect();
+    let hazards = view.loaded.outcome.hazards();
+    let items: Vec<Html> = hazards
+        .filter(|hazard| !hazard.blocks_startup())
+        .map(|hazard| {
+            let text = render_with_glossary_tooltips(&language.finding(hazard), &glossary);
+            html! { <li data-finding={hazard.id.clone()}>{ text }</li> }
+        })
+        .collect();
     let unlisted = describe_unlisted_losses(view.repair_plans().unwrap_or_default(), language);
     html! {
         <>

@@ -37,17 +37,11 @@ pub fn render_losses_by_topic(
         render_filter_toggle(&[topic_term(topic)], label, view)
     };
     let (unfolded, folded) = counts.split_at(counts.len().min(MAX_UNFOLDED_TOPICS));
-    let totals = loaded.outcome.losses.unwrap_or_default();
-    let internal_count = totals.lost().saturating_sub(totals.lost_user_messages());
-    let has_both_kinds = (1..totals.lost()).contains(&internal_count);
-    let internal_label = language.plain("losses.internal", &facts! { n = internal_count });
     html! {
         <div class="lost-topics" id="lost-topics" role="group"
              aria-label={language.text("losses.topics")}>
             { for unfolded.iter().map(topic_button) }
-            if has_both_kinds {
-                { render_filter_toggle(&["is:internal".to_owned()], internal_label.into(), view) }
-            }
+            { render_internal_records_toggle(view) }
             if !folded.is_empty() {
                 <details>
                     <summary>
@@ -59,6 +53,19 @@ pub fn render_losses_by_topic(
             { render_hours_of_filtered_topic(&counts, topics, view) }
         </div>
     }
+}
+
+/// Renders the button that switches to the lost internal records, if user messages are lost too.
+fn render_internal_records_toggle(view: &ViewProps) -> Html {
+    let totals = view.loaded.outcome.losses.unwrap_or_default();
+    let internal_count = totals.lost().saturating_sub(totals.lost_user_messages());
+    if internal_count == 0 || totals.lost_user_messages() == 0 {
+        return html! {};
+    }
+    let label = view
+        .language
+        .plain("losses.internal", &facts! { n = internal_count });
+    render_filter_toggle(&["is:internal".to_owned()], label.into(), view)
 }
 
 /// Returns the number of lost records that are not user messages, for each topic that has any.

@@ -212,7 +212,7 @@ impl ManualEditsForm {
 
 /// Renders the recovery with the user's latest edits next to the unmodified one.
 fn render_latest_simulation(view: &ViewProps) -> Html {
-    match &view.background.tried {
+    match &view.background.latest_what_if {
         Some((what_if, Ok(comparison))) => {
             let options = plan_text::options_with_edits(what_if.edits.iter(), &what_if.asked);
             let edited = ComparedRecovery {

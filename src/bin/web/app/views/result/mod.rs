@@ -43,15 +43,11 @@ pub fn ResultScreen(view: &ViewProps) -> Html {
     }
 }
 
-/// Draws what recovery keeps and loses, or shows the same data as a table.
-#[component]
-fn ResultDiagram(view: &ViewProps) -> Html {
-    let language = view.language;
-    let area = use_node_ref();
+/// Returns the width of an element in pixels, which is zero until it has been measured.
+#[hook]
+fn use_width(area: NodeRef) -> f64 {
     let width = use_state_eq(|| 0.0);
-    let expanded_groups = use_state(ExpandedRowGroups::default);
-    let shows_table = use_state(|| false);
-    use_effect_with((area.clone(), width.setter()), |(area, width)| {
+    use_effect_with((area, width.setter()), |(area, width)| {
         let width = width.clone();
         let on_resize = Callback::from(move |pixels| width.set(pixels));
         let observer = area
@@ -59,10 +55,21 @@ fn ResultDiagram(view: &ViewProps) -> Html {
             .and_then(|area| WidthObserver::observe(area, on_resize));
         move || drop(observer)
     });
+    *width
+}
+
+/// Draws what recovery keeps and loses, or shows the same data as a table.
+#[component]
+fn ResultDiagram(view: &ViewProps) -> Html {
+    let language = view.language;
+    let area = use_node_ref();
+    let width = use_width(area.clone());
+    let expanded_groups = use_state(ExpandedRowGroups::default);
+    let shows_table = use_state(|| false);
     let input = view.loaded.diagram_input(language);
-    // The width is zero until the area has been measured.
-    let drawing = (*width > 0.0 && !*shows_table)
-        .then(|| diagram::draw_result(&input, *expanded_groups, *width));
+    let is_measured = width > 0.0;
+    let drawing = (is_measured && !*shows_table)
+        .then(|| diagram::draw_result(&input, *expanded_groups, width));
     let on_command = Callback::from(move |command| {
         if let DiagramClickAction::Toggle(group) = command {
             expanded_groups.set(expanded_groups.toggled(group));

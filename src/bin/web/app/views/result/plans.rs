@@ -26,19 +26,14 @@ pub const SCRIPT_FILTER: &str = "script";
 /// The index of the best plan, because the plans are sorted best first.
 const BEST_PLAN: usize = 0;
 
-/// The component of the Plans view.
-#[component]
-pub fn PlansView(props: &BackgroundRunProps) -> Html {
-    let ViewProps {
-        language,
-        background,
-        ..
-    } = &props.view;
-    // The index of the plan whose repair script is expanded, if there is one.
+/// Returns the index of the plan whose repair script is expanded. If the route asks for the script
+/// of the best plan, that script is expanded and generated.
+#[hook]
+fn use_open_script(props: &BackgroundRunProps) -> UseStateHandle<Option<usize>> {
     let open_script = use_state(|| None::<usize>);
     let run = props.run.clone();
     let open_script_setter = open_script.setter();
-    let is_script_generated = background.scripts.contains_key(&BEST_PLAN);
+    let is_script_generated = props.view.background.scripts.contains_key(&BEST_PLAN);
     use_effect_with(route_opens_best_script(&props.view), move |&opens_script| {
         if opens_script {
             open_script_setter.set(Some(BEST_PLAN));
@@ -47,6 +42,18 @@ pub fn PlansView(props: &BackgroundRunProps) -> Html {
             }
         }
     });
+    open_script
+}
+
+/// Lists the repair plans, or offers to search for them, above the form for the user's own edits.
+#[component]
+pub fn PlansView(props: &BackgroundRunProps) -> Html {
+    let ViewProps {
+        language,
+        background,
+        ..
+    } = &props.view;
+    let open_script = use_open_script(props);
     // The assumed disk speed in MB/s, from which the startup time is estimated.
     let disk_speed = use_state(|| startup_time::DEFAULT_DISK_SPEED);
     let content = match &background.plans {
@@ -98,38 +105,44 @@ fn render_plan_list(
 ) -> Html {
     let view = &props.view;
     let unrepaired = plans.iter().find(|plan| plan.is_unrepaired());
-    let options = summary(
+    let retention_findings = &[];
+    let summary = summary(
         &view.loaded.outcome,
         Some(plans.as_slice()),
-        &[],
+        retention_findings,
         view.language,
-    )
-    .options;
-    let cards = plans.iter().enumerate().filter_map(|(number, plan)| {
-        let option = options.iter().find(|option| option.plan == number);
-        let card = PlanCard {
-            number,
-            plan,
-            title: option.map(|option| &option.label),
-            unrepaired: &unrepaired?.expect,
-            plans,
-            speed: disk_speed,
-        };
-        Some(card.render(open_script, props))
-    });
+    );
+    let title_of = |index| {
+        let option = summary.options.iter().find(|option| option.plan == index)?;
+        Some(&option.label)
+    };
+    let mut cards = Vec::new();
+    if let Some(unrepaired) = unrepaired {
+        for (index, plan) in plans.iter().enumerate() {
+            let card = PlanCard {
+                index,
+                plan,
+                title: title_of(index),
+                unrepaired: &unrepaired.expect,
+                plans,
+                disk_speed,
+            };
+            cards.push(card.render(open_script, props));
+        }
+    }
     html! { <ol id="plans" data-plans={plans.len().to_string()}>{ for cards }</ol> }
 }
 
 /// The data for rendering one plan.
 struct PlanCard<'p> {
-    number: usize,
+    index: usize,
     plan: &'p Plan,
     /// The plan's name in the summary. It is `None` for the only plan, which is to start the store
     /// as it is.
     title: Option<&'p Sentence>,
     unrepaired: &'p ExpectedPlanResult,
     plans: &'p PtrEqRc<Vec<Plan>>,
-    speed: u64,
+    disk_speed: u64,
 }
 
 /// Renders why startup takes as long as it does, what would shorten it, and the field for the
@@ -171,7 +184,9 @@ impl PlanCard<'_> {
     ) -> Html {
         let view = &props.view;
         let plan = self.plan;
-        let is_best = plan_text::best_repair(self.plans) == Some(plan);
+        let is_best_repair = plan_text::best_repair(self.plans) == Some(plan);
+        // The best repair needs no backup, so a plan that restores one may still rank above it.
+        let is_advised = is_best_repair && self.index == BEST_PLAN;
         let repair_ids: Vec<&str> = plan
             .remedies
             .iter()
@@ -179,32 +194,38 @@ impl PlanCard<'_> {
             .collect();
         let lost = plan.expect.lost().map(|lost| lost.to_string());
         html! {
-            <li class={classes!("card", "plan", is_best.then_some("best"))}
-                data-plan={self.number.to_string()} data-lost={lost}
+            <li class={classes!("card", "plan", is_best_repair.then_some("best"))}
+                data-plan={self.index.to_string()} data-lost={lost}
                 data-remedies={repair_ids.join(" ")}>
                 { self.render_heading(view.language) }
                 { self.render_instructions_and_result(view) }
-                { self.render_costs(is_best, view) }
-                if !plan.log.is_empty() {
-                    <details>
-                        <summary>{ view.language.text("plans.expect-log") }</summary>
-                        <ul class="log">
-                            { for plan.log.iter().map(|line| html! {
-                                <li><code>{ &line.text }</code></li>
-                            }) }
-                        </ul>
-                    </details>
-                }
-                if is_best && self.number == BEST_PLAN { { render_repair_command(view) } }
+                { self.render_costs(is_best_repair, view) }
+                if !plan.log.is_empty() { { self.render_expected_log(view.language) } }
+                if is_advised { { render_repair_command(view) } }
                 if has_script(plan, view) {
                     <div class="row">
                         { self.render_timeline_button(view) }
                         { self.render_script_button(open_script, props) }
                         { self.render_archive_button(props) }
                     </div>
-                    if **open_script == Some(self.number) { { self.render_script(props) } }
+                    if **open_script == Some(self.index) { { self.render_script(props) } }
                 }
             </li>
+        }
+    }
+
+    /// Renders the lines that the broker will log when it starts after this plan.
+    fn render_expected_log(&self, language: Language) -> Html {
+        let lines = self
+            .plan
+            .log
+            .iter()
+            .map(|line| html! { <li><code>{ &line.text }</code></li> });
+        html! {
+            <details>
+                <summary>{ language.text("plans.expect-log") }</summary>
+                <ul class="log">{ for lines }</ul>
+            </details>
         }
     }
 
@@ -257,7 +278,7 @@ impl PlanCard<'_> {
     }
 
     /// Renders the plan's caveats, side effects and startup time, if it has any.
-    fn render_costs(&self, is_best: bool, view: &ViewProps) -> Html {
+    fn render_costs(&self, is_best_repair: bool, view: &ViewProps) -> Html {
         let plan = self.plan;
         let language = view.language;
         let mut costs = plan_text::describe_caveats_and_side_effects(plan, language);
@@ -265,13 +286,13 @@ impl PlanCard<'_> {
             costs.push(startup_time::describe_startup_work_and_time(
                 plan.expect.bytes_read,
                 plan.expect.rebuilt,
-                self.speed,
+                self.disk_speed,
                 language,
             ));
         }
         html! {
             if !costs.is_empty() {
-                <details open={is_best || self.number == BEST_PLAN}>
+                <details open={is_best_repair || self.index == BEST_PLAN}>
                     <summary>{ language.text("plans.costs") }</summary>
                     <ul class="costs">{ render_list_items(&costs, view) }</ul>
                 </details>
@@ -281,13 +302,13 @@ impl PlanCard<'_> {
 
     /// Renders the button that opens the timeline of the repaired copy.
     fn render_timeline_button(&self, view: &ViewProps) -> Html {
-        let number = self.number;
+        let index = self.index;
         let plans = self.plans.clone();
         let from = view.clone();
         // Build the route only on click, because it holds every edit of the repair plan and there
         // may be very many.
         let onclick = move |_: MouseEvent| {
-            if let Some(plan) = plans.get(number) {
+            if let Some(plan) = plans.get(index) {
                 let there = from.route.in_view(View::Recovery);
                 let there = there.with_options(plan_text::options_with_edits(
                     plan.steps(),
@@ -297,7 +318,7 @@ impl PlanCard<'_> {
             }
         };
         html! {
-            <button class="small" data-play={self.number.to_string()} {onclick}>
+            <button class="small" data-play={self.index.to_string()} {onclick}>
                 { view.language.text("plans.play") }
             </button>
         }
@@ -310,14 +331,14 @@ impl PlanCard<'_> {
             background,
             ..
         } = &props.view;
-        let number = self.number;
+        let index = self.index;
         let build_archive = props
             .run
-            .reform(move |_: MouseEvent| BackgroundRunMsg::Archive(number));
-        match background.archives.get(&number) {
+            .reform(move |_: MouseEvent| BackgroundRunMsg::Archive(index));
+        match background.archives.get(&index) {
             Some(Ok(url)) => html! {
                 <>
-                    <a class="button small" data-save={number.to_string()} href={url.clone()}
+                    <a class="button small" data-save={index.to_string()} href={url.clone()}
                        download="storescope-store.tar">
                         { language.text("plans.archive.save") }
                     </a>
@@ -331,11 +352,11 @@ impl PlanCard<'_> {
             Some(Err(error)) => {
                 html! { <span class="problem-inline" role="alert">{ error }</span> }
             }
-            None if background.is_pending(&BackgroundJob::Archive(number)) => {
+            None if background.is_pending(&BackgroundJob::Archive(index)) => {
                 render_run_progress(props)
             }
             None => html! {
-                <button class="small" data-archive={number.to_string()} onclick={build_archive}>
+                <button class="small" data-archive={index.to_string()} onclick={build_archive}>
                     { language.text("plans.archive") }
                 </button>
             },
@@ -347,19 +368,19 @@ impl PlanCard<'_> {
         open_script: &UseStateHandle<Option<usize>>,
         props: &BackgroundRunProps,
     ) -> Html {
-        let number = self.number;
-        let is_open = **open_script == Some(number);
-        let is_generated = matches!(props.view.background.scripts.get(&number), Some(Ok(_)));
+        let index = self.index;
+        let is_open = **open_script == Some(index);
+        let is_generated = matches!(props.view.background.scripts.get(&index), Some(Ok(_)));
         let run = props.run.clone();
         let open_script = open_script.clone();
         let onclick = move |_: MouseEvent| {
-            open_script.set((!is_open).then_some(number));
+            open_script.set((!is_open).then_some(index));
             if !is_open && !is_generated {
-                run.emit(BackgroundRunMsg::Script(number));
+                run.emit(BackgroundRunMsg::Script(index));
             }
         };
         html! {
-            <button class="small" data-script={number.to_string()}
+            <button class="small" data-script={index.to_string()}
                     aria-expanded={is_open.to_string()} {onclick}>
                 { props.view.language.text("plans.script") }
             </button>
@@ -372,13 +393,13 @@ impl PlanCard<'_> {
             background,
             ..
         } = &props.view;
-        match background.scripts.get(&self.number) {
+        match background.scripts.get(&self.index) {
             Some(Ok(script)) => render_script_download(script, &props.view),
             Some(Err(why)) => {
                 let why = language.plain("plans.script.failed", &facts! { why = why });
                 html! { <p class="problem-inline" role="alert">{ why }</p> }
             }
-            None if background.is_pending(&BackgroundJob::Script(self.number)) => html! {
+            None if background.is_pending(&BackgroundJob::Script(self.index)) => html! {
                 <div class="script">
                     { render_script_usage(&props.view) }
                     <div class="toolbar">{ render_run_progress(props) }</div>

@@ -21,18 +21,17 @@ pub fn ReplicaComparisonCard(view: &ViewProps) -> Html {
     let comparison = use_state(|| None::<Result<Rc<ReplicaComparison>, Explanation>>);
     let queries = view.queries.clone();
     let setter = comparison.setter();
-    use_effect_with(
-        (
-            view.route.source.clone(),
-            view.loaded.summary.stores.clone(),
-        ),
-        move |_| {
-            setter.set(None);
-            queries.send(query::CompareReplicas, move |reply| {
-                setter.set(Some(reply.map(Rc::from)));
-            });
-        },
+    // The comparison is repeated only for another input, not for another store of the same one.
+    let input = (
+        view.route.source.clone(),
+        view.loaded.summary.stores.clone(),
     );
+    use_effect_with(input, move |_| {
+        setter.set(None);
+        queries.send(query::CompareReplicas, move |reply| {
+            setter.set(Some(reply.map(Rc::from)));
+        });
+    });
     let store_buttons = render_store_buttons(view);
     match &*comparison {
         Some(Ok(comparison)) => render_comparison_card(comparison, store_buttons, view),
@@ -88,13 +87,6 @@ fn render_comparison_card(
         .steps
         .iter()
         .map(|step| html! { <li>{ sentence::render_sentence(step) }</li> });
-    let heading_cells = headings
-        .iter()
-        .map(|heading| html! { <th scope="col">{ *heading }</th> });
-    let table_rows = rows
-        .iter()
-        .take(MAX_ROWS)
-        .map(|row| html! { <tr>{ for row.iter().map(|cell| html! { <td>{ cell }</td> }) }</tr> });
     let tone_class = format!("verdict-{}", advice.tone.id());
     html! {
         <section id="replicas" class={classes!("card", "banner", "replicas", tone_class)}
@@ -103,17 +95,28 @@ fn render_comparison_card(
             <div class="words">
                 <h2 id="replicas-head">{ sentence::render_sentence(&advice.headline) }</h2>
                 if !advice.steps.is_empty() { <ol>{ for steps }</ol> }
-                if !rows.is_empty() {
-                    <table id="replica-table">
-                        <thead><tr>{ for heading_cells }</tr></thead>
-                        <tbody>{ for table_rows }</tbody>
-                    </table>
-                }
+                if !rows.is_empty() { { render_replica_table(&headings, &rows) } }
                 if hidden_count > 0 {
                     <p>{ language.plain("replicas.more-rows", &facts! { n = hidden_count }) }</p>
                 }
                 { store_buttons }
             </div>
         </section>
+    }
+}
+
+fn render_replica_table(headings: &[&'static str], rows: &[Vec<String>]) -> Html {
+    let heading_cells = headings
+        .iter()
+        .map(|heading| html! { <th scope="col">{ *heading }</th> });
+    let table_rows = rows.iter().take(MAX_ROWS).map(|row| {
+        let cells = row.iter().map(|cell| html! { <td>{ cell }</td> });
+        html! { <tr>{ for cells }</tr> }
+    });
+    html! {
+        <table id="replica-table">
+            <thead><tr>{ for heading_cells }</tr></thead>
+            <tbody>{ for table_rows }</tbody>
+        </table>
     }
 }

@@ -3,9 +3,11 @@
 //! that report a truncation or a deletion get an explanation.
 
 use crate::app::query;
+use crate::app::views::widgets::view_links::render_step_button;
 use crate::app::views::{ViewProps, sentence};
 use std::rc::Rc;
 use storescope::facts;
+use storescope::language::Language;
 use storescope::recovery::server_log::{LineMatch, MatchedLine, ServerLogCheck};
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
@@ -27,6 +29,7 @@ pub fn ServerLogComparison(props: &ViewProps) -> Html {
         });
     });
     let language = props.language;
+    // Without pasted text, the worker checks the log among the input files, if there is one.
     let is_from_input = pasted.is_none() && log_check.is_some();
     let oninput = move |event: InputEvent| {
         let text = event.target_unchecked_into::<HtmlTextAreaElement>().value();
@@ -67,38 +70,33 @@ fn render_check(check: &ServerLogCheck, props: &ViewProps) -> Html {
 
 /// Renders a log line with a link to its simulated step, and an explanation unless they match.
 fn render_log_line(matched: &MatchedLine, props: &ViewProps) -> Html {
-    let language = props.language;
-    let step_button = |step: u32| {
-        let onclick = props.navigate_on_click(props.route.at_step(step));
-        html! {
-            <>
-                <button class="small" data-step={step.to_string()} {onclick}>
-                    { language.plain("check.step", &facts! { step = step }) }
-                </button>
-                { " " }
-            </>
-        }
+    let line_match = &matched.says;
+    let step = match line_match {
+        LineMatch::Same { step } | LineMatch::Other { step, .. } => Some(*step),
+        LineMatch::Alone | LineMatch::Before { .. } => None,
     };
-    let (button, explanation) = match &matched.says {
-        LineMatch::Same { step } => (step_button(*step), Html::default()),
-        LineMatch::Other { step, expected } => {
-            let explanation = html! {
-                <>{ language.text("own-log.expected") }{ " " }<code>{ expected }</code></>
-            };
-            (step_button(*step), explanation)
-        }
-        LineMatch::Alone => (Html::default(), html! { language.text("own-log.alone") }),
-        LineMatch::Before { id, facts } => {
-            let explanation = language.sentence(&format!("own-log.{id}"), facts);
-            (Html::default(), sentence::render_sentence(&explanation))
-        }
-    };
-    let differs = matches!(matched.says, LineMatch::Other { .. } | LineMatch::Alone);
+    let differs = matches!(line_match, LineMatch::Other { .. } | LineMatch::Alone);
+    let explanation = explain_line(line_match, props.language);
     html! {
         <li class={differs.then_some("tone-lost")}>
-            { button }
+            if let Some(step) = step { { render_step_button(step, props) }{ " " } }
             <code>{ &matched.line }</code>
-            if !matches!(matched.says, LineMatch::Same { .. }) { <br />{ explanation } }
+            if let Some(explanation) = explanation { <br />{ explanation } }
         </li>
+    }
+}
+
+/// Says how a log line differs from the simulation, or which earlier event it reports.
+fn explain_line(line_match: &LineMatch, language: Language) -> Option<Html> {
+    match line_match {
+        LineMatch::Same { .. } => None,
+        LineMatch::Other { expected, .. } => Some(html! {
+            <>{ language.text("own-log.expected") }{ " " }<code>{ expected }</code></>
+        }),
+        LineMatch::Alone => Some(html! { language.text("own-log.alone") }),
+        LineMatch::Before { id, facts } => {
+            let explanation = language.sentence(&format!("own-log.{id}"), facts);
+            Some(sentence::render_sentence(&explanation))
+        }
     }
 }

@@ -79,15 +79,6 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
         language,
         with_names: *with_names,
     };
-    let toggle_names = {
-        let status = status.clone();
-        move |_: Event| {
-            // Discard any text that is still waiting to be copied, because it was generated with
-            // the previous redaction setting.
-            status.set(ExportStatus::Nothing);
-            with_names.set(!*with_names);
-        }
-    };
     html! {
         <div class="veil">
             <section id="export-dialog" class="card dialog export" role="dialog" aria-modal="true"
@@ -96,11 +87,7 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
                 if let Some(edits) = notices::describe_edits(view) {
                     <p class="notice edited">{ sentence::render_sentence(&edits) }</p>
                 }
-                <label>
-                    <input id={INITIAL_FOCUS_ID} type="checkbox" checked={exporter.with_names}
-                           onchange={toggle_names} />
-                    { language.text("export.names") }
-                </label>
+                { render_names_checkbox(with_names, &exporter) }
                 { render_report_section(&exporter, &notes) }
                 { render_capsule_section(&exporter) }
                 if view.loaded.has_file_contents() { <MessageExportForm ..view.clone() /> }
@@ -115,6 +102,24 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
                 </div>
             </section>
         </div>
+    }
+}
+
+/// Renders the checkbox that keeps the real names in the exports.
+fn render_names_checkbox(with_names: UseStateHandle<bool>, exporter: &Exporter) -> Html {
+    let checked = *with_names;
+    let status = exporter.status.clone();
+    let onchange = move |_: Event| {
+        // Discard any text that is still waiting to be copied, because it was generated with
+        // the previous redaction setting.
+        status.set(ExportStatus::Nothing);
+        with_names.set(!checked);
+    };
+    html! {
+        <label>
+            <input id={INITIAL_FOCUS_ID} type="checkbox" {checked} {onchange} />
+            { exporter.language.text("export.names") }
+        </label>
     }
 }
 

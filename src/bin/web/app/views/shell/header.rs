@@ -76,7 +76,7 @@ fn render_store_name(loaded: &LoadedStore, language: Language) -> Html {
 
 fn view_click_handler(route: &Route, view: View, link: &Scope<App>) -> Callback<MouseEvent> {
     let route = route.in_view(view);
-    link.callback(move |_| AppMsg::Go(Navigation::To(Box::new(route.clone()))))
+    link.callback(move |_| AppMsg::Navigate(Navigation::To(Box::new(route.clone()))))
 }
 
 fn render_section_tabs(
@@ -132,11 +132,11 @@ fn render_menu(
     language: Language,
     link: &Scope<App>,
 ) -> Html {
-    let item = |id: &'static str, label: &'static str, shortcut: &'static str, dialog: Dialog| {
+    let item = |id: &'static str, label: &'static str, shortcut: Option<&str>, dialog: Dialog| {
         html! {
             <button {id} onclick={link.callback(move |_| AppMsg::SetDialog(Some(dialog)))}>
                 { language.text(label) }
-                if !shortcut.is_empty() { <kbd>{ shortcut }</kbd> }
+                if let Some(shortcut) = shortcut { <kbd>{ shortcut }</kbd> }
             </button>
         }
     };
@@ -148,12 +148,12 @@ fn render_menu(
                 { "⋯" }
             </summary>
             <div class="card" onclick={|_| close_menu()}>
-                { item("inventory-open", "inventory.open", "", Dialog::Files) }
+                { item("inventory-open", "inventory.open", None, Dialog::Files) }
                 if loaded.has_file_contents() {
-                    { item("settings-open", "settings.open", "s", Dialog::Settings) }
+                    { item("settings-open", "settings.open", Some("s"), Dialog::Settings) }
                 }
-                { item("palette-open", "header.palette", "Ctrl K", Dialog::Palette) }
-                { item("keys", "action.keys", "?", Dialog::Help) }
+                { item("palette-open", "header.palette", Some("Ctrl K"), Dialog::Palette) }
+                { item("keys", "action.keys", Some("?"), Dialog::Help) }
                 <div class="switches">{ preference_buttons }</div>
             </div>
         </details>

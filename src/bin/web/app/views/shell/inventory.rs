@@ -35,11 +35,12 @@ pub fn render_inventory_notice(
 ) -> Html {
     let outcome = &view.loaded.outcome;
     let language = view.language;
-    let is_partial = actions.add.is_some() && Inventory::is_partial(outcome);
-    if !is_partial && actions.latest.is_none() {
+    let can_be_completed = actions.add.is_some() && Inventory::is_partial(outcome);
+    if !can_be_completed && actions.latest.is_none() {
         return html! {};
     }
-    let shows_kinds = is_partial || actions.latest == Some(DropAction::Add);
+    // After files were added, the kinds are shown even if the input is now complete.
+    let shows_kinds = can_be_completed || actions.latest == Some(DropAction::Add);
     let inventory = shows_kinds.then(|| Inventory::of(outcome));
     let open_dialog = set_dialog.reform(|_: MouseEvent| Some(Dialog::Files));
     html! {
@@ -53,7 +54,7 @@ pub fn render_inventory_notice(
                 </ul>
             }
             { render_latest_drop(actions, language) }
-            if inventory.is_some() {
+            if shows_kinds {
                 <button id="inventory-add" class="small" aria-haspopup="dialog"
                         onclick={open_dialog}>
                     { language.text("inventory.add") }
@@ -107,7 +108,8 @@ fn unrecognised_label(inventory: &Inventory, language: Language) -> String {
     language.plain("inventory.unrecognised", &facts)
 }
 
-/// Renders the kinds with what each adds. `text` returns the text for a key in the broker's terms.
+/// Renders each kind of file, whether the input has it, and what it adds to the analysis. `text`
+/// returns the text for a key in the broker's terms.
 pub fn render_inventory_table(
     inventory: &Inventory,
     language: Language,

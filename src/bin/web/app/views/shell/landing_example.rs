@@ -75,7 +75,7 @@ impl Component for LandingPageRecoveryDemo {
             _width_observer: None,
             step: None,
             now: loaded.replay.last.clone(),
-            rows: steps::rows(&loaded.outcome.trace, &loaded.runs, &BTreeSet::new()),
+            rows: steps::rows(&loaded.outcome.trace, &loaded.step_groups, &BTreeSet::new()),
             playing: None,
             _input_listeners: input_listeners,
         };
@@ -117,8 +117,9 @@ impl Component for LandingPageRecoveryDemo {
             on_open,
         } = ctx.props();
         let language = *language;
+        // Before playback, the final state is shown with the caption of the deciding step.
         let step = self.step.unwrap_or(loaded.step_count());
-        let caption_step = self.step.unwrap_or(loaded.basis.deciding);
+        let caption_step = self.step.unwrap_or(loaded.verdict_data.deciding);
         let caption = steps::step(&loaded.outcome.trace, caption_step)
             .map(|step| steps::sentence(step, language))
             .unwrap_or_default();

@@ -29,8 +29,8 @@ pub enum Msg {
 pub struct CommandPalette {
     search: PaletteSearch,
     /// The timer that searches the next batch of steps. It is `None` once the search has finished.
-    next_slice: Option<Timeout>,
-    chosen: usize,
+    search_timer: Option<Timeout>,
+    selected_index: usize,
 }
 
 /// The id of the search field, which gets the focus when the palette opens.
@@ -43,8 +43,8 @@ impl Component for CommandPalette {
     fn create(ctx: &Context<Self>) -> Self {
         Self {
             search: start_search(ctx, ""),
-            next_slice: None,
-            chosen: 0,
+            search_timer: None,
+            selected_index: 0,
         }
     }
 
@@ -53,7 +53,7 @@ impl Component for CommandPalette {
         match msg {
             Msg::Query(query) => {
                 self.search = start_search(ctx, &query);
-                self.chosen = 0;
+                self.selected_index = 0;
                 self.schedule_search_slice(ctx);
             }
             Msg::ContinueSearch => {
@@ -62,20 +62,10 @@ impl Component for CommandPalette {
                 self.search
                     .search_next_batch(&view.loaded.outcome, view.language);
                 self.schedule_search_slice(ctx);
-                return self.search.entries.len() > count_before || self.next_slice.is_none();
+                let is_finished = self.search_timer.is_none();
+                return is_finished || self.search.entries.len() > count_before;
             }
-            Msg::Key(event) => {
-                let last = self.search.entries.len().saturating_sub(1);
-                match event.key().as_str() {
-                    "ArrowDown" => self.chosen = (self.chosen + 1).min(last),
-                    "ArrowUp" => self.chosen = self.chosen.saturating_sub(1),
-                    "Enter" => ctx.link().send_message(Msg::Choose(self.chosen)),
-                    // Tab does nothing, so that the focus stays in the search field.
-                    "Tab" => {}
-                    _ => return false,
-                }
-                event.prevent_default();
-            }
+            Msg::Key(event) => return self.on_key(ctx, &event),
             Msg::Choose(index) => {
                 if let Some(entry) = self.search.entries.get(index) {
                     ctx.props().close.emit(());
@@ -103,35 +93,32 @@ impl Component for CommandPalette {
         let oninput = link.callback(|event: InputEvent| Msg::Query(input_value(&event)));
         let label = language.text("palette.head");
         let option_id = |index: usize| format!("palette-{index}");
-        let options = self
-            .search
-            .entries
-            .iter()
-            .enumerate()
-            .map(|(index, entry)| {
-                let is_selected = index == self.chosen;
-                html! {
-                    <li id={option_id(index)} role="option" aria-selected={is_selected.to_string()}
-                        class={classes!(is_selected.then_some("on"))}
-                        onclick={link.callback(move |_| Msg::Choose(index))}>
-                        <span>{ &entry.label }</span>
-                        <span class="quiet">{ &entry.hint }</span>
-                    </li>
-                }
-            });
+        let entries = &self.search.entries;
+        let options = entries.iter().enumerate().map(|(index, entry)| {
+            let is_selected = index == self.selected_index;
+            html! {
+                <li id={option_id(index)} role="option" aria-selected={is_selected.to_string()}
+                    class={classes!(is_selected.then_some("on"))}
+                    onclick={link.callback(move |_| Msg::Choose(index))}>
+                    <span>{ &entry.label }</span>
+                    <span class="quiet">{ &entry.hint }</span>
+                </li>
+            }
+        });
         html! {
             <div class="veil veil-top">
                 <section class="card palette" id="palette" role="dialog" aria-modal="true"
                          aria-label={label}>
                     <input id={QUERY_FIELD_ID} type="text" role="combobox" aria-expanded="true"
                            aria-controls="palette-list" autocomplete="off" spellcheck="false"
-                           aria-activedescendant={option_id(self.chosen)} placeholder={label}
-                           aria-label={label} {oninput} onkeydown={link.callback(Msg::Key)} />
+                           aria-activedescendant={option_id(self.selected_index)}
+                           placeholder={label} aria-label={label} {oninput}
+                           onkeydown={link.callback(Msg::Key)} />
                     <ul id="palette-list" role="listbox" aria-label={label}>
                         { for options }
-                        if self.next_slice.is_some() {
+                        if self.search_timer.is_some() {
                             <li class="quiet">{ language.text("palette.searching") }</li>
-                        } else if self.search.entries.is_empty() {
+                        } else if entries.is_empty() {
                             <li class="quiet">{ language.text("palette.none") }</li>
                         }
                     </ul>
@@ -142,12 +129,27 @@ impl Component for CommandPalette {
 }
 
 impl CommandPalette {
+    /// Handles the keys that select and run an entry. Returns false for any other key.
+    fn on_key(&mut self, ctx: &Context<Self>, event: &KeyboardEvent) -> bool {
+        let last = self.search.entries.len().saturating_sub(1);
+        match event.key().as_str() {
+            "ArrowDown" => self.selected_index = (self.selected_index + 1).min(last),
+            "ArrowUp" => self.selected_index = self.selected_index.saturating_sub(1),
+            "Enter" => ctx.link().send_message(Msg::Choose(self.selected_index)),
+            // Tab does nothing, so that the focus stays in the search field.
+            "Tab" => {}
+            _ => return false,
+        }
+        event.prevent_default();
+        true
+    }
+
     /// Schedules the next slice of the search, after the browser has had a chance to render and
     /// handle input.
     fn schedule_search_slice(&mut self, ctx: &Context<Self>) {
         let link = ctx.link().clone();
         let is_over = self.search.is_finished(&ctx.props().view.loaded.outcome);
-        self.next_slice =
+        self.search_timer =
             (!is_over).then(|| Timeout::new(0, move || link.send_message(Msg::ContinueSearch)));
     }
 }

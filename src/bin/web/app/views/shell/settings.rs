@@ -143,37 +143,25 @@ impl SettingsDialog {
         }
     }
 
+    /// Collects what the shown recovery, the configuration file and the user say about a setting.
+    fn setting<'s>(&'s self, key: &'s str, view: &'s ViewProps) -> Setting<'s> {
+        let simulated = view.loaded.outcome.options.settings.get(key);
+        let conf = view.loaded.summary.conf.as_ref();
+        Setting {
+            key,
+            simulated: simulated.and_then(Fact::as_text).unwrap_or(""),
+            overridden: self.settings.get(key).map(String::as_str),
+            is_in_conf: conf.is_some_and(|conf| conf.settings.contains_key(key)),
+        }
+    }
+
     /// Renders a setting's name, the control that overrides it, and the source of its value.
     fn render_setting_row(&self, key: &str, ctx: &Context<Self>) -> Html {
         let view = &ctx.props().view;
-        let language = view.language;
-        let options = &view.loaded.outcome.options;
-        let conf = view
-            .loaded
-            .summary
-            .conf
-            .as_ref()
-            .filter(|conf| conf.settings.contains_key(key));
-        let setting = Setting {
-            key,
-            simulated: options
-                .settings
-                .get(key)
-                .and_then(Fact::as_text)
-                .unwrap_or(""),
-            overridden: self.settings.get(key).map(String::as_str),
-            is_in_conf: conf.is_some(),
-        };
+        let setting = self.setting(key, view);
         let control = match setting.simulated {
             "true" | "false" => setting.render_flag_selector(ctx),
             _ => setting.render_text_input(ctx),
-        };
-        let source = match (setting.overridden, conf) {
-            (Some(_), _) => language.text("settings.from.asked").to_owned(),
-            (None, Some(conf)) => {
-                language.plain("settings.from.conf", &facts! { file = &conf.file })
-            }
-            (None, None) => value_source_label(options.assumed.get(key), language).to_owned(),
         };
         html! {
             <tr data-setting={key.to_owned()}>
@@ -181,7 +169,7 @@ impl SettingsDialog {
                     <label for={setting.control_id()}><code>{ key.to_owned() }</code></label>
                 </th>
                 <td>{ control }</td>
-                <td class="quiet">{ source }</td>
+                <td class="quiet">{ setting.source_label(view) }</td>
             </tr>
         }
     }
@@ -201,6 +189,21 @@ struct Setting<'s> {
 impl Setting<'_> {
     fn control_id(&self) -> String {
         format!("set-{}", self.key)
+    }
+
+    /// Says where the value comes from.
+    fn source_label(&self, view: &ViewProps) -> String {
+        let language = view.language;
+        if self.overridden.is_some() {
+            return language.text("settings.from.asked").to_owned();
+        }
+        if self.is_in_conf
+            && let Some(conf) = &view.loaded.summary.conf
+        {
+            return language.plain("settings.from.conf", &facts! { file = &conf.file });
+        }
+        let source = view.loaded.outcome.options.assumed.get(self.key);
+        value_source_label(source, language).to_owned()
     }
 
     /// Renders the choice between `true`, `false` and no override.

@@ -42,7 +42,7 @@ use storescope::facts;
 use storescope::view_model::common::scale;
 use storescope::view_model::layout::timeline;
 use storescope::view_model::navigation::palette::PaletteAction;
-use storescope::view_model::navigation::route::{Navigation, Route, View};
+use storescope::view_model::navigation::route::{Route, View};
 use storescope::view_model::navigation::sections::PageSection;
 use web_sys::{HtmlElement, KeyboardEvent, KeyboardEventInit};
 use yew::prelude::*;
@@ -67,11 +67,12 @@ pub enum Msg {
     Show(View),
     Toggle(Dialog),
     Close,
-    Act(PaletteAction),
-    Copy(Option<String>),
-    /// Reports the text that was copied, or `None` if the browser refused.
-    Copied(Option<String>),
-    Toast(Option<String>),
+    RunAction(PaletteAction),
+    Copy(String),
+    NothingToCopy,
+    Copied(String),
+    CopyRefused,
+    HideToast,
     Key(KeyboardEvent),
     Background(BackgroundRunMsg),
     RequestOffsets,
@@ -143,7 +144,7 @@ impl Component for OpenStoreScreen {
             has_requested_offsets: false,
             consumer_offsets: None,
             _background_timer: schedule_background_jobs(ctx),
-            copy: ctx.link().callback(|text| Msg::Copy(Some(text))),
+            copy: ctx.link().callback(Msg::Copy),
             _keys: listen_to_keys(ctx.link().callback(Msg::Key)),
         }
     }
@@ -182,13 +183,11 @@ impl Component for OpenStoreScreen {
 
     /// Applies a message, and returns true if the screen must be rendered again.
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
-        let language = ctx.props().view.language;
+        let props = &ctx.props().view;
+        let language = props.language;
         match msg {
             Msg::Show(view) => {
-                let ViewProps {
-                    route, on_navigate, ..
-                } = &ctx.props().view;
-                on_navigate.emit(Navigation::To(Box::new(route.in_view(view))));
+                props.navigate_to(props.route.in_view(view));
                 false
             }
             Msg::Toggle(dialog) => {
@@ -200,29 +199,26 @@ impl Component for OpenStoreScreen {
                 ctx.props().set_dialog.emit(None);
                 false
             }
-            Msg::Act(action @ PaletteAction::Key(_)) => {
+            // Shortcuts are disabled while a dialog is open, so wait until the palette has closed.
+            Msg::RunAction(action @ PaletteAction::Key(_)) => {
                 self.action_after_dialog = Some(action);
                 true
             }
-            Msg::Act(action) => {
+            Msg::RunAction(action) => {
                 run_palette_action(&self.view_props(ctx), action);
                 false
             }
-            Msg::Copy(Some(text)) => {
-                ctx.link().send_future(async move {
-                    let is_copied = clipboard::copy_to_clipboard(&text).await;
-                    Msg::Copied(is_copied.then_some(text))
-                });
+            Msg::Copy(text) => {
+                ctx.link().send_future(copy_and_report(text));
                 false
             }
-            Msg::Copy(None) => self.show_toast(ctx, language.text("copied.none").to_owned()),
-            Msg::Copied(None) => self.show_toast(ctx, language.text("copied.refused").to_owned()),
-            Msg::Copied(Some(text)) => {
+            Msg::NothingToCopy => self.show_toast(ctx, language.text("copied.none").to_owned()),
+            Msg::CopyRefused => self.show_toast(ctx, language.text("copied.refused").to_owned()),
+            Msg::Copied(text) => {
                 let facts = facts! { text = shorten_for_toast(&text) };
                 self.show_toast(ctx, language.plain("copied.what", &facts))
             }
-            Msg::Toast(Some(text)) => self.show_toast(ctx, text),
-            Msg::Toast(None) => self.toast.take().is_some(),
+            Msg::HideToast => self.toast.take().is_some(),
             Msg::Background(msg) => self.update_background_jobs(ctx, msg),
             Msg::RequestOffsets => {
                 self.request_offsets_once(ctx);
@@ -275,6 +271,15 @@ impl Component for OpenStoreScreen {
     }
 }
 
+/// Copies a text to the clipboard, and returns the message that reports the result.
+async fn copy_and_report(text: String) -> Msg {
+    if clipboard::copy_to_clipboard(&text).await {
+        Msg::Copied(text)
+    } else {
+        Msg::CopyRefused
+    }
+}
+
 /// Starts the background jobs that suit the store after a short delay. Returns `None` if the store
 /// is unreadable, or the user has cancelled the recovery worker.
 fn schedule_background_jobs(ctx: &Context<OpenStoreScreen>) -> Option<Timeout> {
@@ -296,7 +301,7 @@ fn schedule_background_jobs(ctx: &Context<OpenStoreScreen>) -> Option<Timeout> {
             link.send_message(Msg::Background(BackgroundRunMsg::Plans));
         }
         if is_small && has_files {
-            link.send_message(Msg::Background(BackgroundRunMsg::All));
+            link.send_message(Msg::Background(BackgroundRunMsg::AllReleases));
         }
     }))
 }
@@ -387,7 +392,7 @@ impl OpenStoreScreen {
 
     fn show_toast(&mut self, ctx: &Context<Self>, text: String) -> bool {
         let link = ctx.link().clone();
-        let hide_timer = Timeout::new(TOAST_MS, move || link.send_message(Msg::Toast(None)));
+        let hide_timer = Timeout::new(TOAST_MS, move || link.send_message(Msg::HideToast));
         self.toast = Some((text, hide_timer));
         true
     }
@@ -407,14 +412,15 @@ fn render_dialog(ctx: &Context<OpenStoreScreen>, props: &ViewProps) -> Html {
         },
         Some(Dialog::Palette) => html! {
             <CommandPalette view={props.clone()} views={all_views(props)}
-                act={link.callback(Msg::Act)} close={link.callback(|()| Msg::Close)} />
+                act={link.callback(Msg::RunAction)} close={link.callback(|()| Msg::Close)} />
         },
         // The Export dialog stays mounted, so that it keeps what the user has typed.
         Some(Dialog::Export | Dialog::ExportLostMessages) | None => html! {},
     }
 }
 
-/// Handles the keys that work in every view. While a dialog is open, only those that close it work.
+/// Returns the action for a key that works in every view. While a dialog is open, only the
+/// palette's key and the keys that close the dialog work.
 fn action_for_key(event: &KeyboardEvent, props: &OpenStoreScreenProps) -> Option<Msg> {
     let key = event.key();
     if key == "Escape" && props.dialog.is_some() {
@@ -431,21 +437,18 @@ fn action_for_key(event: &KeyboardEvent, props: &OpenStoreScreenProps) -> Option
             Some(Msg::Toggle(Dialog::Help))
         }
         _ if props.dialog.is_some() => None,
-        "c" => Some(Msg::Copy(clipboard::value_to_copy())),
-        "C" => Some(Msg::Copy(clipboard::row_to_copy())),
+        "c" => Some(clipboard::value_to_copy().map_or(Msg::NothingToCopy, Msg::Copy)),
+        "C" => Some(clipboard::row_to_copy().map_or(Msg::NothingToCopy, Msg::Copy)),
         "s" if props.view.loaded.has_file_contents() => Some(Msg::Toggle(Dialog::Settings)),
-        // The digits select the sections, counted from 1.
-        digit => {
-            let index = digit.parse::<usize>().ok()?.checked_sub(1)?;
-            let section = *PageSection::ALL.get(index)?;
-            let first_view = props
-                .view
-                .loaded
-                .available_views_in_section(section)
-                .next()?;
-            Some(Msg::Show(first_view))
-        }
+        other => view_for_digit(other, &props.view).map(Msg::Show),
     }
+}
+
+/// Returns the first view of the section that a digit selects. Sections are counted from 1.
+fn view_for_digit(digit: &str, props: &ViewProps) -> Option<View> {
+    let index = digit.parse::<usize>().ok()?.checked_sub(1)?;
+    let section = *PageSection::ALL.get(index)?;
+    props.loaded.available_views_in_section(section).next()
 }
 
 /// Returns true for Ctrl+K or Cmd+K.
@@ -457,16 +460,11 @@ fn is_palette_key(event: &KeyboardEvent) -> bool {
 
 /// Carries out the command that the user chose in the palette.
 fn run_palette_action(props: &ViewProps, action: PaletteAction) {
-    let ViewProps {
-        loaded,
-        route,
-        on_navigate,
-        ..
-    } = props;
-    let navigate_to = |route: Route| on_navigate.emit(Navigation::To(Box::new(route)));
+    let ViewProps { loaded, route, .. } = props;
     match action {
-        PaletteAction::View(view) => navigate_to(route.in_view(view)),
+        PaletteAction::View(view) => props.navigate_to(route.in_view(view)),
         PaletteAction::Key(key) => dispatch_synthetic_key_press(key),
+        // These two buttons exist only while the Export dialog is open, so they cannot be clicked.
         PaletteAction::Button("copy-json") => export::copy_outcome_json(props),
         PaletteAction::Button("copy-link") => export::copy_current_page_link(props),
         PaletteAction::Button(id) => {
@@ -474,19 +472,17 @@ fn run_palette_action(props: &ViewProps, action: PaletteAction) {
                 button.click();
             }
         }
-        PaletteAction::Step(step) => navigate_to(route.at_step(step)),
+        PaletteAction::Step(step) => props.navigate_to(route.at_step(step)),
         PaletteAction::Offset(offset) => {
             let full_range = (loaded.layout.from, loaded.layout.to);
             let range = (offset, offset.saturating_add(JUMP_WINDOW_BYTES));
-            navigate_to(Route {
+            props.navigate_to(Route {
                 zoom: scale::window_around(full_range, range),
                 place: timeline::location_at(&loaded.outcome, offset),
                 ..route.in_view(View::Recovery)
             });
         }
-        PaletteAction::Filter(view, text) => {
-            navigate_to(route.in_view(view).navigate(Navigation::Filter(view, text)))
-        }
+        PaletteAction::Filter(view, text) => props.navigate_to(route.in_filtered(view, text)),
     }
 }
 

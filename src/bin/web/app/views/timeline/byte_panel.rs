@@ -3,7 +3,8 @@
 
 use super::messages::{BytesRequest, PAGE_BYTES, TimelineMsg, TimelineSender};
 use crate::app::views::widgets::byte_fields::{
-    field_colour_class, field_name, format_field_value, page_range, run_classes,
+    AdjacentPages, bytes_to_copy, decoded_fields, field_colour_class, field_name,
+    format_field_value, page_range, run_classes,
 };
 use crate::app::views::widgets::clipboard;
 use crate::app::views::widgets::scroll::scroll_within_container;
@@ -11,6 +12,7 @@ use crate::app::views::widgets::view_links::render_show_in_view_buttons;
 use crate::app::views::{ViewProps, icons, sentence};
 use storescope::capsule::describe_read_error;
 use storescope::contents::InspectedBytes;
+use storescope::decode::num::long_of;
 use storescope::facts;
 use storescope::language::{Language, numbers};
 use storescope::recovery::Location;
@@ -73,7 +75,7 @@ fn render_bytes(
     language: Language,
     sender: &TimelineSender,
 ) -> Html {
-    let fields = Some(&inspected.fields).filter(|fields| !fields.rows.is_empty());
+    let fields = decoded_fields(inspected);
     let rows = byte_rows::rows(inspected.from, &inspected.bytes, fields);
     let hex_rows = rows
         .iter()
@@ -109,49 +111,28 @@ fn render_page_heading(
     language: Language,
     sender: &TimelineSender,
 ) -> Html {
-    let InspectedBytes {
-        place: location,
-        from,
-        bytes,
-        fields,
-        ..
-    } = inspected;
-    let offset = i64::try_from(fields.start.max(*from)).unwrap_or(i64::MAX);
+    let location = &inspected.place;
+    // The heading names the start of the record, or of the page if the record starts before it.
+    let offset = long_of(inspected.fields.start.max(inspected.from));
     let position = facts! { file = log_bars::short_name(location.file.name()), offset = offset };
     let snapshot_key = match location.image {
         StoreSnapshotPoint::AfterLoad => "bytes.after-load",
         StoreSnapshotPoint::AfterReput => "bytes.after-reput",
         StoreSnapshotPoint::Before | StoreSnapshotPoint::Missing => "bytes.before",
     };
-    let bytes_to_copy = byte_rows::field_bytes(*from, bytes, fields, selected_field);
-    let end = page_range(inspected).end;
-    let previous_page = (*from > 0).then(|| from.saturating_sub(PAGE_BYTES));
-    let next_page = (end < inspected.file_size).then_some(end);
+    let copyable = bytes_to_copy(inspected, selected_field);
+    let on_copy = sender.callback(TimelineMsg::Copy);
+    let pages = AdjacentPages::of(inspected, PAGE_BYTES);
+    let page_button = |key, icon, start| render_page_button(key, icon, start, language, sender);
     html! {
         <div class="place">
             <span title={location.file.as_str().to_owned()}>
                 { language.plain("bytes.of-file", &position) }
             </span>
             <span class="quiet">{ language.text(snapshot_key) }</span>
-            { clipboard::render_copy_buttons(
-                bytes_to_copy,
-                &sender.callback(TimelineMsg::Copy),
-                language,
-            ) }
-            { render_page_button(
-                "bytes.earlier",
-                icons::step_back_icon(),
-                previous_page,
-                language,
-                sender,
-            ) }
-            { render_page_button(
-                "bytes.later",
-                icons::step_forward_icon(),
-                next_page,
-                language,
-                sender,
-            ) }
+            { clipboard::render_copy_buttons(copyable, &on_copy, language) }
+            { page_button("bytes.earlier", icons::step_back_icon(), pages.previous) }
+            { page_button("bytes.later", icons::step_forward_icon(), pages.next) }
         </div>
     }
 }
@@ -166,7 +147,7 @@ fn render_hex_row(
     let runs = row.runs.iter().map(|run| {
         let field = run.field;
         let class = run_classes(run, selected_field);
-        let onclick = sender.callback(move |_| TimelineMsg::Field(field));
+        let onclick = sender.callback(move |_| TimelineMsg::SelectField(field));
         html! { <span {class} title={field_name(run, inspected)} {onclick}>{ &run.hex }</span> }
     });
     html! {
@@ -188,8 +169,8 @@ fn render_page_button(
     sender: &TimelineSender,
 ) -> Html {
     let label = language.text(key);
-    let onclick =
-        page_start.map(|from| sender.callback(move |_: MouseEvent| TimelineMsg::Bytes { from }));
+    let onclick = page_start
+        .map(|from| sender.callback(move |_: MouseEvent| TimelineMsg::ShowBytes { from }));
     html! {
         <button class="turn" disabled={page_start.is_none()} title={label} aria-label={label}
                 {onclick}>
@@ -213,13 +194,13 @@ fn render_fields(
         .map(|(index, field)| {
             let is_selected = selected_field == Some(index);
             let onclick = if is_selected {
-                sender.callback(|_| TimelineMsg::Field(None))
+                sender.callback(|_| TimelineMsg::SelectField(None))
             } else {
                 select_field_on_click(index, field.start, inspected, sender)
             };
             let is_wrong = byte_rows::tone(&field.value) == Tone::Lost;
             let class = classes!(is_selected.then_some("on"), is_wrong.then_some("wrong"));
-            let start = numbers::offset(i64::try_from(field.start).unwrap_or(i64::MAX));
+            let start = numbers::offset(long_of(field.start));
             html! {
                 <tr {class} data-field={field.name.clone()}>
                     <th scope="row">
@@ -246,9 +227,9 @@ fn select_field_on_click(
 ) -> Callback<MouseEvent> {
     let is_on_page = page_range(inspected).contains(&start);
     sender.batch_callback(move |_| {
-        let mut messages = vec![TimelineMsg::Field(Some(index))];
+        let mut messages = vec![TimelineMsg::SelectField(Some(index))];
         if !is_on_page {
-            messages.push(TimelineMsg::Bytes { from: start });
+            messages.push(TimelineMsg::ShowBytes { from: start });
         }
         messages
     })

@@ -33,12 +33,9 @@ fn render_counter(counter: &Counter, context: &StepRenderContext<'_>) -> Html {
             numbers::grouped(value)
         }
     };
-    let increase = (counter.more != 0).then(|| {
-        language.plain(
-            "counter.more",
-            &facts! { more = format_value(counter.more) },
-        )
-    });
+    let increase = counter.more;
+    let increase_label = (increase != 0)
+        .then(|| language.plain("counter.more", &facts! { more = format_value(increase) }));
     let label = broker_text(
         &context.loaded.outcome,
         &format!("counter.{}", counter.id),
@@ -47,15 +44,15 @@ fn render_counter(counter: &Counter, context: &StepRenderContext<'_>) -> Html {
     let class = classes!(
         "counter",
         format!("counter-{}", counter.id),
-        increase.is_some().then_some("changed")
+        increase_label.is_some().then_some("changed")
     );
     html! {
         <div {class} data-counter={counter.id} data-value={counter.value.to_string()}
-             data-more={counter.more.to_string()} title={numbers::grouped(counter.value)}>
+             data-more={increase.to_string()} title={numbers::grouped(counter.value)}>
             <dt>{ label }</dt>
             <dd>
                 { format_value(counter.value) }
-                if let Some(increase) = increase { <b>{ increase }</b> }
+                if let Some(text) = increase_label { <b>{ text }</b> }
             </dd>
         </div>
     }

@@ -108,12 +108,12 @@ impl TimelineView {
     /// Returns the log offset that the selected step, or the position inside it, concerns.
     pub(super) fn focused_log_offset(&self, ctx: &Context<Self>) -> Option<i64> {
         let loaded = &ctx.props().loaded;
-        self.playback.inside.or_else(|| {
+        self.playback.offset_in_step.or_else(|| {
             selection::log_offset_to_magnify(
                 &loaded.outcome,
                 &loaded.replay,
                 self.playback.selected,
-                loaded.basis.deciding,
+                loaded.verdict_data.deciding,
             )
         })
     }

@@ -19,7 +19,8 @@ pub fn render_message_slider(
     };
     let language = context.language;
     let (messages_read, is_exact) = playback.messages_read(&run);
-    let offset = playback.inside.unwrap_or(run.stretch.to);
+    let step_end = run.stretch.to;
+    let offset = playback.offset_in_step.unwrap_or(step_end);
     let facts = facts! { number = messages_read, of = run.messages, offset = offset };
     let key = if is_exact {
         "inside.message"
@@ -27,7 +28,10 @@ pub fn render_message_slider(
         "inside.about"
     };
     let oninput = sender.batch_callback(|event: InputEvent| {
-        input_value(&event).parse().ok().map(TimelineMsg::Message)
+        input_value(&event)
+            .parse()
+            .ok()
+            .map(TimelineMsg::SelectMessage)
     });
     let label = language.text("inside.label");
     let position = language.plain(key, &facts);

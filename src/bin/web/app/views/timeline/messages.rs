@@ -44,51 +44,50 @@ impl TimelineSender {
 pub enum TimelineMsg {
     Select(u32),
     /// Selects the step that a sample's description refers to, and keeps that description open.
-    Watch(u32),
+    SelectFromStory(u32),
     Move(StepMove),
     Scrub(PointerEvent),
     SelectDeciding,
     /// Expands or collapses the group that starts at a step.
-    Fold {
+    ToggleGroup {
         first: u32,
     },
     /// Expands or collapses the group that contains the selected step.
-    FoldHere,
+    ToggleSelectedGroup,
     ShiftSteps(isize),
     /// Scrolls the step list to the selected step, one frame after a long jump.
-    CatchUp,
-    Play,
+    RevealSelectedStep,
+    TogglePlayback,
     Tick,
     Speed(usize),
     Faster,
     Slower,
     /// Goes to the message with this number inside the selected step.
-    Message(i64),
-    ByMessage {
-        forward: bool,
-    },
+    SelectMessage(i64),
+    NextMessage,
+    PreviousMessage,
     SubSteps(SubStepRange, Result<SubSteps, String>),
     Zoom(ZoomCommand),
     Wheel(WheelEvent),
     Drag(PointerEvent),
-    Drop,
-    Lanes(QueueRowFilter),
-    Map(DiagramClickAction),
-    Partitions(DiagramClickAction),
+    EndDrag,
+    FilterQueues(QueueRowFilter),
+    LogClicked(DiagramClickAction),
+    PartitionClicked(DiagramClickAction),
     /// The worker's reply with the records in this zoomed-in range of the log.
     CloseUpRecords((i64, i64), Result<Vec<LogRecordSpan>, ReadError>),
     /// The worker's reply with the bytes in this zoomed-in range of the log.
     CloseUpBytes((i64, i64), Result<InspectedBytes, ReadError>),
-    Table,
+    ToggleTable,
     SkippedCheck(skipped_check::SkippedValidationMsg),
     /// Shows or hides the offsets at which consumer groups resume.
     ToggleConsumers,
     Show(SidePanel),
-    Record(Location),
-    Bytes {
+    SelectRecord(Location),
+    ShowBytes {
         from: u64,
     },
-    Field(Option<usize>),
+    SelectField(Option<usize>),
     Copy(String),
     Key(KeyboardEvent),
     Width(f64),
@@ -105,8 +104,9 @@ impl TimelineMsg {
                 | Self::Move(_)
                 | Self::Scrub(_)
                 | Self::SelectDeciding
-                | Self::Message(_)
-                | Self::ByMessage { .. }
+                | Self::SelectMessage(_)
+                | Self::NextMessage
+                | Self::PreviousMessage
         )
     }
 }

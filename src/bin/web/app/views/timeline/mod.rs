@@ -79,7 +79,7 @@ pub struct TimelineView {
     unmodified: Option<UnmodifiedRecovery>,
     panel: SidePanel,
     /// The element to scroll to after the next render.
-    reveal: Option<ScrollTarget>,
+    scroll_target: Option<ScrollTarget>,
     drawings: NodeRef,
     map_area: NodeRef,
     width: f64,
@@ -105,12 +105,12 @@ impl Component for TimelineView {
         let ViewProps {
             loaded, language, ..
         } = ctx.props();
-        let open = BTreeSet::new();
+        let expanded_groups = BTreeSet::new();
         let mut view = Self {
             playback: Playback::new(),
-            verdict: loaded.basis.verdict(&loaded.outcome, *language),
-            rows: steps::rows(&loaded.outcome.trace, &loaded.runs, &open),
-            expanded_groups: open,
+            verdict: loaded.verdict_data.verdict(&loaded.outcome, *language),
+            rows: steps::rows(&loaded.outcome.trace, &loaded.step_groups, &expanded_groups),
+            expanded_groups,
             rendered_rows: 0..0,
             scroll_timer: None,
             bytes_request: None,
@@ -136,7 +136,7 @@ impl Component for TimelineView {
             } else {
                 SidePanel::Rule
             },
-            reveal: None,
+            scroll_target: None,
             drawings: NodeRef::default(),
             map_area: NodeRef::default(),
             width: 0.0,
@@ -156,7 +156,10 @@ impl Component for TimelineView {
         // Rebuild the verdict when the language changes, and when the worker sends the count of
         // lost messages after the first render.
         if old.language != new.language || old.loaded.outcome.losses != new.loaded.outcome.losses {
-            self.verdict = new.loaded.basis.verdict(&new.loaded.outcome, new.language);
+            self.verdict = new
+                .loaded
+                .verdict_data
+                .verdict(&new.loaded.outcome, new.language);
         }
         if old.consumer_offsets != new.consumer_offsets {
             self.update_consumer_resume_offsets(ctx);
@@ -184,7 +187,7 @@ impl Component for TimelineView {
         if !self.is_laid_out() {
             return;
         }
-        match self.reveal.take() {
+        match self.scroll_target.take() {
             Some(ScrollTarget::Step) => step_list::scroll_to_current_step(),
             Some(ScrollTarget::Field) => byte_panel::scroll_to_selected_field(),
             None => {}
@@ -293,7 +296,11 @@ impl TimelineView {
 
     fn rebuild_step_rows(&mut self, ctx: &Context<Self>) {
         let loaded = &ctx.props().loaded;
-        self.rows = steps::rows(&loaded.outcome.trace, &loaded.runs, &self.expanded_groups);
+        self.rows = steps::rows(
+            &loaded.outcome.trace,
+            &loaded.step_groups,
+            &self.expanded_groups,
+        );
         self.reveal_selected_step();
     }
 
@@ -306,7 +313,9 @@ impl TimelineView {
         }
         let link = ctx.link().clone();
         self.scroll_timer.get_or_insert_with(|| {
-            Timeout::new(FRAME_MS, move || link.send_message(TimelineMsg::CatchUp))
+            Timeout::new(FRAME_MS, move || {
+                link.send_message(TimelineMsg::RevealSelectedStep)
+            })
         });
     }
 
@@ -314,6 +323,6 @@ impl TimelineView {
         self.scroll_timer = None;
         let at = steps::row_index_of(&self.rows, self.playback.selected).unwrap_or(0);
         self.rendered_rows = steps::window_around(&self.rendered_rows, at, self.rows.len());
-        self.reveal = Some(ScrollTarget::Step);
+        self.scroll_target = Some(ScrollTarget::Step);
     }
 }

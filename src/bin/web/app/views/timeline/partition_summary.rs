@@ -21,8 +21,11 @@ pub fn render_partition_summary(props: &ViewProps) -> Html {
         return html! {};
     }
     let open_filtered = |filter: PartitionFilter| {
-        let set_filter = Navigation::Filter(View::Partitions, filter.to_string());
-        props.navigate_on_click(props.route.in_view(View::Partitions).navigate(set_filter))
+        props.navigate_on_click(
+            props
+                .route
+                .in_filtered(View::Partitions, filter.to_string()),
+        )
     };
     let counts = partitions::counts_by_verdict(all_partitions);
     let chips = counts.into_iter().map(|(verdict, count)| {
@@ -30,7 +33,9 @@ pub fn render_partition_summary(props: &ViewProps) -> Html {
             verdicts: [verdict].into(),
             ..PartitionFilter::default()
         };
-        render_verdict_chip(props, verdict, count, None, open_filtered(filter))
+        // These chips are links, not toggles.
+        let is_pressed = None;
+        render_verdict_chip(props, verdict, count, is_pressed, open_filtered(filter))
     });
     // The partitions and the verdicts are both ordered worst first.
     let worst = all_partitions

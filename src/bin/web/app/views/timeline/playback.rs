@@ -9,6 +9,7 @@
 use crate::app::state::LoadedStore;
 use gloo::timers::callback::Timeout;
 use std::collections::VecDeque;
+use storescope::decode::num::long_of;
 use storescope::recovery::replay::map::StoreStateAtStep;
 use storescope::recovery::replay::sub_steps::{RunOfMessages, SubStep, SubStepRange, SubSteps};
 use storescope::view_model::common::steps::{self, StepRow};
@@ -19,7 +20,7 @@ use storescope::view_model::navigation::route::Navigation;
 pub struct Playback {
     pub selected: u32,
     /// The log offset up to which the selected step has read, if the player is inside that step.
-    pub inside: Option<i64>,
+    pub offset_in_step: Option<i64>,
     pub before: StoreStateAtStep,
     pub now: StoreStateAtStep,
     sub_steps: SubStepRequestState,
@@ -62,7 +63,7 @@ impl Playback {
     pub fn new() -> Self {
         Self {
             selected: 0,
-            inside: None,
+            offset_in_step: None,
             before: StoreStateAtStep::default(),
             now: StoreStateAtStep::default(),
             sub_steps: SubStepRequestState::Nothing,
@@ -72,37 +73,39 @@ impl Playback {
         }
     }
 
-    /// Moves to the state after `step` or, if `inside` is set, to that log offset within the step.
+    /// Moves to the state after `step`, or to `offset_in_step` if the step reads several messages.
     /// `rows` tells which steps are collapsed into groups.
     pub fn seek(
         &mut self,
         loaded: &LoadedStore,
         rows: &[StepRow],
         step: u32,
-        inside: Option<i64>,
+        offset_in_step: Option<i64>,
         requester: &SubStepRequester,
     ) {
         self.selected = step;
-        let run = self.messages_in_selected_step(loaded);
-        self.inside = if run.is_some() { inside } else { None };
-        let state_after = |step| loaded.replay.at(&loaded.outcome.trace, step);
-        let previous_step = match steps::row_index_of(rows, step).and_then(|index| rows.get(index))
+        let previous_step = first_step_of_row(rows, step).saturating_sub(1);
+        self.before = loaded.replay.at(&loaded.outcome.trace, previous_step);
+        if let Some(offset) = offset_in_step
+            && let Some(run) = self.messages_in_selected_step(loaded)
         {
-            Some(StepRow::Group { first, .. }) => first.saturating_sub(1),
-            _ => step.saturating_sub(1),
-        };
-        self.before = state_after(previous_step);
-        if let (Some(offset), Some(run)) = (self.inside, run) {
+            self.offset_in_step = Some(offset);
             self.request_sub_steps(run.stretch, requester);
             self.now = self.state_at_offset(loaded, offset, &run);
         } else {
-            let frame = self.frames.front().filter(|frame| frame.step == step);
-            self.now = match frame.and_then(|frame| frame.share) {
-                Some(share) => {
-                    animation::state_during(&loaded.outcome, &loaded.replay, step, share)
-                }
-                None => state_after(step),
-            };
+            self.offset_in_step = None;
+            self.now = self.state_in_current_frame(loaded);
+        }
+    }
+
+    /// Returns the interpolated state while the selected step is animated, and otherwise the state
+    /// after that step.
+    fn state_in_current_frame(&self, loaded: &LoadedStore) -> StoreStateAtStep {
+        let step = self.selected;
+        let frame = self.frames.front().filter(|frame| frame.step == step);
+        match frame.and_then(|frame| frame.share) {
+            Some(share) => animation::state_during(&loaded.outcome, &loaded.replay, step, share),
+            None => loaded.replay.at(&loaded.outcome.trace, step),
         }
     }
 
@@ -177,7 +180,7 @@ impl Playback {
     /// Returns how many of the step's messages have been read, and whether that number is exact
     /// rather than estimated.
     pub fn messages_read(&self, run: &RunOfMessages) -> (i64, bool) {
-        let Some(offset) = self.inside else {
+        let Some(offset) = self.offset_in_step else {
             return (run.messages, true);
         };
         match self.loaded_sub_steps(run.stretch) {
@@ -204,16 +207,7 @@ impl Playback {
             return Navigation::Inside(step, from);
         }
         let offset = match self.loaded_sub_steps(run.stretch) {
-            Some(sub_steps) => {
-                let is_before = |sub_step: &SubStep| {
-                    i64::try_from(sub_step.messages).unwrap_or(i64::MAX) < message_count
-                };
-                let index = sub_steps.moments.partition_point(is_before);
-                sub_steps
-                    .moments
-                    .get(index)
-                    .map_or(to, |sub_step| sub_step.log_offset)
-            }
+            Some(sub_steps) => offset_after_messages(sub_steps, message_count).unwrap_or(to),
             // The worker has not sent the messages' offsets yet, so estimate the offset. The
             // selection later moves to the last message before it.
             None => {
@@ -221,40 +215,52 @@ impl Playback {
                 from.saturating_add(((to - from) as f64 * share) as i64)
             }
         };
+        // The end of the step's range is exclusive.
         Navigation::Inside(step, offset.min(to - 1).max(from))
     }
 
-    /// Returns the navigation to the next or previous message at which playback can stop inside the
-    /// selected step.
-    pub fn navigation_to_adjacent_message(
-        &self,
-        run: &RunOfMessages,
-        forward: bool,
-    ) -> Option<Navigation> {
-        let step = self.selected;
+    /// Returns the navigation to the next message at which playback can stop inside the selected
+    /// step, or `None` at the end of the step.
+    pub fn navigation_to_next_message(&self, run: &RunOfMessages) -> Option<Navigation> {
+        let Some(sub_steps) = self.loaded_sub_steps(run.stretch) else {
+            // The messages' offsets are not known yet, so enter the step at its start.
+            return Some(Navigation::Inside(self.selected, run.stretch.from));
+        };
+        let next = self
+            .current_sub_step(sub_steps)
+            .map_or(0, |index| index + 1);
+        self.navigation_to_sub_step(sub_steps, next)
+    }
+
+    /// Returns the navigation to the previous message at which playback can stop inside the
+    /// selected step, or `None` at the start of the step.
+    pub fn navigation_to_previous_message(&self, run: &RunOfMessages) -> Option<Navigation> {
         let SubStepRange { from, to, .. } = run.stretch;
         let Some(sub_steps) = self.loaded_sub_steps(run.stretch) else {
-            // The messages' offsets are not known yet, so enter the step at one of its ends.
-            let offset = if forward { from } else { to - 1 };
-            return Some(Navigation::Inside(step, offset));
+            // The messages' offsets are not known yet, so enter the step at its last byte.
+            return Some(Navigation::Inside(self.selected, to - 1));
         };
-        // The current index is `None` before the step's first message.
-        let current = match self.inside {
+        match self.current_sub_step(sub_steps)?.checked_sub(1) {
+            Some(previous) => self.navigation_to_sub_step(sub_steps, previous),
+            None => Some(Navigation::Inside(self.selected, from)),
+        }
+    }
+
+    /// Returns the index of the shown sub-step, or `None` before the step's first message.
+    fn current_sub_step(&self, sub_steps: &SubSteps) -> Option<usize> {
+        match self.offset_in_step {
             None => sub_steps.moments.len().checked_sub(1),
             Some(offset) => sub_steps.at(offset),
-        };
-        let next = match (current, forward) {
-            (None, false) => return None,
-            (None, true) => 0,
-            (Some(0), false) => return Some(Navigation::Inside(step, from)),
-            (Some(index), false) => index - 1,
-            (Some(index), true) => index + 1,
-        };
-        let sub_step = sub_steps.moments.get(next)?;
-        Some(if next + 1 == sub_steps.moments.len() {
-            Navigation::Step(step)
+        }
+    }
+
+    /// Returns the navigation to a sub-step. The last sub-step is the end of the step itself.
+    fn navigation_to_sub_step(&self, sub_steps: &SubSteps, index: usize) -> Option<Navigation> {
+        let sub_step = sub_steps.moments.get(index)?;
+        Some(if index + 1 == sub_steps.moments.len() {
+            Navigation::Step(self.selected)
         } else {
-            Navigation::Inside(step, sub_step.log_offset)
+            Navigation::Inside(self.selected, sub_step.log_offset)
         })
     }
 
@@ -287,7 +293,7 @@ impl Playback {
 
     /// Returns true if there is nothing left to play.
     pub fn is_at_end(&self, loaded: &LoadedStore) -> bool {
-        self.inside.is_none() && self.selected >= loaded.step_count()
+        self.offset_in_step.is_none() && self.selected >= loaded.step_count()
     }
 
     /// Moves on to the next frame, and returns the navigation to it. Returns `None` at the end.
@@ -298,26 +304,46 @@ impl Playback {
         if shown_frame.is_some_and(|frame| frame.step != self.selected) {
             self.frames.clear();
         }
-        if let (Some(offset), Some(run)) = (self.inside, self.messages_in_selected_step(loaded)) {
-            if let Some(next) = self.next_offset_inside(&run, offset) {
-                return Some(Navigation::Inside(self.selected, next));
-            }
-            self.frames = [Frame {
-                step: self.selected,
-                share: None,
-                duration_ms: STEP_MS,
-            }]
-            .into();
-        } else if self.frames.is_empty() {
-            let frames = animation::frames_after(&loaded.outcome, rows, self.selected);
-            let step = frames.last()?.step;
-            if step == self.selected + 1
-                && let Some(run) = messages_to_play_singly(loaded, step)
-            {
-                return Some(Navigation::Inside(step, run.stretch.from));
-            }
-            self.frames = frames.into();
+        if let (Some(offset), Some(run)) =
+            (self.offset_in_step, self.messages_in_selected_step(loaded))
+        {
+            return Some(self.advance_inside_step(&run, offset));
         }
+        match self.frames.front() {
+            Some(frame) => Some(Navigation::Step(frame.step)),
+            None => self.advance_to_next_row(loaded, rows),
+        }
+    }
+
+    /// Moves to a later message of the selected step, or pauses on the end of that step.
+    fn advance_inside_step(&mut self, run: &RunOfMessages, offset: i64) -> Navigation {
+        if let Some(next) = self.next_offset_inside(run, offset) {
+            return Navigation::Inside(self.selected, next);
+        }
+        self.frames = [Frame {
+            step: self.selected,
+            share: None,
+            duration_ms: STEP_MS,
+        }]
+        .into();
+        Navigation::Step(self.selected)
+    }
+
+    /// Starts playing the next row of the step list. A single step that reads many messages is
+    /// played message by message instead of in frames.
+    fn advance_to_next_row(
+        &mut self,
+        loaded: &LoadedStore,
+        rows: &[StepRow],
+    ) -> Option<Navigation> {
+        let frames = animation::frames_after(&loaded.outcome, rows, self.selected);
+        let step = frames.last()?.step;
+        if step == self.selected + 1
+            && let Some(run) = messages_to_play_singly(loaded, step)
+        {
+            return Some(Navigation::Inside(step, run.stretch.from));
+        }
+        self.frames = frames.into();
         Some(Navigation::Step(self.frames.front()?.step))
     }
 
@@ -334,6 +360,21 @@ impl Playback {
         let sub_step = sub_steps.moments.get(next)?;
         (next + 1 < sub_steps.moments.len()).then_some(sub_step.log_offset)
     }
+}
+
+/// Returns the first step of the group whose row represents `step`, or else `step` itself.
+fn first_step_of_row(rows: &[StepRow], step: u32) -> u32 {
+    match steps::row_index_of(rows, step).and_then(|index| rows.get(index)) {
+        Some(StepRow::Group { first, .. }) => *first,
+        _ => step,
+    }
+}
+
+/// Returns the log offset of the first sub-step that has read at least `message_count` messages.
+fn offset_after_messages(sub_steps: &SubSteps, message_count: i64) -> Option<i64> {
+    let is_before = |sub_step: &SubStep| long_of(sub_step.messages) < message_count;
+    let index = sub_steps.moments.partition_point(is_before);
+    Some(sub_steps.moments.get(index)?.log_offset)
 }
 
 fn messages_read_in_step(loaded: &LoadedStore, step: u32) -> Option<RunOfMessages> {

@@ -59,9 +59,9 @@ fn render_buttons(
             </button>
         }
     };
-    let toggle_playback = sender.callback(|_| TimelineMsg::Play);
+    let toggle_playback = sender.callback(|_| TimelineMsg::TogglePlayback);
     let deciding_label = language.text("player.decide");
-    let is_at_deciding_step = context.selected == context.loaded.basis.deciding;
+    let is_at_deciding_step = context.selected == context.loaded.verdict_data.deciding;
     html! {
         <div class="buttons">
             { move_button("first-step", "palette.first", icons::skip_to_start(), StepMove::First) }

@@ -43,6 +43,7 @@ impl TimelineView {
             shows_table: self.shows_table,
             shows_consumers: self.shows_consumers,
         };
+        let on_skipped_check = sender.callback(TimelineMsg::SkippedCheck);
         html! {
             <div class="recovery">
                 { banner::render_compact_banner(props) }
@@ -63,8 +64,7 @@ impl TimelineView {
                             { render_message_slider(&context, &self.playback, sender) }
                         </div>
                     </section>
-                    { self.skipped_check
-                        .render(props, &sender.callback(TimelineMsg::SkippedCheck)) }
+                    { self.skipped_check.render(props, &on_skipped_check) }
                     { render_verdict_details(&context, &self.verdict, props, sender) }
                     { render_partition_summary(props) }
                 </div>
@@ -90,7 +90,7 @@ impl TimelineView {
         let context = self.step_context(ctx);
         let window = self.zoom_range(ctx);
         let selected = props.route.place.as_ref();
-        let on_record = sender.callback(TimelineMsg::Record);
+        let on_record = sender.callback(TimelineMsg::SelectRecord);
         html! {
             <div ref={self.drawings.clone()}>
                 if self.is_laid_out() && !self.shows_table {
@@ -132,8 +132,8 @@ impl TimelineView {
             <div class="tracks">
                 <div ref={self.map_area.clone()} {class}
                      onpointerdown={sender.callback(TimelineMsg::Drag)} {onpointermove}
-                     onpointerup={sender.callback(|_| TimelineMsg::Drop)}
-                     onpointercancel={sender.callback(|_| TimelineMsg::Drop)}>
+                     onpointerup={sender.callback(|_| TimelineMsg::EndDrag)}
+                     onpointercancel={sender.callback(|_| TimelineMsg::EndDrag)}>
                     if self.is_laid_out() { { self.render_interactive_diagram(ctx, sender) } }
                 </div>
                 if self.is_laid_out() {
@@ -159,10 +159,10 @@ impl TimelineView {
             window,
             controls: Some(InteractiveDiagramSettings {
                 queues: self.queues_to_draw(ctx),
-                choice: &self.queue_filter,
-                folds: self.folds,
-                readers: self.consumers.as_ref(),
-                on_command: sender.callback(TimelineMsg::Map),
+                queue_filter: &self.queue_filter,
+                expanded_groups: self.folds,
+                resume_points: self.consumers.as_ref(),
+                on_command: sender.callback(TimelineMsg::LogClicked),
             }),
             overlay: &overlay,
             ..LogDiagramOptions::compact("map")
@@ -197,7 +197,7 @@ impl TimelineView {
         let step = Some(context.selected);
         let drawing = diagram::partitions::draw(&input, self.partition_folds, step, context.width);
         let interaction = DiagramInteraction {
-            on_command: Some(&sender.callback(TimelineMsg::Partitions)),
+            on_command: Some(&sender.callback(TimelineMsg::PartitionClicked)),
             terms: None,
         };
         svg::render_diagram("partition-map", &drawing, interaction, html! {})

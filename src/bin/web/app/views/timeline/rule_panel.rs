@@ -23,9 +23,10 @@ pub fn render_rule_panel(context: &StepRenderContext<'_>) -> Html {
     let glossary = context.broker_glossary();
     let rule_text = |name: &str| {
         let key = format!("rule.{}.{name}", step.rule);
-        language.find(&key).map(|_| {
-            render_with_glossary_tooltips(&language.sentence(&key, &step.facts), &glossary)
-        })
+        // Not every rule has both texts.
+        language.find(&key)?;
+        let text = language.sentence(&key, &step.facts);
+        Some(render_with_glossary_tooltips(&text, &glossary))
     };
     let family = outcome.broker.family.as_str();
     let releases = side_by_side::describe_rule_releases(rule, family, language);

@@ -51,12 +51,12 @@ pub struct SkippedValidationCard {
 
 impl SkippedValidationCard {
     /// Creates the card, and starts the full check at once if the store is small.
-    pub fn new(props: &ViewProps, link: &Callback<SkippedValidationMsg>) -> Self {
+    pub fn new(props: &ViewProps, on_msg: &Callback<SkippedValidationMsg>) -> Self {
         let mut card = Self::default();
         let outcome = &props.loaded.outcome;
         let skips_validation = !outcome.spared.is_empty();
         if skips_validation && outcome.ledger.total.bytes <= LARGE_LOG_BYTES {
-            card.start_full_check(props, link);
+            card.start_full_check(props, on_msg);
         }
         card
     }
@@ -66,12 +66,12 @@ impl SkippedValidationCard {
         &mut self,
         msg: SkippedValidationMsg,
         props: &ViewProps,
-        link: &Callback<SkippedValidationMsg>,
+        on_msg: &Callback<SkippedValidationMsg>,
     ) {
         match msg {
-            SkippedValidationMsg::Check => self.start_full_check(props, link),
+            SkippedValidationMsg::Check => self.start_full_check(props, on_msg),
             SkippedValidationMsg::Checked(checked) => self.report = Some(checked),
-            SkippedValidationMsg::WhatIf => self.simulate_deletions(props, link),
+            SkippedValidationMsg::WhatIf => self.simulate_deletions(props, on_msg),
             SkippedValidationMsg::WhatIfResult(number, summary) => {
                 if let Some(slot) = self.summaries.get_mut(number) {
                     *slot = Some(summary);
@@ -81,8 +81,9 @@ impl SkippedValidationCard {
     }
 
     /// Renders the card, or nothing if startup does not skip its validation.
-    pub fn render(&self, props: &ViewProps, link: &Callback<SkippedValidationMsg>) -> Html {
-        if props.loaded.outcome.spared.is_empty() {
+    pub fn render(&self, props: &ViewProps, on_msg: &Callback<SkippedValidationMsg>) -> Html {
+        let skips_validation = !props.loaded.outcome.spared.is_empty();
+        if !skips_validation {
             return html! {};
         }
         let language = props.language;
@@ -99,7 +100,7 @@ impl SkippedValidationCard {
                     </div>
                     <div>
                         <h2>{ language.text("self-check.audit") }</h2>
-                        { self.render_full_check(props, link) }
+                        { self.render_full_check(props, on_msg) }
                     </div>
                 </div>
                 <p class="quiet" id="no-file-checksum">
@@ -110,7 +111,7 @@ impl SkippedValidationCard {
                 } else if props.loaded.has_file_contents() {
                     <p>
                         <button class="small" id="what-if-no-flag"
-                                onclick={link.reform(|_| SkippedValidationMsg::WhatIf)}>
+                                onclick={on_msg.reform(|_| SkippedValidationMsg::WhatIf)}>
                             { language.text("self-check.what-if") }
                         </button>
                     </p>
@@ -121,7 +122,11 @@ impl SkippedValidationCard {
 
     /// Renders the result of the full check, and until then its progress or the button that starts
     /// it.
-    fn render_full_check(&self, props: &ViewProps, link: &Callback<SkippedValidationMsg>) -> Html {
+    fn render_full_check(
+        &self,
+        props: &ViewProps,
+        on_msg: &Callback<SkippedValidationMsg>,
+    ) -> Html {
         let language = props.language;
         if let Some(report) = &self.report {
             return render_check_result(report, props);
@@ -130,7 +135,7 @@ impl SkippedValidationCard {
             return html! { <p class="quiet" role="status">{ language.text("check.running") }</p> };
         }
         let size = facts! { bytes = props.loaded.outcome.ledger.total.bytes };
-        let onclick = link.reform(|_| SkippedValidationMsg::Check);
+        let onclick = on_msg.reform(|_| SkippedValidationMsg::Check);
         html! {
             <p>
                 <button class="small" id="check-all" {onclick}>
@@ -140,23 +145,23 @@ impl SkippedValidationCard {
         }
     }
 
-    fn start_full_check(&mut self, props: &ViewProps, link: &Callback<SkippedValidationMsg>) {
+    fn start_full_check(&mut self, props: &ViewProps, on_msg: &Callback<SkippedValidationMsg>) {
         self.is_checking = true;
-        let link = link.clone();
+        let on_msg = on_msg.clone();
         props.queries.send(query::Check, move |report| {
-            link.emit(SkippedValidationMsg::Checked(report))
+            on_msg.emit(SkippedValidationMsg::Checked(report))
         });
     }
 
     /// Simulates startup once for each set of files that lets the broker skip validation (such as a
     /// clean-shutdown marker), with that set deleted.
-    fn simulate_deletions(&mut self, props: &ViewProps, link: &Callback<SkippedValidationMsg>) {
+    fn simulate_deletions(&mut self, props: &ViewProps, on_msg: &Callback<SkippedValidationMsg>) {
         self.is_what_if_requested = true;
         let loaded = &props.loaded;
         let sets = &loaded.outcome.spared;
         self.summaries = vec![None; sets.len()];
         for (number, files) in sets.iter().enumerate() {
-            let link = link.clone();
+            let on_msg = on_msg.clone();
             let what_if = WhatIf {
                 asked: loaded.options.clone(),
                 edits: files.iter().cloned().map(Edit::delete).collect(),
@@ -164,7 +169,7 @@ impl SkippedValidationCard {
             props
                 .queries
                 .send(query::SummarizeWhatIf { what_if }, move |summary| {
-                    link.emit(SkippedValidationMsg::WhatIfResult(number, summary));
+                    on_msg.emit(SkippedValidationMsg::WhatIfResult(number, summary));
                 });
         }
     }
@@ -175,7 +180,10 @@ impl SkippedValidationCard {
         let language = props.language;
         let outcome = &props.loaded.outcome;
         let unmodified_label = language.text("self-check.as-it-is").to_owned();
-        let results = outcome.spared.iter().zip(&self.summaries);
+        let unmodified_row =
+            render_outcome_row(unmodified_label, &OutcomeSummary::of(outcome), language);
+        let deleted_sets = &outcome.spared;
+        let results = deleted_sets.iter().zip(&self.summaries);
         let deletion_rows =
             results.map(|(files, summary)| render_deletion_row(files, summary.as_ref(), language));
         let cost_note = language.sentence("self-check.cost", &Facts::new());
@@ -183,14 +191,7 @@ impl SkippedValidationCard {
             <>
                 <table class="list" id="what-if-table">
                     { render_table_head(&WHAT_IF_COLUMNS, language) }
-                    <tbody>
-                        { render_outcome_row(
-                            unmodified_label,
-                            &OutcomeSummary::of(outcome),
-                            language,
-                        ) }
-                        { for deletion_rows }
-                    </tbody>
+                    <tbody>{ unmodified_row }{ for deletion_rows }</tbody>
                 </table>
                 <p class="quiet">{ sentence::render_sentence(&cost_note) }</p>
             </>
@@ -259,27 +260,38 @@ fn render_outcome_row(label: String, summary: &OutcomeSummary, language: Languag
     }
 }
 
-/// Renders the damage that the full check found, which consumers would run into.
-fn render_check_result(report: &CheckReport, props: &ViewProps) -> Html {
-    let language = props.language;
-    // Count the problems that startup itself encounters and handles. The others stay in the files,
-    // and consumers will run into them.
+/// Returns the number of problems that startup does not encounter. They stay in the files, and
+/// consumers will run into them.
+fn unhandled_problem_count(report: &CheckReport) -> usize {
     let handled = report.startup_affecting_problem_count();
-    let unhandled = report.problem_count().saturating_sub(handled);
+    report.problem_count().saturating_sub(handled)
+}
+
+/// Says how many problems stay in the files and how many startup handles, or that there are none.
+fn check_verdict(report: &CheckReport, language: Language) -> Sentence {
+    let handled = report.startup_affecting_problem_count();
+    let unhandled = unhandled_problem_count(report);
+    let totals = facts! { records = report.seen.messages, n = unhandled };
+    if report.problem_count() == 0 {
+        return language.sentence("self-check.audit.sound", &totals);
+    }
     let mut verdict = Sentence::default();
-    if unhandled > 0 || handled == 0 {
-        let key = if unhandled == 0 {
-            "self-check.audit.sound"
-        } else {
-            "self-check.audit.wrong"
-        };
-        let totals = facts! { records = report.seen.messages, n = unhandled };
-        verdict = language.sentence(key, &totals);
+    if unhandled > 0 {
+        verdict = language.sentence("self-check.audit.wrong", &totals);
     }
     if handled > 0 {
         verdict = verdict.then(language.sentence("self-check.audit.met", &facts! { n = handled }));
     }
+    verdict
+}
+
+/// Renders the damage that the full check found, which consumers would run into.
+fn render_check_result(report: &CheckReport, props: &ViewProps) -> Html {
+    let language = props.language;
+    let unhandled = unhandled_problem_count(report);
+    let verdict = check_verdict(report, language);
     let open_check = props.navigate_on_click(props.route.in_view(View::Check));
+    // Severities are ordered worst first, so this keeps the errors and warnings.
     let problems = report
         .findings
         .iter()
@@ -296,7 +308,7 @@ fn render_check_result(report: &CheckReport, props: &ViewProps) -> Html {
                     </li>
                 }) }
             </ul>
-            if unhandled > 0 || handled > 0 {
+            if report.problem_count() > 0 {
                 <button class="small" onclick={open_check}>{ language.text("nav.check") }</button>
             }
         </div>

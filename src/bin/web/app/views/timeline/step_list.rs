@@ -36,22 +36,14 @@ pub fn render_step_list(
             .then_some(context.selected);
         html! {
             <StepRowView {key} row={row.clone()} {current} later={first > context.selected}
-                loaded={loaded.clone()} {language} link={sender.clone()} />
+                loaded={loaded.clone()} {language} sender={sender.clone()} />
         }
     };
-    let shift_button = |key, hidden_count: usize, shift: isize| {
+    let shift_button = |key, hidden_count: usize, shift| {
         let label = language.plain(key, &facts! { n = hidden_count });
-        html! {
-            if hidden_count > 0 {
-                <li class="rest">
-                    <button class="plain"
-                            onclick={sender.callback(move |_| TimelineMsg::ShiftSteps(shift))}>
-                        { label }
-                    </button>
-                </li>
-            }
-        }
+        (hidden_count > 0).then(|| render_shift_button(label, shift, sender))
     };
+    let later_count = rows.len().saturating_sub(window.end);
     html! {
         <section class="steps">
             <h2 id="steps-head">
@@ -63,14 +55,16 @@ pub fn render_step_list(
             <ol id="steps" aria-labelledby="steps-head">
                 { shift_button("steps.earlier", window.start, -ROWS_PER_SHIFT) }
                 <>{ for rows.get(window.clone()).unwrap_or(&[]).iter().map(render_row) }</>
-                { shift_button(
-                    "steps.later",
-                    rows.len().saturating_sub(window.end),
-                    ROWS_PER_SHIFT,
-                ) }
+                { shift_button("steps.later", later_count, ROWS_PER_SHIFT) }
             </ol>
         </section>
     }
+}
+
+/// Renders a list item that shows `shift` more rows. A negative number shows earlier rows.
+fn render_shift_button(label: String, shift: isize, sender: &TimelineSender) -> Html {
+    let onclick = sender.callback(move |_| TimelineMsg::ShiftSteps(shift));
+    html! { <li class="rest"><button class="plain" {onclick}>{ label }</button></li> }
 }
 
 #[derive(Properties)]
@@ -81,10 +75,10 @@ struct StepRowProps {
     later: bool,
     loaded: PtrEqRc<LoadedStore>,
     language: Language,
-    link: TimelineSender,
+    sender: TimelineSender,
 }
 
-/// Compares the properties except `link`, which always sends to the same timeline component.
+/// Compares the properties except `sender`, which always sends to the same timeline component.
 impl PartialEq for StepRowProps {
     fn eq(&self, other: &Self) -> bool {
         let appearance = |line: &Self| (line.current, line.later, line.language, line.loaded.token);
@@ -110,13 +104,13 @@ impl StepRowProps {
         let class = classes!(
             self.row_classes(),
             format!("step-{}", steps::tone(outcome, step).id()),
-            (number == self.loaded.basis.deciding).then_some("deciding")
+            (number == self.loaded.verdict_data.deciding).then_some("deciding")
         );
         Some(html! {
             <li {class}>
                 <button data-step={number.to_string()} data-rule={step.rule.to_string()}
                         aria-current={self.current.map(|_| "step")} tabindex={self.tabindex()}
-                        onclick={self.link.callback(move |_| TimelineMsg::Select(number))}>
+                        onclick={self.sender.callback(move |_| TimelineMsg::Select(number))}>
                     { self.render_label(number.to_string(), &steps::sentence(step, self.language)) }
                 </button>
             </li>
@@ -126,17 +120,17 @@ impl StepRowProps {
     /// Renders the row of the group that starts at the step `first`. A click selects the last step
     /// of a collapsed group, and collapses an expanded one.
     fn render_group(&self, first: u32, is_open: bool) -> Option<Html> {
-        let group = steps::group_containing(&self.loaded.runs, first)?;
+        let group = steps::group_containing(&self.loaded.step_groups, first)?;
         let description =
             partition_steps::group_sentence(&self.loaded.outcome, group, self.language);
         let last = group.last;
         let toggle = self
-            .link
-            .callback(move |_: MouseEvent| TimelineMsg::Fold { first });
+            .sender
+            .callback(move |_: MouseEvent| TimelineMsg::ToggleGroup { first });
         let onclick = if is_open {
             toggle.clone()
         } else {
-            self.link.callback(move |_| TimelineMsg::Select(last))
+            self.sender.callback(move |_| TimelineMsg::Select(last))
         };
         let toggle_label = self
             .language

@@ -32,7 +32,7 @@ pub fn render_sample_description_panel(
     let show_step_button = step.map(|step| {
         html! {
             <button id="story-step" class="small primary"
-                    onclick={sender.callback(move |_| TimelineMsg::Watch(step))}>
+                    onclick={sender.callback(move |_| TimelineMsg::SelectFromStory(step))}>
                 { language.text("story.show") }
             </button>
         }

@@ -21,29 +21,30 @@ impl TimelineView {
         match msg {
             // Selecting a step or a message.
             TimelineMsg::Select(step) => return navigate(ctx, Navigation::Step(step)),
-            TimelineMsg::Watch(step) => {
+            TimelineMsg::SelectFromStory(step) => {
                 self.playback.stop(loaded);
                 return navigate(ctx, Navigation::Step(step));
             }
             TimelineMsg::Move(step_move) => return self.move_selection(ctx, step_move),
             TimelineMsg::SelectDeciding => {
-                return navigate(ctx, Navigation::Step(loaded.basis.deciding));
+                return navigate(ctx, Navigation::Step(loaded.verdict_data.deciding));
             }
             TimelineMsg::Scrub(event) => return self.select_step_at_pointer(ctx, &event),
-            TimelineMsg::Message(number) => return self.select_message(ctx, number),
-            TimelineMsg::ByMessage { forward } => return self.move_by_message(ctx, forward),
+            TimelineMsg::SelectMessage(number) => return self.select_message(ctx, number),
+            TimelineMsg::NextMessage => return self.select_next_message(ctx),
+            TimelineMsg::PreviousMessage => return self.select_previous_message(ctx),
 
             // The step list.
-            TimelineMsg::Fold { first } => self.toggle_group(ctx, first),
-            TimelineMsg::FoldHere => return self.toggle_selected_group(ctx),
+            TimelineMsg::ToggleGroup { first } => self.toggle_group(ctx, first),
+            TimelineMsg::ToggleSelectedGroup => return self.toggle_selected_group(ctx),
             TimelineMsg::ShiftSteps(rows) => {
                 self.rendered_rows =
                     steps::extend_rendered_rows(&self.rendered_rows, rows, self.rows.len());
             }
-            TimelineMsg::CatchUp => self.reveal_selected_step(),
+            TimelineMsg::RevealSelectedStep => self.reveal_selected_step(),
 
             // Playback.
-            TimelineMsg::Play => self.toggle_playback(ctx),
+            TimelineMsg::TogglePlayback => self.toggle_playback(ctx),
             TimelineMsg::Tick => return self.play_next_frame(ctx),
             TimelineMsg::Speed(speed) => self.set_speed(speed),
             TimelineMsg::Faster => self.set_speed(self.playback.speed + 1),
@@ -59,17 +60,17 @@ impl TimelineView {
                 return navigate(ctx, Navigation::Zoom(self.range_after_zoom(ctx, command)));
             }
             TimelineMsg::Wheel(event) => {
-                return handle_event(
-                    ctx,
-                    &event,
-                    self.zoom_for_wheel(&event).map(TimelineMsg::Zoom),
-                );
+                let zoom = self.zoom_for_wheel(&event).map(TimelineMsg::Zoom);
+                return handle_event(ctx, &event, zoom);
             }
             TimelineMsg::Drag(event) => return self.on_drag(ctx, &event),
-            TimelineMsg::Drop => self.drag = None,
-            TimelineMsg::Lanes(filter) => return filter_queues(ctx, filter.to_string()),
-            TimelineMsg::Map(action) => return self.on_log_diagram_click(ctx, action),
-            TimelineMsg::Partitions(action) => return self.on_partition_diagram_click(ctx, action),
+            TimelineMsg::EndDrag => self.drag = None,
+            TimelineMsg::FilterQueues(filter) => return filter_queues(ctx, filter.to_string()),
+            TimelineMsg::LogClicked(action) => return self.on_log_diagram_click(ctx, action),
+            TimelineMsg::PartitionClicked(action) => {
+                return self.on_partition_diagram_click(ctx, action);
+            }
+            // A reply is stale if the user has zoomed or panned since the request.
             TimelineMsg::CloseUpRecords(window, _) | TimelineMsg::CloseUpBytes(window, _)
                 if self.close_up.window != Some(window) =>
             {
@@ -78,7 +79,7 @@ impl TimelineView {
             TimelineMsg::CloseUpRecords(_, records) => self.close_up.records = Some(records),
             TimelineMsg::CloseUpBytes(_, bytes) => self.close_up.bytes = Some(bytes),
             TimelineMsg::RecordsLoaded(reply) => return self.on_records_loaded(reply),
-            TimelineMsg::Table => self.shows_table = !self.shows_table,
+            TimelineMsg::ToggleTable => self.shows_table = !self.shows_table,
             TimelineMsg::ToggleConsumers => self.toggle_consumers(ctx),
             TimelineMsg::Width(width) => self.width = width,
 
@@ -89,16 +90,16 @@ impl TimelineView {
             }
             TimelineMsg::Show(SidePanel::Bytes) if !loaded.has_any_bytes() => return false,
             TimelineMsg::Show(panel) => self.show_panel(ctx, panel),
-            TimelineMsg::Record(location) => self.select_record(ctx, location),
-            TimelineMsg::Bytes { from } => self.turn_byte_page(ctx, from),
+            TimelineMsg::SelectRecord(location) => self.select_record(ctx, location),
+            TimelineMsg::ShowBytes { from } => self.turn_byte_page(ctx, from),
             TimelineMsg::BytesLoaded(reply) => return self.on_bytes_loaded(reply),
             TimelineMsg::Copy(text) => {
                 ctx.props().copy.emit(text);
                 return false;
             }
-            TimelineMsg::Field(field) => {
+            TimelineMsg::SelectField(field) => {
                 self.selected_field = field;
-                self.reveal = Some(ScrollTarget::Field);
+                self.scroll_target = Some(ScrollTarget::Field);
             }
             TimelineMsg::Key(event) => {
                 return handle_event(ctx, &event, keys::action_for_key(&event));
@@ -137,10 +138,17 @@ impl TimelineView {
             .is_some_and(|run| navigate(ctx, self.playback.navigation_to_message(&run, number)))
     }
 
-    fn move_by_message(&self, ctx: &Context<Self>, forward: bool) -> bool {
+    fn select_next_message(&self, ctx: &Context<Self>) -> bool {
         self.playback
             .messages_in_selected_step(&ctx.props().loaded)
-            .and_then(|run| self.playback.navigation_to_adjacent_message(&run, forward))
+            .and_then(|run| self.playback.navigation_to_next_message(&run))
+            .is_some_and(|navigation| navigate(ctx, navigation))
+    }
+
+    fn select_previous_message(&self, ctx: &Context<Self>) -> bool {
+        self.playback
+            .messages_in_selected_step(&ctx.props().loaded)
+            .and_then(|run| self.playback.navigation_to_previous_message(&run))
             .is_some_and(|navigation| navigate(ctx, navigation))
     }
 
@@ -154,10 +162,10 @@ impl TimelineView {
 
     fn toggle_selected_group(&self, ctx: &Context<Self>) -> bool {
         if let Some(group) =
-            steps::group_containing(&ctx.props().loaded.runs, self.playback.selected)
+            steps::group_containing(&ctx.props().loaded.step_groups, self.playback.selected)
         {
             ctx.link()
-                .send_message(TimelineMsg::Fold { first: group.first });
+                .send_message(TimelineMsg::ToggleGroup { first: group.first });
         }
         false
     }
@@ -183,7 +191,7 @@ impl TimelineView {
             return true;
         };
         // The frames of one step all have the same route, so navigating would not render them.
-        let keeps_route = self.playback.inside.is_none()
+        let keeps_route = self.playback.offset_in_step.is_none()
             && matches!(navigation, Navigation::Step(step) if step == self.playback.selected);
         if keeps_route {
             self.sync_with_route(ctx);
@@ -214,7 +222,7 @@ impl TimelineView {
             DiagramClickAction::Pin(name) => {
                 let mut filter = self.queue_filter.clone();
                 filter.toggle_pin(&name);
-                ctx.link().send_message(TimelineMsg::Lanes(filter));
+                ctx.link().send_message(TimelineMsg::FilterQueues(filter));
                 false
             }
             DiagramClickAction::Open(topic) => filter_queues(ctx, format!("{topic}/")),

@@ -28,10 +28,7 @@ pub fn render_verdict_details(
 ) -> Html {
     let language = context.language;
     let outcome = &context.loaded.outcome;
-    // The banner has the verdict. This card adds only why a startup fails.
-    let failure = (outcome.end.kind != EndKind::Started).then(|| consequence(outcome, language));
-    let reasons = (failure.into_iter().chain(verdict.because.iter().cloned()))
-        .fold(Sentence::default(), Sentence::then);
+    let reasons = verdict_reasons(verdict, context);
     let heading = what_happened(outcome, language)
         .unwrap_or_else(|| Sentence::plain(language.text("result.diagram")));
     let unlisted_losses = unlisted_losses_tile(view.repair_plans().unwrap_or_default(), language);
@@ -55,6 +52,18 @@ pub fn render_verdict_details(
             { render_findings(&context.loaded.outcome.findings, language) }
         </section>
     }
+}
+
+/// Joins the reasons for the verdict. The banner has the verdict itself, so it is repeated only if
+/// startup fails.
+fn verdict_reasons(verdict: &Verdict, context: &StepRenderContext<'_>) -> Sentence {
+    let language = context.language;
+    let outcome = &context.loaded.outcome;
+    let failure = (outcome.end.kind != EndKind::Started).then(|| consequence(outcome, language));
+    failure
+        .into_iter()
+        .chain(verdict.because.iter().cloned())
+        .fold(Sentence::default(), Sentence::then)
 }
 
 fn render_statistic_tile(tile: &StatTile) -> Html {

@@ -2,7 +2,9 @@
 //! that a high zoom level shows.
 
 use super::TimelineView;
-use super::map::phase_strip::{NAME_COLUMN_WIDTH, closest_target_ancestor, is_on_diagram_control};
+use super::map::phase_strip::{
+    NAME_COLUMN_WIDTH, capture_pointer, closest_target_ancestor, is_on_diagram_control,
+};
 use super::messages::{TimelineMsg, ZoomCommand};
 use crate::app::query;
 use crate::app::views::send_query;
@@ -48,6 +50,7 @@ impl TimelineView {
         let (full_range, window) = self.full_and_visible_range(ctx);
         let (from, to) = window;
         let focus = self.focused_log_offset(ctx);
+        // Zooming keeps the selected step's offset in place if it is visible.
         let centre = focus
             .filter(|offset| (from..=to).contains(offset))
             .unwrap_or(from.midpoint(to));
@@ -62,6 +65,7 @@ impl TimelineView {
                     location.map_or(0, |location| i64::try_from(location.length).unwrap_or(0));
                 scale::window_around(full_range, (start, start.saturating_add(length)))
             }
+            // The diagram can be panned only after the user has zoomed.
             ZoomCommand::Pan(_) if ctx.props().route.zoom.is_none() => None,
             ZoomCommand::Pan(share) => {
                 let distance = (to - from) as f64 * share;
@@ -107,61 +111,69 @@ impl TimelineView {
     /// Starts or continues panning the log diagram by a drag with Shift. Returns true if the view
     /// must be rendered again.
     pub(super) fn on_drag(&mut self, ctx: &Context<Self>, event: &PointerEvent) -> bool {
-        let (full_range, window) = self.full_and_visible_range(ctx);
         let is_secondary_button = event.button() > 0;
         if ctx.props().route.zoom.is_none() || is_secondary_button {
             return false;
         }
-        let x = f64::from(event.client_x());
         if event.type_() == "pointerdown" {
-            if !event.shift_key()
-                || event.target_dyn_into::<Element>().is_none()
-                || is_on_diagram_control(event)
-            {
-                return false;
-            }
-            if let Some(area) = closest_target_ancestor(event, ".map-area") {
-                // If capturing the pointer fails, the drag merely ends when the pointer leaves the
-                // diagram.
-                let _ = area.set_pointer_capture(event.pointer_id());
-            }
-            self.drag = Some((x, window));
-            return true;
+            return self.start_drag(ctx, event);
         }
-        let Some((start_x, (from, to))) = self.drag else {
-            return false;
-        };
-        let distance = (start_x - x) / self.log_diagram_width() * (to - from) as f64;
-        let panned = scale::pan_window(full_range, (from, to), distance as i64);
-        ctx.props().on_navigate.emit(Navigation::Zoom(Some(panned)));
+        if let Some((start_x, (from, to))) = self.drag {
+            let (full_range, _) = self.full_and_visible_range(ctx);
+            let x = f64::from(event.client_x());
+            let distance = (start_x - x) / self.log_diagram_width() * (to - from) as f64;
+            let panned = scale::pan_window(full_range, (from, to), distance as i64);
+            ctx.props().on_navigate.emit(Navigation::Zoom(Some(panned)));
+        }
         false
+    }
+
+    /// Starts a drag if Shift is held and the pointer is not on a control. Returns true if it did.
+    fn start_drag(&mut self, ctx: &Context<Self>, event: &PointerEvent) -> bool {
+        if !event.shift_key()
+            || event.target_dyn_into::<Element>().is_none()
+            || is_on_diagram_control(event)
+        {
+            return false;
+        }
+        if let Some(area) = closest_target_ancestor(event, ".map-area") {
+            capture_pointer(&area, event);
+        }
+        let (_, window) = self.full_and_visible_range(ctx);
+        self.drag = Some((f64::from(event.client_x()), window));
+        true
     }
 
     /// Fetches the records of the visible range if the range is small enough, and also its bytes if
     /// it is smaller still.
     pub(super) fn request_zoomed_records_and_bytes(&mut self, ctx: &Context<Self>) {
-        let loaded = &ctx.props().loaded;
-        let window = ctx.props().route.zoom;
         let previous = std::mem::take(&mut self.close_up);
-        self.close_up.window = window;
-        let Some((from, to)) = window.filter(|(from, to)| to - from <= close_up::MAX_RECORD_WINDOW)
-        else {
+        self.close_up.window = ctx.props().route.zoom;
+        let Some((from, to)) = self.close_up.window else {
             return;
         };
-        let window = (from, to);
+        if to - from > close_up::MAX_RECORD_WINDOW {
+            return;
+        }
         // Keep showing the previous records until the reply arrives.
         self.close_up.records = previous.records;
         let query = query::Records {
             around: from.midpoint(to),
+            // This is the distance on each side. The extra byte makes up for rounding down.
             bytes: u64::try_from((to - from) / 2 + 1).unwrap_or(0),
         };
         send_query(ctx, query, move |records| {
-            TimelineMsg::CloseUpRecords(window, records)
+            TimelineMsg::CloseUpRecords((from, to), records)
         });
-        if to - from > close_up::MAX_BYTE_WINDOW {
-            return;
+        if to - from <= close_up::MAX_BYTE_WINDOW {
+            self.request_zoomed_bytes(ctx, (from, to));
         }
-        let Some(location) = timeline::location_at(&loaded.outcome, from) else {
+    }
+
+    /// Fetches the bytes of a range of the log, from the file in which that range starts.
+    fn request_zoomed_bytes(&mut self, ctx: &Context<Self>, window: (i64, i64)) {
+        let (from, to) = window;
+        let Some(location) = timeline::location_at(&ctx.props().loaded.outcome, from) else {
             return;
         };
         let offset_in_file = i64::try_from(location.offset).unwrap_or(0);

@@ -3,9 +3,11 @@
 
 use std::ops::Range;
 use storescope::contents::InspectedBytes;
-use storescope::decode::Value;
+use storescope::decode::{FieldTree, Value};
 use storescope::facts;
 use storescope::language::Language;
+use storescope::recovery::Location;
+use storescope::store::StorePath;
 use storescope::view_model::browse::byte_rows::{self, ByteRun};
 use yew::{Classes, classes};
 
@@ -46,4 +48,42 @@ pub fn format_field_value(value: &Value, language: Language) -> String {
         let facts = facts! { stored = stored.to_owned(), computed = computed.to_owned() };
         language.plain("bytes.differs", &facts)
     })
+}
+
+/// The file offsets of the pages before and after the shown one, where the file has such a page.
+#[derive(Clone, Copy)]
+pub struct AdjacentPages {
+    pub previous: Option<u64>,
+    pub next: Option<u64>,
+}
+
+impl AdjacentPages {
+    /// Finds the pages next to the inspected bytes.
+    pub fn of(inspected: &InspectedBytes, page_bytes: u64) -> Self {
+        let Range { start, end } = page_range(inspected);
+        Self {
+            previous: (start > 0).then(|| start.saturating_sub(page_bytes)),
+            next: (end < inspected.file_size).then_some(end),
+        }
+    }
+}
+
+/// Returns the fields of the inspected record, or `None` if none was decoded.
+pub fn decoded_fields(inspected: &InspectedBytes) -> Option<&FieldTree> {
+    (!inspected.fields.rows.is_empty()).then_some(&inspected.fields)
+}
+
+/// Returns the bytes that the copy buttons offer for this selection.
+pub fn bytes_to_copy(inspected: &InspectedBytes, selected_field: Option<usize>) -> &[u8] {
+    byte_rows::field_bytes(
+        inspected.from,
+        &inspected.bytes,
+        &inspected.fields,
+        selected_field,
+    )
+}
+
+/// Returns the location of one byte of a file before recovery.
+pub fn byte_location(file: &StorePath, offset: u64) -> Location {
+    Location::before(file, offset, 1)
 }

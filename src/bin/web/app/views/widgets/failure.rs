@@ -27,6 +27,19 @@ pub fn failure_message(cause: &FailureCause, language: Language) -> String {
     }
 }
 
+/// Returns a click handler that repeats the load. Returns `None` after an empty or failed drop,
+/// because there are no files to load again.
+fn retry_on_click(failure: &LoadFailure, link: &Scope<App>) -> Option<Callback<MouseEvent>> {
+    if matches!(
+        failure.cause,
+        FailureCause::EmptyInput | FailureCause::Drop(_)
+    ) {
+        return None;
+    }
+    let (source, options) = failure.retry.clone()?;
+    Some(link.callback(move |_| AppMsg::Open(source.clone(), options.clone())))
+}
+
 /// Renders the screen that replaces the result when a load fails.
 pub fn render_failure_screen(failure: &LoadFailure, language: Language, link: &Scope<App>) -> Html {
     let last_progress = failure
@@ -36,18 +49,6 @@ pub fn render_failure_screen(failure: &LoadFailure, language: Language, link: &S
         failure.cause,
         FailureCause::EmptyInput | FailureCause::WorkerCrash(CrashReason::OutOfMemory)
     );
-    let can_retry = !matches!(
-        failure.cause,
-        FailureCause::EmptyInput | FailureCause::Drop(_)
-    );
-    let retry = if can_retry {
-        failure.retry.clone()
-    } else {
-        None
-    };
-    let on_retry = retry.map(|(source, options)| {
-        link.callback(move |_: MouseEvent| AppMsg::Open(source.clone(), options.clone()))
-    });
     html! {
         <main class="alone">
             <section id="failure" class="card work" role="alert">
@@ -59,7 +60,7 @@ pub fn render_failure_screen(failure: &LoadFailure, language: Language, link: &S
                     <button class="primary" onclick={link.callback(|_| AppMsg::StartOver)}>
                         { language.text("action.start-over") }
                     </button>
-                    if let Some(onclick) = on_retry {
+                    if let Some(onclick) = retry_on_click(failure, link) {
                         <button id="try-again" {onclick}>
                             { language.text("action.try-again") }
                         </button>

@@ -1,7 +1,9 @@
-//! Reads the values of form controls in event handlers.
+//! Reads the values of form controls in event handlers, and reports invalid input.
 
+use storescope::facts;
+use storescope::language::Language;
 use web_sys::{Event, HtmlInputElement, HtmlSelectElement};
-use yew::TargetCast;
+use yew::{Html, TargetCast, html};
 
 /// Returns the text of the `<input>` element that fired the event.
 pub fn input_value(event: &Event) -> String {
@@ -11,4 +13,15 @@ pub fn input_value(event: &Event) -> String {
 /// Returns the chosen value of the `<select>` element that fired the event.
 pub fn select_value(event: &Event) -> String {
     event.target_unchecked_into::<HtmlSelectElement>().value()
+}
+
+/// Renders an alert with the terms of a filter that were not understood, if there are any.
+pub fn render_unknown_filter_terms(terms: &[String], language: Language) -> Html {
+    html! {
+        if !terms.is_empty() {
+            <span class="problem-inline" role="alert">
+                { language.plain("messages.unknown", &facts! { words = terms.join(", ") }) }
+            </span>
+        }
+    }
 }

@@ -43,3 +43,13 @@ pub fn is_dialog_open() -> bool {
     let dialog = document.and_then(|document| document.query_selector("[aria-modal=true]").ok());
     dialog.flatten().is_some()
 }
+
+/// Returns a key handler that makes an element react to Enter and the space bar, as a button does.
+pub fn activate_on_key(on_activate: Callback<()>) -> Callback<KeyboardEvent> {
+    Callback::from(move |event: KeyboardEvent| {
+        if matches!(event.key().as_str(), "Enter" | " ") {
+            event.prevent_default();
+            on_activate.emit(());
+        }
+    })
+}

@@ -25,34 +25,12 @@ pub fn ReleasePicker(props: &ReleasePickerProps) -> Html {
         loaded, language, ..
     } = props;
     let mut releases = supported_releases(loaded);
-    // The command line and links may give a short name such as `4.9.3`, so expand it to the full
-    // name that the list uses.
-    let chosen = props.chosen.clone().map(|chosen| {
-        let full_name = loaded.outcome.broker.release_option(&chosen);
-        if releases.contains(&full_name) {
-            full_name
-        } else {
-            chosen
-        }
-    });
-    let node = use_node_ref();
-    {
-        // Set the value of the `<select>` directly. Once the user has changed it, the browser
-        // ignores the `selected` attribute of its options, so it would not follow the back button.
-        let node = node.clone();
-        let chosen = chosen.clone();
-        use_effect(move || {
-            if let Some(select) = node.cast::<HtmlSelectElement>() {
-                select.set_value(&chosen.unwrap_or_default());
-            }
-        });
-    }
-    // A link or the command line may name a release that is not in the list.
-    if let Some(chosen) = &chosen
-        && !releases.contains(chosen)
-    {
-        releases.insert(0, chosen.clone());
-    }
+    let chosen = props
+        .chosen
+        .clone()
+        .map(|name| expand_short_name(name, &releases, loaded));
+    include_chosen(&mut releases, chosen.as_deref());
+    let node = use_select_value(chosen.unwrap_or_default());
     let label = language.text("header.release");
     html! {
         <select ref={node} id={props.id} aria-label={label} title={label}
@@ -65,6 +43,42 @@ pub fn ReleasePicker(props: &ReleasePickerProps) -> Html {
                 </option>
             }) }
         </select>
+    }
+}
+
+/// Returns a reference for a `<select>`, and sets its value after every render. Once the user has
+/// changed it, the browser ignores the `selected` attribute, so that would not follow the back
+/// button.
+#[hook]
+fn use_select_value(value: String) -> NodeRef {
+    let node = use_node_ref();
+    let select = node.clone();
+    use_effect(move || {
+        if let Some(select) = select.cast::<HtmlSelectElement>() {
+            select.set_value(&value);
+        }
+    });
+    node
+}
+
+/// Expands a name such as `4.9.3`, which the command line and links may give, to its full name in
+/// `releases`. Any other name is returned unchanged.
+fn expand_short_name(name: String, releases: &[String], loaded: &LoadedStore) -> String {
+    let full_name = loaded.outcome.broker.release_option(&name);
+    if releases.contains(&full_name) {
+        full_name
+    } else {
+        name
+    }
+}
+
+/// Puts the chosen release first if the list lacks it. A link or the command line may name any
+/// release.
+pub fn include_chosen(releases: &mut Vec<String>, chosen: Option<&str>) {
+    if let Some(chosen) = chosen
+        && !releases.iter().any(|release| release == chosen)
+    {
+        releases.insert(0, chosen.to_owned());
     }
 }
 

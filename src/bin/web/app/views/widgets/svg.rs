@@ -1,5 +1,6 @@
 //! Renders the library's diagrams.
 
+use super::keyboard::activate_on_key;
 use storescope::view_model::common::glossary::Glossary;
 use storescope::view_model::diagram::svg::Element;
 use storescope::view_model::diagram::{Diagram, DiagramClickAction};
@@ -57,12 +58,9 @@ fn render_element(element: &Element, interaction: DiagramInteraction<'_>) -> Htm
         }
     }
     if !element.text.is_empty() {
-        let is_heading =
-            element.tag == "text" && matches!(element.attribute("class"), None | Some("name"));
-        if is_heading
-            && let Some(term) = interaction
-                .terms
-                .and_then(|terms| terms.in_label(&element.text))
+        if is_heading(element)
+            && let Some(glossary) = interaction.terms
+            && let Some(term) = glossary.in_label(&element.text)
         {
             tag.add_attribute("data-term", term);
         }
@@ -77,16 +75,16 @@ fn render_element(element: &Element, interaction: DiagramInteraction<'_>) -> Htm
     tag.into()
 }
 
+/// Returns true for a plain text or the name of a row.
+fn is_heading(element: &Element) -> bool {
+    element.tag == "text" && matches!(element.attribute("class"), None | Some("name"))
+}
+
 /// Returns an SVG `<g>` element that works as a button: it reacts to a click, to Enter and to the
 /// space bar.
 fn svg_button(on_activate: &Callback<()>) -> VTag {
     let onclick = on_activate.reform(|_: MouseEvent| ());
-    let onkeydown = on_activate.filter_reform(|event: KeyboardEvent| {
-        matches!(event.key().as_str(), "Enter" | " ").then(|| event.prevent_default())
-    });
-    let onkeydown = move |event: KeyboardEvent| {
-        onkeydown.emit(event);
-    };
+    let onkeydown = activate_on_key(on_activate.clone());
     match html! { <g role="button" tabindex="0" {onclick} {onkeydown} /> } {
         Html::VTag(tag) => std::rc::Rc::unwrap_or_clone(tag),
         _ => VTag::new("g"),

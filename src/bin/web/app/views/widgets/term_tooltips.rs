@@ -126,19 +126,19 @@ impl Component for TermTooltip {
     }
 }
 
+/// Returns the width and the height of the browser's viewport in pixels.
+fn window_size() -> Option<(f64, f64)> {
+    let window = web_sys::window()?;
+    let width = window.inner_width().ok()?.as_f64()?;
+    let height = window.inner_height().ok()?.as_f64()?;
+    Some((width, height))
+}
+
 /// Positions the tooltip below the term, or above it near the bottom of the window, and keeps it
 /// inside the window.
 fn position_tooltip(term: &Element, tooltip: &HtmlElement) {
     const GAP: f64 = 6.0;
-    let Some(window) = web_sys::window() else {
-        return;
-    };
-    let to_pixels =
-        |length: Result<wasm_bindgen::JsValue, _>| length.ok().and_then(|value| value.as_f64());
-    let (Some(width), Some(height)) = (
-        to_pixels(window.inner_width()),
-        to_pixels(window.inner_height()),
-    ) else {
+    let Some((width, height)) = window_size() else {
         return;
     };
     let term_box = term.get_bounding_client_rect();

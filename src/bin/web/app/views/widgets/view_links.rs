@@ -2,6 +2,7 @@
 //! it.
 
 use crate::app::views::ViewProps;
+use storescope::facts;
 use storescope::recovery::replay::map::LaneKind;
 use storescope::recovery::replay::trace::StoreSnapshotPoint;
 use storescope::recovery::{Location, Outcome};
@@ -45,4 +46,14 @@ fn views_that_show(location: &Location, outcome: &Outcome) -> Vec<View> {
         None => &[],
     };
     [content_views, &[View::Files, View::Bytes]].concat()
+}
+
+/// Renders a button that opens the timeline at a step.
+pub fn render_step_button(step: u32, props: &ViewProps) -> Html {
+    let onclick = props.navigate_on_click(props.route.at_step(step));
+    html! {
+        <button class="small" data-step={step.to_string()} {onclick}>
+            { props.language.plain("check.step", &facts! { step = step }) }
+        </button>
+    }
 }

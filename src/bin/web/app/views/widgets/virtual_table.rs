@@ -1,9 +1,9 @@
 //! A virtualized table, which renders only the rows that are visible.
 
 use storescope::view_model::common::scroll::{self, VisibleRows};
-use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, KeyboardEvent};
 use yew::prelude::*;
+use yew::virtual_dom::Key;
 
 /// The height of a row in pixels. It must match the style sheet.
 pub const ROW_HEIGHT: f64 = 26.0;
@@ -104,25 +104,16 @@ pub struct VirtualTable<'g> {
     pub total: u64,
     pub slice: VisibleRows,
     pub node: &'g NodeRef,
-    pub scrolled: Callback<ScrollState>,
-    pub stepped: Callback<RowMove>,
+    pub on_scroll: Callback<ScrollState>,
+    pub on_move: Callback<RowMove>,
 }
 
 /// Renders the table around its visible `rows`, with spacers in place of the others.
 pub fn render_virtual_table(table: &VirtualTable<'_>, rows: Html) -> Html {
-    let on_scroll = table.scrolled.reform(|event: Event| {
-        let target = event.target().and_then(|target| target.dyn_into().ok());
-        target.map_or_else(ScrollState::default, |element: Element| {
-            ScrollState::from_element(&element)
-        })
-    });
-    let on_move = table.stepped.clone();
-    let onkeydown = Callback::from(move |event: KeyboardEvent| {
-        if let Some(row_move) = RowMove::from_key(&event) {
-            event.prevent_default();
-            on_move.emit(row_move);
-        }
-    });
+    let on_scroll = table
+        .on_scroll
+        .reform(|event: Event| ScrollState::from_element(&event.target_unchecked_into()));
+    let onkeydown = move_selection_on_key(table.on_move.clone());
     let onwheel = scaled_wheel_handler(table.node.clone(), table.total);
     let spacer = |height: f64| {
         let column_count = table.columns.len().to_string();
@@ -135,15 +126,11 @@ pub fn render_virtual_table(table: &VirtualTable<'_>, rows: Html) -> Html {
     let headings = table.columns.iter().map(|(class, heading)| {
         html! { <th scope="col" class={*class} title={heading.clone()}>{ heading }</th> }
     });
-    let columns =
-        table
-            .columns
-            .iter()
-            .enumerate()
-            .map(|(index, (class, _))| match table.widths.get(index) {
-                Some(width) => html! { <col width={width.to_string()} /> },
-                None => html! { <col class={*class} /> },
-            });
+    let columns = table
+        .columns
+        .iter()
+        .enumerate()
+        .map(|(index, (class, _))| render_column(class, table.widths.get(index).copied()));
     html! {
         <div class="grid-area" ref={table.node.clone()} onscroll={on_scroll} {onwheel} {onkeydown}
              tabindex="0" data-own-keys="true" role="region" aria-label={table.label.to_owned()}>
@@ -155,6 +142,37 @@ pub fn render_virtual_table(table: &VirtualTable<'_>, rows: Html) -> Html {
             </table>
         </div>
     }
+}
+
+/// Returns the `aria-rowindex` of a row, which counts from 1.
+pub fn aria_row_index(row: u64) -> String {
+    (row + 1).to_string()
+}
+
+/// Renders a row that has not been fetched yet.
+pub fn render_placeholder_row(key: impl Into<Key>, row: u64, column_count: usize) -> Html {
+    html! {
+        <tr {key} aria-rowindex={aria_row_index(row)} class="coming">
+            <td colspan={column_count.to_string()}>{ "…" }</td>
+        </tr>
+    }
+}
+
+/// Renders a column of a fixed width, or else one that the style sheet sizes by its class.
+fn render_column(class: &'static str, width: Option<u16>) -> Html {
+    match width {
+        Some(width) => html! { <col width={width.to_string()} /> },
+        None => html! { <col {class} /> },
+    }
+}
+
+fn move_selection_on_key(on_move: Callback<RowMove>) -> Callback<KeyboardEvent> {
+    Callback::from(move |event: KeyboardEvent| {
+        if let Some(row_move) = RowMove::from_key(&event) {
+            event.prevent_default();
+            on_move.emit(row_move);
+        }
+    })
 }
 
 /// Returns a handler that scrolls by the scaled distance if the table has so many rows that its

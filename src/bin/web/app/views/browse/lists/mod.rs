@@ -54,7 +54,18 @@ pub enum Msg {
     LookedUp(Result<Box<KeyQueryResult>, ReadError>),
     Pulled(Result<Box<PullResponse>, ReadError>),
     Fetched(Result<Box<FetchResponse>, ReadError>),
-    Navigate(Box<storescope::view_model::navigation::route::Route>),
+}
+
+impl Msg {
+    /// Returns the generation of the list that a reply belongs to, or `None` for other messages.
+    fn generation(&self) -> Option<u32> {
+        match self {
+            Self::ListLoaded(generation, _)
+            | Self::RowsLoaded(generation, ..)
+            | Self::ChunkChecked(generation, ..) => Some(*generation),
+            _ => None,
+        }
+    }
 }
 
 /// The component of both the Queues and the Index view.
@@ -140,6 +151,12 @@ impl Component for QueueOrIndexView {
 
     /// Applies a message, and returns true if the view must be rendered again.
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
+        if msg
+            .generation()
+            .is_some_and(|generation| generation != self.generation)
+        {
+            return false;
+        }
         match msg {
             Msg::SelectList(name) => {
                 // Clear the selection. An entry selected in the previous queue or index file would
@@ -152,20 +169,10 @@ impl Component for QueueOrIndexView {
                 self.settings.image = Some(snapshot);
                 self.apply_settings(ctx);
             }
-            Msg::ListLoaded(generation, _)
-            | Msg::RowsLoaded(generation, ..)
-            | Msg::ChunkChecked(generation, ..)
-                if generation != self.generation =>
-            {
-                return false;
-            }
             Msg::ListLoaded(_, Ok(list)) => {
                 self.list = Some(list);
                 self.sync_selection(ctx);
                 self.request_visible_rows(ctx);
-            }
-            Msg::ListLoaded(_, Err(error)) | Msg::RowsLoaded(_, _, Err(error)) => {
-                self.error = Some(error)
             }
             Msg::ListFound(Some(name)) if self.settings.list.as_ref() != Some(&name) => {
                 self.switch_list(ctx, name);
@@ -188,29 +195,14 @@ impl Component for QueueOrIndexView {
             }
             Msg::SelectRow(row, location) => {
                 self.selected_row = Some(row);
-                ctx.props()
-                    .on_navigate
-                    .emit(Navigation::Choose(Some(location)));
+                ctx.props().select(location);
                 return false;
             }
-            // A second click stops the running search.
-            Msg::FindNextInvalid if self.search_position.is_some() => self.search_position = None,
-            Msg::FindNextInvalid => {
-                self.has_no_invalid_entry = false;
-                self.search_invalid_entry(ctx, self.selected_row.map_or(0, |row| row + 1));
-            }
+            Msg::FindNextInvalid => self.toggle_invalid_entry_search(ctx),
             // The user has stopped the search for invalid entries, so ignore its reply.
             Msg::ChunkChecked(..) if self.search_position.is_none() => return false,
-            Msg::ChunkChecked(_, _, Some(row)) => {
-                self.search_position = None;
-                self.go_to_row(ctx, row);
-            }
-            Msg::ChunkChecked(_, next, None) if next < self.row_count() => {
-                self.search_invalid_entry(ctx, next)
-            }
-            Msg::ChunkChecked(..) => {
-                self.search_position = None;
-                self.has_no_invalid_entry = true;
+            Msg::ChunkChecked(_, next_row, invalid_row) => {
+                self.on_chunk_checked(ctx, next_row, invalid_row)
             }
             Msg::Topic(text) => self.settings.topic = text,
             Msg::Key(text) => self.settings.key = text,
@@ -224,13 +216,11 @@ impl Component for QueueOrIndexView {
             Msg::LookedUp(Ok(result)) => self.lookup_result = Some(*result),
             Msg::Pulled(Ok(pull)) => self.pull_response = Some(*pull),
             Msg::Fetched(Ok(fetched)) => self.fetch_response = Some(*fetched),
-            Msg::LookedUp(Err(error)) | Msg::Pulled(Err(error)) | Msg::Fetched(Err(error)) => {
-                self.error = Some(error);
-            }
-            Msg::Navigate(route) => {
-                ctx.props().on_navigate.emit(Navigation::To(route));
-                return false;
-            }
+            Msg::ListLoaded(_, Err(error))
+            | Msg::RowsLoaded(_, _, Err(error))
+            | Msg::LookedUp(Err(error))
+            | Msg::Pulled(Err(error))
+            | Msg::Fetched(Err(error)) => self.error = Some(error),
         }
         true
     }
@@ -297,9 +287,8 @@ impl QueueOrIndexView {
         self.apply_settings(ctx);
     }
 
-    /// Discards the shown list and requests the one that the settings name. If they name none, the
-    /// first list is shown until the worker has found the one that contains the selection.
-    fn reload_list(&mut self, ctx: &Context<Self>) {
+    /// Forgets the shown list, and makes the pending replies about it stale.
+    fn discard_list(&mut self) {
         self.generation = self.generation.wrapping_add(1);
         self.list = None;
         self.cached_rows = RowCache::default();
@@ -308,6 +297,12 @@ impl QueueOrIndexView {
         self.search_position = None;
         self.has_no_invalid_entry = false;
         self.scroll.top = 0.0;
+    }
+
+    /// Discards the shown list and requests the one that the settings name. If they name none, the
+    /// first list is shown until the worker has found the one that contains the selection.
+    fn reload_list(&mut self, ctx: &Context<Self>) {
+        self.discard_list();
         let props = ctx.props();
         let kind = queue_or_index_kind(props);
         if self.settings.list.is_none() {
@@ -370,6 +365,29 @@ impl QueueOrIndexView {
         });
     }
 
+    /// Starts searching for an invalid entry after the selected row, or stops the running search.
+    fn toggle_invalid_entry_search(&mut self, ctx: &Context<Self>) {
+        if self.search_position.is_some() {
+            self.search_position = None;
+            return;
+        }
+        self.has_no_invalid_entry = false;
+        self.search_invalid_entry(ctx, self.selected_row.map_or(0, |row| row + 1));
+    }
+
+    /// Selects the invalid entry of a chunk. If it has none, the search continues at `next_row`.
+    fn on_chunk_checked(&mut self, ctx: &Context<Self>, next_row: u64, invalid_row: Option<u64>) {
+        if let Some(row) = invalid_row {
+            self.search_position = None;
+            self.go_to_row(ctx, row);
+        } else if next_row < self.row_count() {
+            self.search_invalid_entry(ctx, next_row);
+        } else {
+            self.search_position = None;
+            self.has_no_invalid_entry = true;
+        }
+    }
+
     fn search_invalid_entry(&mut self, ctx: &Context<Self>, from: u64) {
         let Some(list) = &self.list else {
             return;
@@ -398,48 +416,55 @@ impl QueueOrIndexView {
             return;
         };
         self.pending_row = None;
-        ctx.props()
-            .on_navigate
-            .emit(Navigation::Choose(Some(location)));
+        ctx.props().select(location);
     }
 
     /// Runs the key lookup or the consumer read that the form describes, if the form is filled in.
     fn run_key_lookup_or_read(&mut self, ctx: &Context<Self>) {
         if ctx.props().loaded.outcome.broker.has_records() {
             self.fetch_from_partition(ctx);
+        } else if queue_or_index_kind(ctx.props()) == LaneKind::Index {
+            self.look_up_key(ctx);
+        } else {
+            self.pull_from_queue(ctx);
+        }
+    }
+
+    /// Looks up the typed key in RocketMQ's index, or clears the result if there is no key.
+    fn look_up_key(&mut self, ctx: &Context<Self>) {
+        let settings = &self.settings;
+        if settings.key.is_empty() {
+            self.lookup_result = None;
             return;
         }
+        // If the typed time range is invalid, search all times. The form then shows an error.
+        let time = time_range::parse_time_range(&settings.time).unwrap_or(0..=i64::MAX);
+        let key = KeyQuery {
+            topic: settings.topic.clone(),
+            key: settings.key.clone(),
+            from_ms: *time.start(),
+            to_ms: *time.end(),
+            most: MAX_LOOKUP_MESSAGES,
+        };
+        let snapshot = settings.image();
+        send_query(ctx, query::LookUpKey { key, snapshot }, Msg::LookedUp);
+    }
+
+    /// Pulls from a RocketMQ queue at the typed offset, or clears the result if there is no offset.
+    fn pull_from_queue(&mut self, ctx: &Context<Self>) {
         let settings = &self.settings;
-        let snapshot = self.settings.image();
-        match queue_or_index_kind(ctx.props()) {
-            LaneKind::Index if !settings.key.is_empty() => {
-                // If the typed time range is invalid, search all times. The form shows an error in
-                // that case.
-                let time = time_range::parse_time_range(&settings.time).unwrap_or(0..=i64::MAX);
-                let key = KeyQuery {
-                    topic: settings.topic.clone(),
-                    key: settings.key.clone(),
-                    from_ms: *time.start(),
-                    to_ms: *time.end(),
-                    most: MAX_LOOKUP_MESSAGES,
-                };
-                send_query(ctx, query::LookUpKey { key, snapshot }, Msg::LookedUp);
-            }
-            LaneKind::Queue => {
-                let (Some(queue), Some(offset)) = (settings.list.clone(), settings.offset) else {
-                    self.pull_response = None;
-                    return;
-                };
-                let pull = PullRequest {
-                    queue,
-                    offset,
-                    tags: settings.tags.clone(),
-                    most: MAX_PULLED_MESSAGES,
-                };
-                send_query(ctx, query::Pull { pull, snapshot }, Msg::Pulled);
-            }
-            _ => self.lookup_result = None,
-        }
+        let (Some(queue), Some(offset)) = (settings.list.clone(), settings.offset) else {
+            self.pull_response = None;
+            return;
+        };
+        let pull = PullRequest {
+            queue,
+            offset,
+            tags: settings.tags.clone(),
+            most: MAX_PULLED_MESSAGES,
+        };
+        let snapshot = settings.image();
+        send_query(ctx, query::Pull { pull, snapshot }, Msg::Pulled);
     }
 
     /// Fetches from a Kafka partition: by offset in the Queues view, and by time in the Index view.

@@ -2,10 +2,13 @@
 //! entry and the read form.
 
 use super::{Msg, QueueOrIndexView, available_queues_or_indexes, queue_or_index_kind};
+use crate::app::views::ViewProps;
 use crate::app::views::browse::read_results;
 use crate::app::views::widgets::form::input_value;
 use crate::app::views::widgets::view_links::render_show_in_view_buttons;
-use crate::app::views::widgets::virtual_table::{VirtualTable, render_virtual_table};
+use crate::app::views::widgets::virtual_table::{
+    VirtualTable, aria_row_index, render_placeholder_row, render_virtual_table,
+};
 use storescope::capsule::describe_read_error;
 use storescope::contents::rows::EntryRow;
 use storescope::decode::Value;
@@ -14,7 +17,7 @@ use storescope::language::{Language, numbers};
 use storescope::recovery::replay::map::LaneKind;
 use storescope::recovery::replay::trace::StoreSnapshotPoint;
 use storescope::view_model::browse::list_names::QueueOrIndexSummary;
-use storescope::view_model::browse::list_route::SNAPSHOT_IDS;
+use storescope::view_model::browse::list_route::{ListRoute, SNAPSHOT_IDS};
 use storescope::view_model::browse::{byte_rows, time_range};
 use yew::prelude::*;
 
@@ -24,6 +27,55 @@ const MAX_LISTS: usize = 150;
 
 /// The number of bytes at the end of a list's name that stay visible when the name is shortened.
 const VISIBLE_NAME_SUFFIX_BYTES: usize = 12;
+
+/// A text field of a read form.
+struct TextField {
+    id: &'static str,
+    label_key: &'static str,
+    value: fn(&ListRoute) -> String,
+    to_message: fn(String) -> Msg,
+}
+
+const FETCH_TIME: TextField = TextField {
+    id: "fetch-time",
+    label_key: "fetch.time",
+    value: |settings| settings.time.clone(),
+    to_message: Msg::Time,
+};
+const FETCH_OFFSET: TextField = TextField {
+    id: "fetch-offset",
+    label_key: "fetch.offset",
+    value: offset_text,
+    to_message: Msg::Offset,
+};
+const LOOKUP_TOPIC: TextField = TextField {
+    id: "look-topic",
+    label_key: "look.topic",
+    value: |settings| settings.topic.clone(),
+    to_message: Msg::Topic,
+};
+const LOOKUP_KEY: TextField = TextField {
+    id: "look-key",
+    label_key: "look.key",
+    value: |settings| settings.key.clone(),
+    to_message: Msg::Key,
+};
+const LOOKUP_TIME: TextField = TextField {
+    id: "look-time",
+    label_key: "look.window",
+    ..FETCH_TIME
+};
+const PULL_OFFSET: TextField = TextField {
+    id: "pull-offset",
+    label_key: "pull.offset",
+    ..FETCH_OFFSET
+};
+const PULL_TAGS: TextField = TextField {
+    id: "pull-tags",
+    label_key: "pull.tags",
+    value: |settings| settings.tags.clone(),
+    to_message: Msg::Tags,
+};
 
 impl QueueOrIndexView {
     /// Renders the selector of queues or index files, with the numbers of truncated and rebuilt
@@ -73,6 +125,7 @@ impl QueueOrIndexView {
         let name = list.name.to_owned();
         let onclick = ctx.link().callback(move |_| Msg::SelectList(name.clone()));
         let (prefix, suffix) = split_name_for_shortening(list.name);
+        let truncated = list.cut;
         html! {
             <li>
                 <button class={classes!("lane-button", is_selected.then_some("on"))}
@@ -84,9 +137,9 @@ impl QueueOrIndexView {
                     </span>
                     <span class="numbers">
                         { list.entries.map(numbers::grouped).unwrap_or_default() }
-                        if list.cut > 0 {
+                        if truncated > 0 {
                             <span class="tone-lost" title={language.text("table.cut")}>
-                                { format!(" −{}", numbers::grouped(list.cut)) }
+                                { format!(" −{}", numbers::grouped(truncated)) }
                             </span>
                         }
                         if list.rebuilt > 0 {
@@ -105,12 +158,7 @@ impl QueueOrIndexView {
     pub(super) fn render_toolbar(&self, ctx: &Context<Self>) -> Html {
         let link = ctx.link();
         let language = ctx.props().language;
-        // Offer the state after reput (rebuilding queues and index from the log) only for RocketMQ.
-        // Kafka's startup ends with loading the logs.
-        let has_records = ctx.props().loaded.outcome.broker.has_records();
-        let snapshots = SNAPSHOT_IDS
-            .into_iter()
-            .filter(|(_, snapshot)| !has_records || *snapshot != StoreSnapshotPoint::AfterReput);
+        let snapshots = available_snapshots(ctx.props());
         let snapshot_buttons =
             snapshots.map(|(id, snapshot)| self.render_snapshot_button(id, snapshot, ctx));
         let search_label = match self.search_position {
@@ -165,26 +213,26 @@ impl QueueOrIndexView {
         }
     }
 
+    /// Returns the CSS class and the heading of each column.
+    fn columns(&self, props: &ViewProps) -> Vec<(&'static str, String)> {
+        // The note comes before the fields, because the last columns may be off the screen.
+        let mut columns = vec![
+            ("c-number", "#".to_owned()),
+            ("c-note", props.language.text("lists.note").to_owned()),
+        ];
+        let fields = self.list.iter().flat_map(|list| &list.columns);
+        columns.extend(fields.map(|name| (column_class(name), name.clone())));
+        let message_heading = props.broker_specific_text("lists.message");
+        columns.push(("c-message", message_heading.to_owned()));
+        columns
+    }
+
     /// Renders the visible entries.
     pub(super) fn render_table(&self, ctx: &Context<Self>) -> Html {
         let link = ctx.link();
         let language = ctx.props().language;
         let slice = self.scroll.visible_rows(self.row_count());
-        let fields = self
-            .list
-            .as_ref()
-            .map(|list| list.columns.clone())
-            .unwrap_or_default();
-        // The note column comes first, because the last columns may be off the screen.
-        let mut columns = vec![
-            ("c-number", "#".to_owned()),
-            ("c-note", language.text("lists.note").to_owned()),
-        ];
-        columns.extend(fields.into_iter().map(|name| (column_class(&name), name)));
-        columns.push((
-            "c-message",
-            ctx.props().broker_specific_text("lists.message").to_owned(),
-        ));
+        let columns = self.columns(ctx.props());
         let rows: Html = (slice.first..slice.first + slice.count)
             .map(|number| self.render_row(number, columns.len(), ctx))
             .collect();
@@ -197,8 +245,8 @@ impl QueueOrIndexView {
                 total: self.row_count(),
                 slice,
                 node: &self.node,
-                scrolled: link.callback(Msg::Scrolled),
-                stepped: link.callback(Msg::MoveSelection),
+                on_scroll: link.callback(Msg::Scrolled),
+                on_move: link.callback(Msg::MoveSelection),
             },
             rows,
         )
@@ -207,13 +255,9 @@ impl QueueOrIndexView {
     /// Renders one entry, or a placeholder until it has been fetched.
     pub(super) fn render_row(&self, number: u64, column_count: usize, ctx: &Context<Self>) -> Html {
         let language = ctx.props().language;
-        let aria_index = (number + 1).to_string();
+        let aria_index = aria_row_index(number);
         let Some(row) = self.cached_rows.row(number) else {
-            return html! {
-                <tr key={self.cached_rows.key(number)} aria-rowindex={aria_index} class="coming">
-                    <td colspan={column_count.to_string()}>{ "…" }</td>
-                </tr>
-            };
+            return render_placeholder_row(self.cached_rows.key(number), number, column_count);
         };
         let is_selected = self.selected_row == Some(number);
         let location = row.place.clone();
@@ -256,7 +300,6 @@ impl QueueOrIndexView {
             row.number
         );
         let explain = |reason| read_results::render_reason("row", reason, language);
-        let on_navigate = ctx.link().callback(Msg::Navigate);
         html! {
             <div class="entry" id="entry" data-number={row.number.to_string()}>
                 <h2>{ heading }</h2>
@@ -276,7 +319,7 @@ impl QueueOrIndexView {
                 }
                 if let Some(reason) = &row.note { <p class="quiet">{ explain(reason) }</p> }
                 if let Some(target) = &row.target {
-                    { read_results::render_message_link(target, props, on_navigate) }
+                    { read_results::render_message_link(target, props) }
                 }
                 { render_show_in_view_buttons(&row.place, props) }
             </div>
@@ -300,43 +343,27 @@ impl QueueOrIndexView {
     fn render_fetch_form(&self, ctx: &Context<Self>) -> Html {
         let props = ctx.props();
         let language = props.language;
-        let is_by_time = queue_or_index_kind(props) == LaneKind::Index;
-        let id = if is_by_time { "by-time" } else { "consumer" };
-        let (heading_key, about_key) = if is_by_time {
-            ("fetch.head.time", "fetch.about.time")
-        } else {
-            ("fetch.head.offset", "fetch.about.offset")
+        let (id, heading_key, about_key, field) = match queue_or_index_kind(props) {
+            LaneKind::Index => ("by-time", "fetch.head.time", "fetch.about.time", FETCH_TIME),
+            _ => (
+                "consumer",
+                "fetch.head.offset",
+                "fetch.about.offset",
+                FETCH_OFFSET,
+            ),
         };
-        let input = if is_by_time {
-            render_text_input(
-                "fetch-time",
-                "fetch.time",
-                &self.settings.time,
-                Msg::Time,
-                ctx,
-            )
-        } else {
-            render_text_input(
-                "fetch-offset",
-                "fetch.offset",
-                &self.offset_text(),
-                Msg::Offset,
-                ctx,
-            )
-        };
-        let on_navigate = ctx.link().callback(Msg::Navigate);
         html! {
             <section class="reader" {id}>
                 <h3>{ language.text(heading_key) }</h3>
                 <form onsubmit={read_on_submit(ctx)}>
-                    { input }
+                    { self.render_text_field(&field, ctx) }
                     <button class="small" id="fetch-go">{ language.text("fetch.go") }</button>
                 </form>
                 if self.has_invalid_time() {
                     <p class="problem-inline" role="alert">{ language.text("look.no-time") }</p>
                 }
                 if let Some(response) = &self.fetch_response {
-                    { read_results::render_fetch_result(response, props, on_navigate) }
+                    { read_results::render_fetch_result(response, props) }
                 } else {
                     <p class="quiet">{ language.text(about_key) }</p>
                 }
@@ -348,34 +375,20 @@ impl QueueOrIndexView {
     fn render_key_lookup_form(&self, ctx: &Context<Self>) -> Html {
         let props = ctx.props();
         let language = props.language;
-        let settings = &self.settings;
-        let on_navigate = ctx.link().callback(Msg::Navigate);
         html! {
             <section class="reader" id="look-up">
                 <h3>{ language.text("look.head") }</h3>
                 <form onsubmit={read_on_submit(ctx)}>
-                    { render_text_input(
-                        "look-topic",
-                        "look.topic",
-                        &settings.topic,
-                        Msg::Topic,
-                        ctx,
-                    ) }
-                    { render_text_input("look-key", "look.key", &settings.key, Msg::Key, ctx) }
-                    { render_text_input(
-                        "look-time",
-                        "look.window",
-                        &settings.time,
-                        Msg::Time,
-                        ctx,
-                    ) }
+                    { self.render_text_field(&LOOKUP_TOPIC, ctx) }
+                    { self.render_text_field(&LOOKUP_KEY, ctx) }
+                    { self.render_text_field(&LOOKUP_TIME, ctx) }
                     <button class="small" id="look-go">{ language.text("look.go") }</button>
                 </form>
                 if self.has_invalid_time() {
                     <p class="problem-inline" role="alert">{ language.text("look.no-time") }</p>
                 }
                 if let Some(result) = &self.lookup_result {
-                    { read_results::render_key_lookup(result, props, on_navigate) }
+                    { read_results::render_key_lookup(result, props) }
                 } else {
                     <p class="quiet">{ language.text("look.about") }</p>
                 }
@@ -387,19 +400,16 @@ impl QueueOrIndexView {
     fn render_pull_form(&self, ctx: &Context<Self>) -> Html {
         let props = ctx.props();
         let language = props.language;
-        let offset = self.offset_text();
-        let tags = &self.settings.tags;
-        let on_navigate = ctx.link().callback(Msg::Navigate);
         html! {
             <section class="reader" id="consumer">
                 <h3>{ language.text("pull.head") }</h3>
                 <form onsubmit={read_on_submit(ctx)}>
-                    { render_text_input("pull-offset", "pull.offset", &offset, Msg::Offset, ctx) }
-                    { render_text_input("pull-tags", "pull.tags", tags, Msg::Tags, ctx) }
+                    { self.render_text_field(&PULL_OFFSET, ctx) }
+                    { self.render_text_field(&PULL_TAGS, ctx) }
                     <button class="small" id="pull-go">{ language.text("pull.go") }</button>
                 </form>
                 if let Some(pull) = &self.pull_response {
-                    { read_results::render_pull_result(pull, props, on_navigate) }
+                    { read_results::render_pull_result(pull, props) }
                 } else {
                     <p class="quiet">{ language.text("pull.about") }</p>
                 }
@@ -412,12 +422,42 @@ impl QueueOrIndexView {
             && time_range::parse_time_range(&self.settings.time).is_none()
     }
 
-    fn offset_text(&self) -> String {
-        self.settings
-            .offset
-            .map(|offset| offset.to_string())
-            .unwrap_or_default()
+    /// Renders a labelled text field that sends its content as a message on every input.
+    fn render_text_field(&self, field: &TextField, ctx: &Context<Self>) -> Html {
+        let TextField {
+            id,
+            label_key,
+            value,
+            to_message,
+        } = *field;
+        let oninput = ctx
+            .link()
+            .callback(move |event: InputEvent| to_message(input_value(&event)));
+        html! {
+            <label>
+                { ctx.props().language.text(label_key) }
+                <input {id} value={value(&self.settings)} {oninput} spellcheck="false" />
+            </label>
+        }
     }
+}
+
+fn offset_text(settings: &ListRoute) -> String {
+    settings
+        .offset
+        .map(|offset| offset.to_string())
+        .unwrap_or_default()
+}
+
+/// Yields the snapshots that the user can choose, with their ids. Only RocketMQ has a state after
+/// reput (rebuilding queues and index from the log). Kafka's startup ends with loading the logs.
+fn available_snapshots(
+    props: &ViewProps,
+) -> impl Iterator<Item = (&'static str, StoreSnapshotPoint)> {
+    let has_reput = !props.loaded.outcome.broker.has_records();
+    SNAPSHOT_IDS
+        .into_iter()
+        .filter(move |(_, snapshot)| has_reput || *snapshot != StoreSnapshotPoint::AfterReput)
 }
 
 /// Splits a name into a prefix that may be shortened and a suffix that stays visible. The names
@@ -433,25 +473,6 @@ fn split_name_for_shortening(name: &str) -> (&str, &str) {
 /// Formats a field's value. A mismatch shows the stored value and then the computed one.
 fn format_entry_value(value: &Value) -> String {
     byte_rows::format_value(value, &|stored, computed| format!("{stored} {computed}"))
-}
-
-/// Renders a labelled text field that sends its content as a message on every input.
-fn render_text_input(
-    id: &'static str,
-    label_key: &'static str,
-    value: &str,
-    to_message: fn(String) -> Msg,
-    ctx: &Context<QueueOrIndexView>,
-) -> Html {
-    let oninput = ctx
-        .link()
-        .callback(move |event: InputEvent| to_message(input_value(&event)));
-    html! {
-        <label>
-            { ctx.props().language.text(label_key) }
-            <input {id} value={value.to_owned()} {oninput} spellcheck="false" />
-        </label>
-    }
 }
 
 /// Returns the handler that runs the read when its form is submitted.

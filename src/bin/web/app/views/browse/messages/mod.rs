@@ -9,7 +9,7 @@ mod table;
 use super::hex_view::HexView;
 use super::message_panel::{self, MessageTab};
 use crate::app::query;
-use crate::app::views::widgets::form::input_value;
+use crate::app::views::widgets::form::{input_value, render_unknown_filter_terms};
 use crate::app::views::widgets::view_links::render_show_in_view_buttons;
 use crate::app::views::widgets::virtual_table::{self, ScrollState};
 use crate::app::views::{ViewProps, send_query, sentence};
@@ -40,7 +40,7 @@ pub enum Msg {
     ApplyFilter(String),
     ChunkSearched(u32, Result<(u64, LogScanProgress), ReadError>),
     RowsLoaded(u32, u64, Result<Vec<MessageRow>, ReadError>),
-    SelectionFound(u32, Option<u64>),
+    SelectionFound(u32, u64),
     Stop,
     Scrolled(ScrollState),
     MoveSelection(virtual_table::RowMove),
@@ -128,13 +128,7 @@ impl Component for MessagesView {
     /// Applies a message, and returns true if the view must be rendered again.
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         match msg {
-            Msg::FilterTyped(text) => {
-                self.filter_text.clone_from(&text);
-                let link = ctx.link().clone();
-                self.debounce = Some(Timeout::new(FILTER_DEBOUNCE_MS, move || {
-                    link.send_message(Msg::ApplyFilter(text));
-                }));
-            }
+            Msg::FilterTyped(text) => self.debounce_filter(ctx, text),
             Msg::ApplyFilter(text) => {
                 self.debounce = None;
                 ctx.props()
@@ -149,16 +143,8 @@ impl Component for MessagesView {
             {
                 return false;
             }
-            Msg::ChunkSearched(_, Ok((rows, progress))) => {
-                self.row_count = rows;
-                self.progress = progress;
-                if !self.is_stopped && progress.next.is_some() {
-                    self.search_next_chunk(ctx);
-                }
-                self.request_visible_rows(ctx);
-                if self.selected_row.is_none() {
-                    self.request_row_number_of_selection(ctx);
-                }
+            Msg::ChunkSearched(_, Ok((row_count, progress))) => {
+                self.on_chunk_searched(ctx, row_count, progress)
             }
             Msg::ChunkSearched(_, Err(error)) | Msg::RowsLoaded(_, _, Err(error)) => {
                 self.error = Some(error)
@@ -166,18 +152,10 @@ impl Component for MessagesView {
             // The worker keeps only one search at a time. An empty reply means that another search
             // has replaced ours, so start ours again.
             Msg::RowsLoaded(_, _, Ok(rows)) if rows.is_empty() => self.restart_search(ctx),
-            Msg::RowsLoaded(_, from, Ok(rows)) => {
-                let shows_placeholders = !self
-                    .cached_rows
-                    .has(self.scroll.visible_rows(self.row_count));
-                self.cached_rows.put(from, rows);
-                self.select_pending_row(ctx);
-                self.request_visible_rows(ctx);
-                return shows_placeholders;
-            }
+            Msg::RowsLoaded(_, from, Ok(rows)) => return self.on_rows_loaded(ctx, from, rows),
             Msg::SelectionFound(_, row) => {
-                self.selected_row = row.or(self.selected_row);
-                self.row_to_reveal = row;
+                self.selected_row = Some(row);
+                self.row_to_reveal = Some(row);
             }
             Msg::Stop => self.is_stopped = true,
             Msg::Resume => {
@@ -188,24 +166,15 @@ impl Component for MessagesView {
                 self.scroll = scroll;
                 self.request_visible_rows(ctx);
             }
-            Msg::MoveSelection(step) => {
-                let Some(row) = step.target_row(self.selected_row, self.row_count) else {
-                    return false;
-                };
-                self.selected_row = Some(row);
-                self.row_to_reveal = Some(row);
-                self.pending_row = Some(row);
-                self.select_pending_row(ctx);
-            }
+            Msg::MoveSelection(row_move) => return self.move_selection(ctx, row_move),
             Msg::SelectRow(row, location) => {
                 self.selected_row = Some(row);
-                ctx.props()
-                    .on_navigate
-                    .emit(Navigation::Choose(Some(location)));
+                ctx.props().select(location);
                 return false;
             }
             Msg::DetailsLoaded(location, details) => {
-                if ctx.props().route.place.as_ref() != Some(&location) {
+                let is_still_selected = ctx.props().route.place.as_ref() == Some(&location);
+                if !is_still_selected {
                     return false;
                 }
                 self.details = Some((location, details.map(Rc::from)));
@@ -239,6 +208,56 @@ impl Component for MessagesView {
 }
 
 impl MessagesView {
+    /// Shows the typed text, and applies it as the filter once the user stops typing.
+    fn debounce_filter(&mut self, ctx: &Context<Self>, text: String) {
+        self.filter_text.clone_from(&text);
+        let link = ctx.link().clone();
+        self.debounce = Some(Timeout::new(FILTER_DEBOUNCE_MS, move || {
+            link.send_message(Msg::ApplyFilter(text));
+        }));
+    }
+
+    /// Records the matches so far, and continues the search unless it is stopped or complete.
+    fn on_chunk_searched(
+        &mut self,
+        ctx: &Context<Self>,
+        row_count: u64,
+        progress: LogScanProgress,
+    ) {
+        self.row_count = row_count;
+        self.progress = progress;
+        if !self.is_stopped && progress.next.is_some() {
+            self.search_next_chunk(ctx);
+        }
+        self.request_visible_rows(ctx);
+        if self.selected_row.is_none() {
+            self.request_row_number_of_selection(ctx);
+        }
+    }
+
+    /// Caches fetched rows. Returns true if the table shows placeholders that they may replace.
+    fn on_rows_loaded(&mut self, ctx: &Context<Self>, from: u64, rows: Vec<MessageRow>) -> bool {
+        let shows_placeholders = !self
+            .cached_rows
+            .has(self.scroll.visible_rows(self.row_count));
+        self.cached_rows.put(from, rows);
+        self.select_pending_row(ctx);
+        self.request_visible_rows(ctx);
+        shows_placeholders
+    }
+
+    /// Selects another row for a key press. Returns false if the table is empty.
+    fn move_selection(&mut self, ctx: &Context<Self>, row_move: virtual_table::RowMove) -> bool {
+        let Some(row) = row_move.target_row(self.selected_row, self.row_count) else {
+            return false;
+        };
+        self.selected_row = Some(row);
+        self.row_to_reveal = Some(row);
+        self.pending_row = Some(row);
+        self.select_pending_row(ctx);
+        true
+    }
+
     fn restart_search(&mut self, ctx: &Context<Self>) {
         let names = ctx.props().message_filter_fields();
         self.parsed = message_filter::parse(ctx.props().route.filter(View::Messages), names);
@@ -283,7 +302,7 @@ impl MessagesView {
         let filter = self.filter();
         let search = self.search_id;
         send_query(ctx, query::RowOf { filter, location }, move |row| {
-            row.ok()?.map(|row| Msg::SelectionFound(search, Some(row)))
+            row.ok()?.map(|row| Msg::SelectionFound(search, row))
         });
     }
 
@@ -314,9 +333,7 @@ impl MessagesView {
             return;
         };
         self.pending_row = None;
-        ctx.props()
-            .on_navigate
-            .emit(Navigation::Choose(Some(location)));
+        ctx.props().select(location);
     }
 
     fn open_selected_message(&mut self, ctx: &Context<Self>) {
@@ -399,10 +416,15 @@ impl MessagesView {
     fn render_search_status(&self, ctx: &Context<Self>) -> Html {
         let link = ctx.link();
         let language = ctx.props().language;
-        let percent = 100 * self.progress.bytes / self.progress.of.max(1);
-        let progress = facts! { bytes = self.progress.bytes, of = self.progress.of };
-        let is_unfinished = self.progress.next.is_some() && self.error.is_none();
-        let unknown = &self.parsed.unknown;
+        let LogScanProgress {
+            bytes,
+            of: total_bytes,
+            next,
+            ..
+        } = self.progress;
+        let percent = 100 * bytes / total_bytes.max(1);
+        let progress = facts! { bytes = bytes, of = total_bytes };
+        let is_unfinished = next.is_some() && self.error.is_none();
         html! {
             <div class="found" aria-live="polite">
                 <span id="messages-count" data-rows={self.row_count.to_string()}
@@ -422,12 +444,7 @@ impl MessagesView {
                         </button>
                     }
                 }
-                if !unknown.is_empty() {
-                    <span class="problem-inline" role="alert">
-                        { language
-                            .plain("messages.unknown", &facts! { words = unknown.join(", ") }) }
-                    </span>
-                }
+                { render_unknown_filter_terms(&self.parsed.unknown, language) }
                 if let Some(error) = &self.error {
                     <span class="problem-inline" role="alert">
                         { describe_read_error(error, language) }
@@ -457,15 +474,7 @@ impl MessagesView {
             .heading
             .clone()
             .unwrap_or_else(|| format!("{} @ {}", location.file, location.offset));
-        let tab_button = |tab: MessageTab| {
-            let is_selected = self.tab == tab;
-            html! {
-                <button role="tab" aria-selected={is_selected.to_string()} data-tab={tab.id()}
-                        onclick={ctx.link().callback(move |_| Msg::SelectTab(tab))}>
-                    { props.broker_specific_text(tab.title_key()) }
-                </button>
-            }
-        };
+        let tab_buttons = MessageTab::ALL.map(|tab| self.render_tab_button(tab, ctx));
         html! {
             <div class="message" id="message"
                  data-place={format!("{}@{}", location.file, location.offset)}>
@@ -474,7 +483,7 @@ impl MessagesView {
                     { render_row_badges(row, language) }
                 }
                 { render_show_in_view_buttons(location, props) }
-                <div role="tablist" class="tabs">{ for MessageTab::ALL.map(tab_button) }</div>
+                <div role="tablist" class="tabs">{ for tab_buttons }</div>
                 <div class="tab-body" role="tabpanel" tabindex="0">
                     if self.tab == MessageTab::Bytes {
                         <HexView ..props.clone() />
@@ -483,6 +492,15 @@ impl MessagesView {
                     }
                 </div>
             </div>
+        }
+    }
+
+    fn render_tab_button(&self, tab: MessageTab, ctx: &Context<Self>) -> Html {
+        html! {
+            <button role="tab" aria-selected={(self.tab == tab).to_string()} data-tab={tab.id()}
+                    onclick={ctx.link().callback(move |_| Msg::SelectTab(tab))}>
+                { ctx.props().broker_specific_text(tab.title_key()) }
+            </button>
         }
     }
 

@@ -1,7 +1,10 @@
 //! Renders RocketMQ messages and Kafka records as table rows.
 
 use super::{MessagesView, Msg};
-use crate::app::views::widgets::virtual_table::{VirtualTable, render_virtual_table};
+use crate::app::views::ViewProps;
+use crate::app::views::widgets::virtual_table::{
+    VirtualTable, aria_row_index, render_placeholder_row, render_virtual_table,
+};
 use storescope::contents::rows::{
     Batch, BatchRecord, Message, MessageRow, RowContent, RowFate, TextPrefix,
 };
@@ -202,8 +205,8 @@ impl MessagesView {
                 total: self.row_count,
                 slice,
                 node: &self.node,
-                scrolled: link.callback(Msg::Scrolled),
-                stepped: link.callback(Msg::MoveSelection),
+                on_scroll: link.callback(Msg::Scrolled),
+                on_move: link.callback(Msg::MoveSelection),
             },
             rows,
         )
@@ -212,15 +215,10 @@ impl MessagesView {
     /// Renders one message, record or end-of-log row, or a placeholder until it has been fetched.
     fn render_row(&self, number: u64, ctx: &Context<Self>) -> Html {
         let language = ctx.props().language;
-        let aria_index = (number + 1).to_string();
+        let aria_index = aria_row_index(number);
         let column_count = Self::header_columns(ctx).len();
-        let has_records = ctx.props().loaded.outcome.broker.has_records();
         let Some(row) = self.cached_rows.row(number) else {
-            return html! {
-                <tr key={self.cached_rows.key(number)} aria-rowindex={aria_index} class="coming">
-                    <td colspan={column_count.to_string()}>{ "…" }</td>
-                </tr>
-            };
+            return render_placeholder_row(self.cached_rows.key(number), number, column_count);
         };
         let is_selected = self.selected_row == Some(number);
         let location = row.place.clone();
@@ -233,18 +231,6 @@ impl MessagesView {
             (!row.wrong.is_empty()).then_some("wrong"),
             matches!(row.what, RowContent::End(_)).then_some("end"),
         );
-        let position = format!("{} @ {}", row.place.file, row.place.offset);
-        let offset_label =
-            displayed_offset(row, has_records).map_or_else(|| position.clone(), numbers::offset);
-        let (offset_class, _) = OFFSET_COLUMN;
-        let cells = match &row.what {
-            RowContent::Message(message) => render_cells(MESSAGE_COLUMNS, message, row, language),
-            RowContent::Record(record) => render_cells(RECORD_COLUMNS, record, row, language),
-            RowContent::End(gap) => {
-                let description = readout::describe_gap(gap, row, language);
-                html! { <td colspan={(column_count - 1).to_string()}>{ description }</td> }
-            }
-        };
         let data_offset = match &row.what {
             RowContent::Record(record) => Some(record.offset),
             _ => row.log_offset,
@@ -254,9 +240,31 @@ impl MessagesView {
                 aria-selected={is_selected.to_string()} {onclick}
                 data-offset={data_offset.map(|offset| offset.to_string())}
                 data-fate={kept_or_truncated_id(row.fate)}>
-                <td class={offset_class} title={position}>{ offset_label }</td>
-                { cells }
+                { render_offset_cell(row, ctx.props()) }
+                { render_content_cells(row, column_count, language) }
             </tr>
+        }
+    }
+}
+
+/// Renders a row's offset, or its position in the file if it has no meaningful offset.
+fn render_offset_cell(row: &MessageRow, props: &ViewProps) -> Html {
+    let has_records = props.loaded.outcome.broker.has_records();
+    let position = format!("{} @ {}", row.place.file, row.place.offset);
+    let offset_label =
+        displayed_offset(row, has_records).map_or_else(|| position.clone(), numbers::offset);
+    let (offset_class, _) = OFFSET_COLUMN;
+    html! { <td class={offset_class} title={position}>{ offset_label }</td> }
+}
+
+/// Renders the cells after the offset, in a table of `column_count` columns.
+fn render_content_cells(row: &MessageRow, column_count: usize, language: Language) -> Html {
+    match &row.what {
+        RowContent::Message(message) => render_cells(MESSAGE_COLUMNS, message, row, language),
+        RowContent::Record(record) => render_cells(RECORD_COLUMNS, record, row, language),
+        RowContent::End(gap) => {
+            let description = readout::describe_gap(gap, row, language);
+            html! { <td colspan={(column_count - 1).to_string()}>{ description }</td> }
         }
     }
 }

@@ -122,12 +122,7 @@ impl Component for BrokerDesignComparisonView {
                 true
             }
             Msg::Play | Msg::Tick => {
-                // After the last question, playback starts again from the first.
-                let next = next_question(ctx.props().step).unwrap_or(1);
-                ctx.props().on_navigate.emit(Navigation::Step(next));
-                let link = link.clone();
-                self.playing = (next < LAST_QUESTION)
-                    .then(|| Timeout::new(ANSWER_MS, move || link.send_message(Msg::Tick)));
+                self.play_next_question(ctx);
                 true
             }
         }
@@ -147,6 +142,7 @@ impl Component for BrokerDesignComparisonView {
             return self.render_progress_or_failure(language);
         };
         let columns = [&**left, &**right];
+        // Without a selected question, all answers up to the last one are shown.
         let last_revealed = DesignQuestion::from_number(step).unwrap_or(DesignQuestion::After);
         let scenario_links = FaultScenario::ALL
             .map(|target| render_crash_scenario_link(target, target == scene, language));
@@ -177,6 +173,16 @@ impl Component for BrokerDesignComparisonView {
 }
 
 impl BrokerDesignComparisonView {
+    /// Shows the next question, or the first if the last one is shown. Playback continues until it
+    /// reaches the last question.
+    fn play_next_question(&mut self, ctx: &Context<Self>) {
+        let next = next_question(ctx.props().step).unwrap_or(1);
+        ctx.props().on_navigate.emit(Navigation::Step(next));
+        let link = ctx.link().clone();
+        self.playing = (next < LAST_QUESTION)
+            .then(|| Timeout::new(ANSWER_MS, move || link.send_message(Msg::Tick)));
+    }
+
     fn render_progress_or_failure(&self, language: Language) -> Html {
         let error = self
             .recoveries
@@ -200,8 +206,7 @@ impl BrokerDesignComparisonView {
 
     /// Renders the back, play and forward buttons, and the number of the current question.
     fn render_question_playback_controls(&self, ctx: &Context<Self>) -> Html {
-        let DesignComparisonProps { step, language, .. } = ctx.props();
-        let step = *step;
+        let DesignComparisonProps { step, language, .. } = *ctx.props();
         let toggle_playback = ctx.link().callback(|_| Msg::Play);
         let step_button = |id: &'static str, key, icon: Html, target: Option<u32>| {
             let label = language.text(key);
@@ -219,28 +224,22 @@ impl BrokerDesignComparisonView {
                 &facts! { step = step, of = LAST_QUESTION },
             )
         });
+        let back = step_button(
+            "previous-step",
+            "player.back",
+            icons::step_back_icon(),
+            previous_question(step),
+        );
+        let play = render_play_button("play", self.playing.is_some(), toggle_playback, language);
+        let forward = step_button(
+            "next-step",
+            "player.forward",
+            icons::step_forward_icon(),
+            next_question(step),
+        );
         html! {
             <div class="player">
-                <div class="buttons">
-                    { step_button(
-                        "previous-step",
-                        "player.back",
-                        icons::step_back_icon(),
-                        previous_question(step),
-                    ) }
-                    { render_play_button(
-                        "play",
-                        self.playing.is_some(),
-                        toggle_playback,
-                        *language,
-                    ) }
-                    { step_button(
-                        "next-step",
-                        "player.forward",
-                        icons::step_forward_icon(),
-                        next_question(step),
-                    ) }
-                </div>
+                <div class="buttons">{ back }{ play }{ forward }</div>
                 <span class="position">{ position }</span>
             </div>
         }
@@ -296,24 +295,30 @@ fn render_broker_header(
     let broker = &column.outcome.broker;
     let sent = column.sent();
     let surviving = column.surviving_order_count(last_revealed);
-    let mut orders_before = 0;
-    let percent = |orders: u32| format!("{:.3}%", f64::from(orders) * 100.0 / sent as f64);
-    let bars = column.row(last_revealed).into_iter().map(|(tone, count)| {
-        let x = percent(orders_before);
-        orders_before += count;
-        html! {
-            <rect {x} width={percent(count)} height="100%" fill={legend::fill_for_tone(tone)}
-                  data-tone={tone.id()} />
-        }
-    });
     let summary = language.sentence("designs.left", &facts! { left = surviving, of = sent });
     html! {
         <th scope="col" data-left={surviving.to_string()}>
             <span>{ format!("{} {}", broker.family, broker.release) }</span>
             <em>{ sentence::render_sentence(&summary) }</em>
-            <svg aria-hidden="true">{ for bars }</svg>
+            { render_order_bar(column, last_revealed) }
         </th>
     }
+}
+
+/// Draws the sent orders as one bar, coloured by what has happened to them by `last_revealed`.
+fn render_order_bar(column: &DesignComparisonColumn, last_revealed: DesignQuestion) -> Html {
+    let sent = column.sent();
+    let percent = |orders: u32| format!("{:.3}%", f64::from(orders) * 100.0 / sent as f64);
+    let mut segments = Vec::new();
+    let mut orders_before = 0;
+    for (tone, count) in column.row(last_revealed) {
+        segments.push(html! {
+            <rect x={percent(orders_before)} width={percent(count)} height="100%"
+                  fill={legend::fill_for_tone(tone)} data-tone={tone.id()} />
+        });
+        orders_before += count;
+    }
+    html! { <svg aria-hidden="true">{ for segments }</svg> }
 }
 
 /// Renders a question with both brokers' answers. Answers after `last_revealed` are left blank.

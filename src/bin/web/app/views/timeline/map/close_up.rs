@@ -16,6 +16,8 @@ use yew::prelude::*;
 /// The minimum width in pixels at which a byte shows its hex value.
 const MIN_HEX_WIDTH: f64 = 15.0;
 
+/// The gap in pixels between the boxes of adjacent records.
+const BOX_GAP: f64 = 1.0;
 /// The position of a record's label, in pixels from the top left corner of its box.
 const LABEL_INDENT: f64 = 6.0;
 const LABEL_BASELINE: f64 = 19.0;
@@ -54,7 +56,8 @@ fn render_records(
     let render_box = |record_box: &RecordBox| {
         let record = records.get(record_box.record)?;
         let location = record.place.clone();
-        let onclick = sender.callback(move |_: MouseEvent| TimelineMsg::Record(location.clone()));
+        let onclick =
+            sender.callback(move |_: MouseEvent| TimelineMsg::SelectRecord(location.clone()));
         let x = NAME_COLUMN_WIDTH + record_box.x;
         Some(html! {
             <g class={classes!("record", format!("record-{}", record_box.tone.id()))}
@@ -62,7 +65,7 @@ fn render_records(
                 <title>{ magnifier::record_tooltip(record, context.language) }</title>
                 <rect fill={fill_for_tone(record_box.tone)} x={format_svg_coordinate(x)}
                       y={format_svg_coordinate(y)}
-                      width={format_svg_coordinate(record_box.width - 1.0)}
+                      width={format_svg_coordinate(record_box.width - BOX_GAP)}
                       height={format_svg_coordinate(height)} />
                 if let Some(label) = box_label(record_box, record.kind, context.language) {
                     <text x={format_svg_coordinate(x + LABEL_INDENT)}

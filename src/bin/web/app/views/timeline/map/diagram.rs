@@ -34,9 +34,9 @@ pub struct LogDiagramOptions<'m> {
 pub struct InteractiveDiagramSettings<'m> {
     /// The queues that may get a row, in order.
     pub queues: &'m [(usize, String)],
-    pub choice: &'m QueueRowFilter,
-    pub folds: ExpandedRowGroups,
-    pub readers: Option<&'m ResumePoints>,
+    pub queue_filter: &'m QueueRowFilter,
+    pub expanded_groups: ExpandedRowGroups,
+    pub resume_points: Option<&'m ResumePoints>,
     pub on_command: Callback<DiagramClickAction>,
 }
 
@@ -67,10 +67,12 @@ pub fn render_log_diagram(
         step: context.selected,
         chosen: MapSelection::new(&context.loaded.replay, location),
         window: options.window,
-        queues: controls.map_or(&input.ground.queues, |controls| controls.queues),
-        choice: controls.map(|controls| controls.choice),
-        folds: controls.map(|controls| controls.folds).unwrap_or_default(),
-        readers: controls.and_then(|controls| controls.readers),
+        queues: controls.map_or(&context.loaded.layout.queues, |controls| controls.queues),
+        choice: controls.map(|controls| controls.queue_filter),
+        folds: controls
+            .map(|controls| controls.expanded_groups)
+            .unwrap_or_default(),
+        readers: controls.and_then(|controls| controls.resume_points),
         previews_process_offset: options.previews_process_offset,
     };
     let glossary = context.broker_glossary();
@@ -78,14 +80,8 @@ pub fn render_log_diagram(
         on_command: controls.map(|controls| &controls.on_command),
         terms: Some(&glossary),
     };
-    let overlay = (options.overlay)(
-        &steps::step_diagram_scale(&input, options.window, context.width),
-        LOG_ROW,
-    );
-    svg::render_diagram(
-        options.id,
-        &steps::draw(&input, &step_options, context.width),
-        interaction,
-        overlay,
-    )
+    let scale = steps::step_diagram_scale(&input, options.window, context.width);
+    let overlay = (options.overlay)(&scale, LOG_ROW);
+    let drawing = steps::draw(&input, &step_options, context.width);
+    svg::render_diagram(options.id, &drawing, interaction, overlay)
 }

@@ -4,6 +4,7 @@
 use super::phase_strip::NAME_COLUMN_WIDTH;
 use crate::app::views::StepRenderContext;
 use crate::app::views::timeline::messages::RecordsRequest;
+use crate::app::views::widgets::keyboard::activate_on_key;
 use crate::app::views::widgets::legend::fill_for_tone;
 use storescope::broker::{LogRecordSpan, RecordKind};
 use storescope::capsule::describe_read_error;
@@ -14,6 +15,8 @@ use storescope::view_model::diagram::svg::shorten_to_width;
 use storescope::view_model::layout::magnifier::{self, RecordBox};
 use yew::prelude::*;
 
+/// The space in pixels to the right of the strip's frame, which keeps its outline visible.
+const FRAME_MARGIN: f64 = 1.0;
 /// The space in pixels between the strip's frame and the boxes, on each side.
 const BOX_MARGIN: f64 = 4.0;
 /// The space in pixels between the strip's frame and a notice, on each side.
@@ -29,24 +32,18 @@ pub fn render_nearby_records_strip(
     on_select: &Callback<Location>,
 ) -> Html {
     let language = context.language;
-    let content = match request {
-        Some(RecordsRequest {
-            records: Some(Err(error)),
-            ..
-        }) => {
-            let reason = describe_read_error(error, language);
-            render_notice(
-                &language.plain("zoom.error", &facts! { why = reason }),
-                context.width,
-            )
+    let reply = request.and_then(|request| Some((request.around, request.records.as_ref()?)));
+    let content = match reply {
+        None => render_notice(language.text("bytes.waiting"), context.width),
+        Some((_, Err(error))) => {
+            let facts = facts! { why = describe_read_error(error, language) };
+            render_notice(&language.plain("zoom.error", &facts), context.width)
         }
-        Some(RecordsRequest {
-            records: Some(Ok(records)),
-            around,
-        }) => render_record_boxes(context, records, *around, selected, on_select),
-        _ => render_notice(language.text("bytes.waiting"), context.width),
+        Some((around, Ok(records))) => {
+            render_record_boxes(context, records, around, selected, on_select)
+        }
     };
-    let frame_width = (context.width - NAME_COLUMN_WIDTH - 1.0).max(1.0);
+    let frame_width = (context.width - NAME_COLUMN_WIDTH - FRAME_MARGIN).max(1.0);
     let focused_offset = request.map(|request| numbers::offset(focused_record_start(request)));
     html! {
         <div class="zoom" id="zoom">
@@ -120,15 +117,9 @@ fn render_record_box(
     let is_highlighted = selected.map_or(record_box.chosen, |location| *location == record.place);
     let title = magnifier::record_tooltip(record, language);
     let location = record.place.clone();
-    let onclick = on_select.reform(move |_: MouseEvent| location.clone());
-    let location = record.place.clone();
-    let on_enter = on_select.clone();
-    let onkeydown = move |event: KeyboardEvent| {
-        if matches!(event.key().as_str(), "Enter" | " ") {
-            event.prevent_default();
-            on_enter.emit(location.clone());
-        }
-    };
+    let on_activate = on_select.reform(move |()| location.clone());
+    let onclick = on_activate.reform(|_: MouseEvent| ());
+    let onkeydown = activate_on_key(on_activate);
     let x = NAME_COLUMN_WIDTH + BOX_MARGIN + record_box.x;
     let kind_label = (record_box.width >= magnifier::KIND_LABEL_WIDTH)
         .then(|| magnifier::kind_label(record.kind, language));

@@ -1,7 +1,9 @@
 //! The overview strip above the tracks. It shows the entire log and the zoomed range, which a click
 //! or a drag moves.
 
-use super::phase_strip::{NAME_COLUMN_WIDTH, closest_target_ancestor, is_primary_button_held};
+use super::phase_strip::{
+    NAME_COLUMN_WIDTH, capture_pointer, closest_target_ancestor, is_primary_button_held,
+};
 use crate::app::state::{LoadedStore, PtrEqRc};
 use crate::app::views::widgets::svg;
 use storescope::language::Language;
@@ -25,6 +27,8 @@ pub struct OverviewProps {
 const FIRST_ZOOM_SHARE: f64 = 0.2;
 /// The minimum width of the zoomed range in pixels, so that it stays visible.
 const MIN_WINDOW_WIDTH: f64 = 4.0;
+/// The space in pixels above and below the frame of the zoomed range.
+const FRAME_MARGIN: f64 = 1.0;
 
 /// Draws the entire log with a frame around the zoomed range. A click or a drag moves that range.
 #[component]
@@ -41,23 +45,7 @@ pub fn Overview(props: &OverviewProps) -> Html {
         },
     );
     let scale = steps::step_diagram_scale(&loaded.diagram_input(language), None, props.width);
-    let on_navigate = props.on_navigate.clone();
-    let move_window = move |event: PointerEvent| {
-        if !is_primary_button_held(&event) {
-            return;
-        }
-        let Some(strip) = closest_target_ancestor(&event, "#overview") else {
-            return;
-        };
-        // If capturing fails, the drag merely ends when the pointer leaves the strip.
-        let _ = strip.set_pointer_capture(event.pointer_id());
-        let left = strip.get_bounding_client_rect().left() + NAME_COLUMN_WIDTH;
-        let x = f64::from(event.client_x()) - left;
-        let (from, to) = window_centred_at(x, window, &scale);
-        if from < to {
-            on_navigate.emit(Navigation::Zoom(Some((from, to))));
-        }
-    };
+    let move_window = move_window_on_drag(window, scale, props.on_navigate.clone());
     let frame = window.map(|(from, to)| scale.pixel_extent(from, to, MIN_WINDOW_WIDTH));
     html! {
         <div id="overview" class="map overview" title={language.text("overview.title")}
@@ -66,13 +54,36 @@ pub fn Overview(props: &OverviewProps) -> Html {
                  aria-hidden="true">
                 { (*bars).clone() }
                 if let Some((x, width)) = frame {
-                    <rect id="overview-window" x={format!("{:.1}", NAME_COLUMN_WIDTH + x)} y="1"
-                          width={format!("{width:.1}")}
-                          height={(overview::HEIGHT - 2.0).to_string()} rx="2" />
+                    <rect id="overview-window" x={format!("{:.1}", NAME_COLUMN_WIDTH + x)}
+                          y={FRAME_MARGIN.to_string()} width={format!("{width:.1}")}
+                          height={(overview::HEIGHT - 2.0 * FRAME_MARGIN).to_string()} rx="2" />
                 }
             </svg>
         </div>
     }
+}
+
+/// Returns a handler that centres the zoomed range on the pointer while its button is held.
+fn move_window_on_drag(
+    window: Option<(i64, i64)>,
+    scale: Scale,
+    on_navigate: Callback<Navigation>,
+) -> Callback<PointerEvent> {
+    Callback::from(move |event: PointerEvent| {
+        if !is_primary_button_held(&event) {
+            return;
+        }
+        let Some(strip) = closest_target_ancestor(&event, "#overview") else {
+            return;
+        };
+        capture_pointer(&strip, &event);
+        let left = strip.get_bounding_client_rect().left() + NAME_COLUMN_WIDTH;
+        let x = f64::from(event.client_x()) - left;
+        let (from, to) = window_centred_at(x, window, &scale);
+        if from < to {
+            on_navigate.emit(Navigation::Zoom(Some((from, to))));
+        }
+    })
 }
 
 /// Moves the zoomed range so that it is centred on the pixel `x`, or creates one there.

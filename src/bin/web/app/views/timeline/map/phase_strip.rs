@@ -30,6 +30,12 @@ pub fn closest_target_ancestor(event: &PointerEvent, css: &str) -> Option<Elemen
         .ok()?
 }
 
+/// Sends the rest of a drag to `element`, even if the pointer leaves it.
+pub fn capture_pointer(element: &Element, event: &PointerEvent) {
+    // If capturing fails, the drag merely ends when the pointer leaves the element.
+    let _ = element.set_pointer_capture(event.pointer_id());
+}
+
 /// Returns true if the primary button, and no other, is held down.
 pub fn is_primary_button_held(event: &PointerEvent) -> bool {
     event.buttons() == 1
@@ -72,8 +78,7 @@ pub fn render_startup_phase_slider(
     );
     let onpointerdown = sender.callback(|event: PointerEvent| {
         if let Some(element) = closest_target_ancestor(&event, "#strip") {
-            // If capturing fails, the drag merely ends when the pointer leaves the strip.
-            let _ = element.set_pointer_capture(event.pointer_id());
+            capture_pointer(&element, &event);
         }
         TimelineMsg::Scrub(event)
     });
@@ -89,8 +94,8 @@ pub fn render_startup_phase_slider(
              data-own-keys="true" {onpointerdown} {onpointermove} {onkeydown}>
             <svg width={context.width.to_string()} height="34" aria-hidden="true">
                 <text class="name" x="0" y="14">{ language.text("strip.steps") }</text>
-                // A bar may be too narrow for its label, and one bar covers all phases of Kafka's
-                // partitions.
+                // The phase is also named here, because a bar may be too narrow for its label and
+                // one bar covers all phases of Kafka's partitions.
                 <text id="phase" x="0" y="28">{ phase }</text>
                 <PhaseBars {sections} {language} terms={context.broker_glossary()} />
                 <path class="position-line" d={format!("M{x:.1} 3V30")} />

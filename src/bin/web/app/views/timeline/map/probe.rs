@@ -3,7 +3,7 @@
 //! This component lies over the diagram and listens to the diagram's pointer events, so that moving
 //! the pointer does not draw the diagram again.
 
-use super::phase_strip::{NAME_COLUMN_WIDTH, is_on_diagram_control};
+use super::phase_strip::{NAME_COLUMN_WIDTH, capture_pointer, is_on_diagram_control};
 use super::range_bar::{RangeCounts, render_range_bar};
 use crate::app::query;
 use crate::app::views::ViewProps;
@@ -130,8 +130,9 @@ impl Component for Probe {
         let ProbeProps { view, scale, .. } = ctx.props();
         let offset = self.crosshair.map(|(x, _)| scale.offset(x));
         let lines = offset.map(|offset| self.readout_lines(view, offset));
-        let range = self.dragged_range(scale).or(view.route.range);
-        let shade = range
+        // A drag in progress takes the place of the selected range until it ends.
+        let shaded_range = self.dragged_range(scale).or(view.route.range);
+        let shade = shaded_range
             .filter(|(from, to)| scale.overlaps(*from, *to))
             .map(|(from, to)| scale.pixel_extent(from, to, MIN_SHADE_WIDTH));
         let counts = (self.counts.as_ref()).filter(|counts| Some(counts.range) == view.route.range);
@@ -207,20 +208,20 @@ impl Probe {
         let bounds = area.get_bounding_client_rect();
         let x = f64::from(event.client_x()) - bounds.left() - NAME_COLUMN_WIDTH;
         let y = f64::from(event.client_y()) - bounds.top();
-        let is_on_tracks = x >= 0.0 || self.anchor.is_some();
-        self.crosshair =
-            is_on_tracks.then(|| (x.clamp(0.0, scale.width), y.clamp(0.0, bounds.height())));
+        let is_on_tracks = x >= 0.0;
+        let is_dragging = self.anchor.is_some();
+        self.crosshair = (is_on_tracks || is_dragging)
+            .then(|| (x.clamp(0.0, scale.width), y.clamp(0.0, bounds.height())));
+        // A drag with Shift pans the timeline instead.
+        let can_select = is_on_tracks && event.button() == PRIMARY_BUTTON && !event.shift_key();
         match event.type_().as_str() {
-            // With Shift, the timeline pans.
-            "pointerdown" if x >= 0.0 && event.button() == PRIMARY_BUTTON && !event.shift_key() => {
-                self.anchor = (!is_on_diagram_control(event)).then_some(x);
-                if self.anchor.is_some() {
-                    // If capturing fails, the drag merely ends when the pointer leaves the diagram.
-                    let _ = area.set_pointer_capture(event.pointer_id());
-                }
+            "pointerdown" if can_select && is_on_diagram_control(event) => self.anchor = None,
+            "pointerdown" if can_select => {
+                self.anchor = Some(x);
+                capture_pointer(&area, event);
             }
-            "pointerup" if self.anchor.is_some() => {
-                select(&ctx.props().view, self.dragged_range(scale));
+            "pointerup" if is_dragging => {
+                select_range(&ctx.props().view, self.dragged_range(scale));
                 self.anchor = None;
             }
             "pointerleave" | "pointercancel" => {
@@ -239,14 +240,14 @@ impl Probe {
             "ArrowLeft" => from - scale.width / KEY_STEPS,
             "Home" => 0.0,
             "End" => scale.width,
-            "Escape" => return select(view, None),
+            "Escape" => return select_range(view, None),
             _ => return,
         };
         event.prevent_default();
         self.crosshair = Some((to.clamp(0.0, scale.width), KEYBOARD_Y));
         self.anchor = event.shift_key().then(|| self.anchor.unwrap_or(from));
         if self.anchor.is_some() {
-            select(view, self.dragged_range(scale));
+            select_range(view, self.dragged_range(scale));
         }
     }
 
@@ -336,7 +337,7 @@ fn request_row_at(ctx: &Context<Probe>, offset: i64) {
     });
 }
 
-fn select(view: &ViewProps, range: Option<(i64, i64)>) {
+fn select_range(view: &ViewProps, range: Option<(i64, i64)>) {
     view.on_navigate.emit(Navigation::To(Box::new(Route {
         range,
         ..view.route.clone()

@@ -32,7 +32,8 @@ const QUEUE_COLUMNS: [&str; 5] = [
     "table.cut",
 ];
 
-/// Renders the offsets, files and queues at the selected step.
+/// Renders the offsets, files and queues at the selected step. A hidden table stays in the document
+/// for screen readers, but a long one is then shortened, so that changing steps stays fast.
 pub fn render_log_diagram_as_table(context: &StepRenderContext<'_>, is_visible: bool) -> Html {
     let StepRenderContext {
         loaded, language, ..
@@ -170,26 +171,25 @@ fn QueueOrIndexRow(RowProps { line, language }: &RowProps<LaneLine>) -> Html {
     } else {
         "queue"
     };
-    let entries = if line.known {
-        numbers::grouped(line.entries)
+    let (entries, offset) = if line.known {
+        (
+            numbers::grouped(line.entries),
+            numbers::offset(line.log_offset),
+        )
     } else {
-        language.text("table.not-known").to_owned()
+        (language.text("table.not-known").to_owned(), String::new())
     };
-    let offset = if line.known {
-        numbers::offset(line.log_offset)
-    } else {
-        String::new()
-    };
+    let truncated = line.cut;
     html! {
         <tr class={line.changed.then_some("changed")} data-row="lane" data-kind={kind}
             data-lane={line.name.clone()} data-known={line.known.to_string()}
             data-entries={line.entries.to_string()} data-log-offset={line.log_offset.to_string()}
-            data-rebuilt={line.rebuilt.to_string()} data-cut={line.cut.to_string()}>
+            data-rebuilt={line.rebuilt.to_string()} data-cut={truncated.to_string()}>
             <th scope="row">{ &line.name }</th>
             <td class="number">{ entries }</td>
             <td class="number">{ offset }</td>
             <td class="number">{ numbers::grouped(line.rebuilt) }</td>
-            <td class="number">{ numbers::grouped(line.cut) }</td>
+            <td class="number">{ numbers::grouped(truncated) }</td>
         </tr>
     }
 }

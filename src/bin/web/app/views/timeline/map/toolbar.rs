@@ -3,6 +3,7 @@
 use crate::app::views::timeline::messages::{TimelineMsg, TimelineSender, ZoomCommand};
 use crate::app::views::widgets::form::{input_value, select_value};
 use crate::app::views::{StepRenderContext, icons};
+use storescope::decode::num::long_len;
 use storescope::facts;
 use storescope::language::{Language, numbers};
 use storescope::view_model::common::broker_terms::{broker_specific_text_key, broker_text};
@@ -48,7 +49,8 @@ impl DiagramToolbar<'_> {
                     </button>
                 }
                 <button id="table-toggle" class="small" aria-pressed={self.shows_table.to_string()}
-                        aria-controls="map-table" onclick={sender.callback(|_| TimelineMsg::Table)}>
+                        aria-controls="map-table"
+                        onclick={sender.callback(|_| TimelineMsg::ToggleTable)}>
                     { language.text(toggle_key) }
                 </button>
             </div>
@@ -94,6 +96,20 @@ impl DiagramToolbar<'_> {
         }
     }
 
+    /// Returns a handler that applies `edit` to a copy of the queue filter, and selects that copy.
+    fn edit_filter<E: 'static>(
+        &self,
+        sender: &TimelineSender,
+        edit: fn(&mut QueueRowFilter, E),
+    ) -> Callback<E> {
+        let filter = self.queue_filter.clone();
+        sender.callback(move |event| {
+            let mut edited = filter.clone();
+            edit(&mut edited, event);
+            TimelineMsg::FilterQueues(edited)
+        })
+    }
+
     /// Renders the controls that filter and sort the queues.
     fn render_queue_controls(
         &self,
@@ -102,26 +118,14 @@ impl DiagramToolbar<'_> {
     ) -> Html {
         let language = context.language;
         let outcome = &context.loaded.outcome;
-        let filter = self.queue_filter.clone();
-        let oninput = sender.callback(move |event: InputEvent| {
-            let words = input_value(&event)
-                .split_whitespace()
-                .map(str::to_owned)
-                .collect();
-            TimelineMsg::Lanes(QueueRowFilter {
-                words,
-                ..filter.clone()
-            })
+        let oninput = self.edit_filter(sender, |filter, event: InputEvent| {
+            let text = input_value(&event);
+            filter.words = text.split_whitespace().map(str::to_owned).collect();
         });
-        let filter = self.queue_filter.clone();
-        let onchange = sender.callback(move |event: Event| {
-            let sort = QueueSortOrder::from_id(&select_value(&event)).unwrap_or_default();
-            TimelineMsg::Lanes(QueueRowFilter {
-                sort,
-                ..filter.clone()
-            })
+        let onchange = self.edit_filter(sender, |filter, event: Event| {
+            filter.sort = QueueSortOrder::from_id(&select_value(&event)).unwrap_or_default();
         });
-        let queue_count = i64::try_from(context.loaded.layout.queues.len()).unwrap_or(i64::MAX);
+        let queue_count = long_len(context.loaded.layout.queues.len());
         let placeholder = language.plain(
             &broker_specific_text_key(outcome, "lanes.filter", language),
             &facts! { n = numbers::grouped(queue_count) },
