@@ -99,6 +99,24 @@ impl LossTotals {
     }
 }
 
+/// Passes each message that `startup` loses to `visit`. Returns their totals, and the defects of
+/// the recovered queues.
+fn total_losses(
+    startup: &SimulatedStartup<'_>,
+    options: &RecoveryOptions,
+    visit: &mut dyn FnMut(Loss),
+    progress: &mut dyn FnMut(Progress),
+) -> Result<(LossTotals, QueueDefects), ReadError> {
+    let mut totals = LossTotals::default();
+    let count_and_visit = &mut |loss: Loss| {
+        totals.add(&loss);
+        visit(loss);
+    };
+    let (store, recovery) = (startup.examined, startup.started);
+    let defects = visit_annotated_losses(store, recovery, options, count_and_visit, progress)?;
+    Ok((totals, defects))
+}
+
 /// The results of the analyses from which the impact of one startup is derived.
 pub(super) struct ImpactAnalysis<'s> {
     startup: &'s SimulatedStartup<'s>,
@@ -130,18 +148,7 @@ impl<'s> ImpactAnalysis<'s> {
         };
         let release = Release::choose_or_newest(options.release.as_deref(), store, detect_version);
 
-        let mut losses = LossTotals::default();
-        let count_and_visit = &mut |loss: Loss| {
-            losses.add(&loss);
-            visit(loss);
-        };
-        let defects = visit_annotated_losses(
-            startup.examined,
-            recovery,
-            options,
-            count_and_visit,
-            progress,
-        )?;
+        let (losses, defects) = total_losses(startup, options, visit, progress)?;
         let offsets = if store.is_dir(&layout::config_dir()) {
             consumer_offsets::analyse_offsets(store, recovery, options, &release)?
         } else {
@@ -203,19 +210,15 @@ impl<'s> ImpactAnalysis<'s> {
             defects,
             ..
         } = self;
-        let redelivered = if self.delivers() {
-            consumer_offsets::count_redelivered(
-                startup.found,
-                &self.offsets,
-                startup.started,
-                release,
-            )?
+        let (original, recovery) = (startup.found, startup.started);
+        let redelivered = if self.offsets_affect_delivery() {
+            consumer_offsets::count_redelivered(original, &self.offsets, recovery, release)?
         } else {
             0
         };
         let delivered_early = early_delivery::count_early_deliveries(
             startup.edited,
-            startup.started,
+            recovery,
             release,
             &self.settings,
             startup.time_ms,
@@ -237,7 +240,7 @@ impl<'s> ImpactAnalysis<'s> {
     /// Returns true if the node's consumer offsets affect what is delivered. Only a master delivers
     /// delayed, timer and transactional messages. A follower that fetches lost messages again also
     /// refills its queues, so its consumers are not reset.
-    fn delivers(&self) -> bool {
+    fn offsets_affect_delivery(&self) -> bool {
         let refills_queues =
             self.role == ReplicationRole::Follower && self.losses.count.refetched > 0;
         !self.is_slave && !refills_queues
@@ -273,7 +276,7 @@ impl<'s> ImpactAnalysis<'s> {
         &'f self,
         write_limit: Option<&'f Finding>,
     ) -> impl Iterator<Item = &'f Finding> + Clone {
-        let offset_findings = if self.delivers() {
+        let offset_findings = if self.offsets_affect_delivery() {
             self.offsets.findings.as_slice()
         } else {
             &[]

@@ -108,8 +108,13 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
     }
 }
 
+/// Returns the release that `recovery` simulated, or the assumed one if its name is invalid.
+pub(super) fn simulated_release(recovery: &RecoveryResult) -> Release {
+    Release::parse(&recovery.outcome.broker.release).unwrap_or_else(|_| Release::assumed())
+}
+
 /// Passes each lost message to `visit`, marked with whether consumers have already read it and
-/// whether another replica will send it again.
+/// whether another replica will send it again. Returns the defects of the recovered queues.
 pub(super) fn visit_annotated_losses(
     original: &Store,
     recovery: &RecoveryResult,
@@ -117,8 +122,7 @@ pub(super) fn visit_annotated_losses(
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<QueueDefects, ReadError> {
-    let release =
-        Release::parse(&recovery.outcome.broker.release).unwrap_or_else(|_| Release::assumed());
+    let release = simulated_release(recovery);
     let settings = Settings {
         release: release.known,
         ..settings_of(original, options)

@@ -16,7 +16,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 /// Returns the old commit log files in which startup loses nothing. The list ends before the first
-/// file that startup modifies or that has a message without a queue entry.
+/// file that precedes a gap, is modified by startup, reaches the first lost message, or has a
+/// message without a queue entry. The last file is never listed.
 pub(super) fn unaffected_log_files(
     original: &Store,
     recovery: &RecoveryResult,

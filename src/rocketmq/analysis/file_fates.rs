@@ -43,15 +43,15 @@ impl StartupContext<'_> {
         })
     }
 
-    /// Returns what recovery does to every file, including new files. `dirty` lists the commit log
-    /// ranges that hold truncated data.
+    /// Returns what recovery does to every file, including new files. `truncated` lists the commit
+    /// log ranges that hold truncated data.
     pub(crate) fn file_fates(
         &self,
         layout: &Layout,
         end: &StartupEnd,
-        dirty: &[(i64, i64)],
+        truncated: &[(i64, i64)],
     ) -> Vec<FileFate> {
-        let write_positions = self.write_positions(dirty);
+        let write_positions = self.write_positions(truncated);
         self.disk
             .numbers()
             .map(|file| {
@@ -71,19 +71,21 @@ impl StartupContext<'_> {
             .collect()
     }
 
-    /// Returns the write position of each log and queue file that the broker has loaded. `dirty`
-    /// has the start and end offset of each range of data that recovery truncates from the log.
-    fn write_positions(&self, dirty: &[(i64, i64)]) -> BTreeMap<FileNo, WritePosition> {
+    /// Returns the write position of each log and queue file that the broker has loaded.
+    /// `truncated` lists the commit log ranges that hold truncated data.
+    fn write_positions(&self, truncated: &[(i64, i64)]) -> BTreeMap<FileNo, WritePosition> {
         let mut positions = BTreeMap::new();
         let mut insert = |file: &MappedFile, discards_data| {
             positions.insert(file.file, WritePosition::of(file, discards_data));
         };
         for file in &self.log.files {
-            insert(file, self.has_dirty_tail(file, dirty));
+            insert(file, self.has_truncated_tail(file, truncated));
         }
         for queue in self.queues.iter() {
+            let has_truncated_entries = queue.cut > 0;
             for file in &queue.files.files {
-                let discards_data = queue.cut > 0 || self.has_data_after_write_position(file);
+                let discards_data =
+                    has_truncated_entries || self.has_data_after_write_position(file);
                 insert(file, discards_data);
             }
             if let Some(extension) = &queue.extension {
@@ -104,10 +106,10 @@ impl StartupContext<'_> {
 
     /// Returns true if a log file has data after its new end. Trailing zeros were never written, so
     /// only such a file counts as truncated.
-    fn has_dirty_tail(&self, file: &MappedFile, dirty: &[(i64, i64)]) -> bool {
+    fn has_truncated_tail(&self, file: &MappedFile, truncated: &[(i64, i64)]) -> bool {
         let data_end = file.from.saturating_add(i64::from(file.wrote));
         let file_end = file.from.saturating_add(long_of(self.disk.size(file.file)));
-        dirty
+        truncated
             .iter()
             .any(|(low, high)| *high > data_end && *low < file_end)
     }
@@ -122,6 +124,8 @@ impl StartupContext<'_> {
         end: &StartupEnd,
     ) -> Fate {
         let is_refused = end.kind == EndKind::Refused;
+        let is_load_refused = is_refused && !end.after_load;
+        let is_loaded = write_position.is_some();
         let blamed_path = end.facts.get("path").and_then(|fact| fact.as_text());
         let is_unsimulated_startup = end.kind == EndKind::Unreadable && end.rule.is_some();
         let is_truncated =
@@ -132,11 +136,11 @@ impl StartupContext<'_> {
             Fate::Deleted
         } else if self.disk.size_before(file).is_none() {
             Fate::Created
-        } else if is_refused && !end.after_load {
+        } else if is_load_refused {
             Fate::Kept
         } else if self.is_in_unsimulated_store(role) || is_unsimulated_startup {
             Fate::NotFollowed
-        } else if !self.is_read_at_startup(file, path, role, write_position.is_some()) {
+        } else if !self.is_read_at_startup(file, path, role, is_loaded) {
             Fate::Ignored
         } else if write_position.is_some_and(is_truncated) {
             Fate::Cut

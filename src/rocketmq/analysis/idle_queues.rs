@@ -21,6 +21,7 @@ pub(crate) fn find_idle_queues(
     let mut end_offsets = BTreeMap::new();
     let log_start = records::log_start(store);
     if log_start <= 0 {
+        // Retention has not deleted any log file yet.
         return Ok(end_offsets);
     }
     // The files are visited from the newest, so the first one with entries has its queue's end.

@@ -26,13 +26,21 @@ pub(crate) struct LostIndexEntries {
     pub stored: Option<(i64, i64)>,
 }
 
-/// Counts the entries of destroyed index files that recovery does not rebuild.
+impl LostIndexEntries {
+    fn add(&mut self, count: u64, store_time: i64) {
+        self.entries = self.entries.saturating_add(count);
+        let (first, last) = self.stored.unwrap_or((store_time, store_time));
+        self.stored = Some((first.min(store_time), last.max(store_time)));
+    }
+}
+
+/// Counts the entries of deleted index files that recovery does not rebuild.
 pub(crate) fn count_lost_entries(
     broker: &StartupContext<'_>,
 ) -> Result<LostIndexEntries, ReadError> {
-    let destroyed_files = broker.index.deleted_files();
+    let deleted_files = broker.index.deleted_files();
     let mut lost = LostIndexEntries::default();
-    if destroyed_files.is_empty() {
+    if deleted_files.is_empty() {
         return Ok(lost);
     }
     let remaining_files: Vec<RemainingIndexFile> = broker
@@ -43,10 +51,11 @@ pub(crate) fn count_lost_entries(
         .map(|(number, file)| RemainingIndexFile::new(broker, number, file))
         .collect::<Result<_, _>>()?;
     let mut batch = DeletedIndexEntryBatch::default();
-    for file in destroyed_files {
+    for file in deleted_files {
         let reader = broker.disk.reader(file.file);
         let entry_count = written_entry_count(reader, broker.index.slots(), file.entries)?;
         for_each_index_entry(reader, broker.index.slots(), entry_count, &mut |entry| {
+            // An entry is a loss only if its message is still in the log.
             if broker.log.is_written_at(entry.phy_offset) {
                 let seconds = i64::from(entry.time_diff);
                 let store_time = file
@@ -55,12 +64,12 @@ pub(crate) fn count_lost_entries(
                 batch.add((entry.key_hash, entry.phy_offset), store_time);
             }
             if batch.entries.len() >= BATCH_SIZE {
-                batch.count_missing(&remaining_files, &mut lost)?;
+                batch.drain_missing_into(&remaining_files, &mut lost)?;
             }
             Ok(())
         })?;
     }
-    batch.count_missing(&remaining_files, &mut lost)?;
+    batch.drain_missing_into(&remaining_files, &mut lost)?;
     Ok(lost)
 }
 
@@ -132,7 +141,7 @@ impl DeletedIndexEntryBatch {
     }
 
     /// Adds the entries that no remaining file has to `lost`, and empties the batch.
-    fn count_missing(
+    fn drain_missing_into(
         &mut self,
         remaining_files: &[RemainingIndexFile],
         lost: &mut LostIndexEntries,
@@ -160,9 +169,7 @@ impl DeletedIndexEntryBatch {
             }
         }
         for (_, (count, store_time)) in self.entries.drain() {
-            lost.entries = lost.entries.saturating_add(count);
-            let (first, last) = lost.stored.unwrap_or((store_time, store_time));
-            lost.stored = Some((first.min(store_time), last.max(store_time)));
+            lost.add(count, store_time);
         }
         Ok(())
     }

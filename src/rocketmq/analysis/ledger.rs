@@ -23,7 +23,7 @@ use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
 pub(crate) struct ClassifiedLog {
     pub ledger: Ledger,
     /// The log ranges that hold truncated data.
-    pub dirty: Vec<(i64, i64)>,
+    pub truncated_ranges: Vec<(i64, i64)>,
     pub skipped: Vec<SkippedMessages>,
 }
 
@@ -56,18 +56,16 @@ pub(crate) fn classify_log(
         let file_start = java::parse_long(&entry.name).unwrap_or(0);
         let scanned = broker.scan.files.iter().find(|file| file.path == path);
         let is_after_end = log_end.is_some_and(|end| file_start >= end);
-        // Recovery deletes the files after the end of the log without scanning them.
+        if load_failed || (scanned.is_none() && !is_after_end) {
+            log.ledger.unread.bytes = log.ledger.unread.bytes.saturating_add(file.size());
+            continue;
+        }
         let tail = match scanned {
-            Some(scanned) if !load_failed => {
-                log.add_scanned_file(&**file, scanned, file_start, log_end)?
-            }
-            None if is_after_end && !load_failed => classify_tail(&**file, &path, file_start, 0)?,
-            _ => {
-                log.ledger.unread.bytes = log.ledger.unread.bytes.saturating_add(file.size());
-                continue;
-            }
+            Some(scanned) => log.add_scanned_file(&**file, scanned, file_start, log_end)?,
+            // Recovery deletes the files after the end of the log without scanning them.
+            None => classify_tail(&**file, &path, file_start, 0)?,
         };
-        log.dirty.extend(tail.data_range);
+        log.truncated_ranges.extend(tail.data_range);
         truncated.add(&tail);
     }
     truncated.complete_ledger(&mut log.ledger);
@@ -84,29 +82,38 @@ impl ClassifiedLog {
         log_end: Option<i64>,
     ) -> Result<TruncatedTailTotals, ReadError> {
         let kept_bytes = scanned.kept_bytes(log_end);
-        if kept_bytes < scanned.good {
+        let is_truncated_again = kept_bytes < scanned.good;
+        let kept_messages = if is_truncated_again {
             // In controller mode the broker truncated the log again on becoming master. The scan
             // counted the removed messages too, so recount.
-            self.keep(
-                kept_bytes,
-                count_intact_before(file, file_start, kept_bytes)?,
-            );
-            return classify_tail(file, &scanned.path, file_start, kept_bytes);
+            count_intact_before(file, file_start, kept_bytes)?
+        } else {
+            scanned.messages
+        };
+        self.keep(kept_bytes, kept_messages);
+        if scanned.blank && !is_truncated_again {
+            self.add_padding(file, &scanned.path, file_start, kept_bytes)
+        } else {
+            classify_tail(file, &scanned.path, file_start, kept_bytes)
         }
-        self.keep(kept_bytes, scanned.messages);
-        if !scanned.blank {
-            return classify_tail(file, &scanned.path, file_start, kept_bytes);
-        }
-        // The bytes after a blank record are padding, except for intact messages that store their
-        // real offset. Recovery skips those messages but leaves them in the file.
-        let after_blank = scan_position_after_blank(file, file_start, kept_bytes)?;
-        let skipped = classify_tail(file, &scanned.path, file_start, after_blank)?;
+    }
+
+    /// Returns the totals of the padding that begins with the blank record at `blank_position`.
+    /// Intact messages in it count as kept, because recovery skips them but does not erase them.
+    fn add_padding(
+        &mut self,
+        file: &dyn ReadAt,
+        path: &StorePath,
+        file_start: i64,
+        blank_position: u64,
+    ) -> Result<TruncatedTailTotals, ReadError> {
+        let after_blank = scan_position_after_blank(file, file_start, blank_position)?;
+        let skipped = classify_tail(file, path, file_start, after_blank)?;
         self.keep(skipped.readable, skipped.messages);
         if let Some((from, to)) = skipped.data_range
             && skipped.messages > 0
         {
-            let location =
-                Location::before(&scanned.path, kept_bytes, pos_of(to.saturating_sub(from)));
+            let location = Location::before(path, blank_position, pos_of(to.saturating_sub(from)));
             self.skipped.push(SkippedMessages {
                 messages: skipped.messages,
                 from,
@@ -114,7 +121,7 @@ impl ClassifiedLog {
                 place: location,
             });
         }
-        let bytes_from_blank = file.size().saturating_sub(kept_bytes);
+        let bytes_from_blank = file.size().saturating_sub(blank_position);
         Ok(TruncatedTailTotals {
             blank: bytes_from_blank.saturating_sub(skipped.readable),
             ..TruncatedTailTotals::default()
@@ -240,10 +247,9 @@ fn classify_tail(
     let mut in_unreadable_range = false;
     while position < written_end {
         let offset = log_offset(position);
-        let class = match summaries
-            .at(position)
-            .and_then(|summary| intact_len(summary, offset))
-        {
+        // A summary of the record, if there is one, saves reading it again.
+        let summary = summaries.at(position);
+        let class = match summary.and_then(|summary| intact_len(summary, offset)) {
             Some(len) => RecordClass::Intact { len },
             None => classify_with_dledger_header(&mut window, position, size, offset)
                 .map_err(|error| error.in_file(path.as_str()))?,
@@ -258,7 +264,8 @@ fn classify_tail(
                 totals.blank = distance(position, size);
                 break;
             }
-            _ => {
+            // Only an intact message ends an unreadable range, so each range is counted once.
+            RecordClass::Blank | RecordClass::Broken | RecordClass::NotARecord => {
                 if !in_unreadable_range {
                     totals.count_unreadable_range(&class);
                 }
@@ -298,7 +305,7 @@ enum RecordClass {
     Blank,
     /// The bytes begin like a message but are invalid.
     Broken,
-    Nothing,
+    NotARecord,
 }
 
 /// Classifies the record at the position `at`. A DLedger header counts as part of its message.
@@ -351,7 +358,7 @@ fn classify_record(
                 Ok(frame) if message::MessageVersion::is_message(frame.magic) => {
                     RecordClass::Broken
                 }
-                _ => RecordClass::Nothing,
+                _ => RecordClass::NotARecord,
             }
         }
     })

@@ -225,14 +225,18 @@ impl StartupContext<'_> {
         } else {
             None
         };
-        let mut end = match (&missing_peers, error) {
-            (Some(finding), _) => StartupEnd::refused_by(finding),
-            (None, None) => StartupEnd::started(),
-            (None, Some(error)) => error.into_startup_end(is_loaded),
+        let mut end = if let Some(finding) = &missing_peers {
+            StartupEnd::refused_by(finding)
+        } else if let Some(error) = error {
+            error.into_startup_end(is_loaded)
+        } else {
+            StartupEnd::started()
         };
-        let log = match ledger::classify_log(self, !is_loaded) {
+        let load_failed = !is_loaded;
+        let log = match ledger::classify_log(self, load_failed) {
             Ok(log) => log,
             Err(error) => {
+                // The losses cannot be counted, so the read error replaces the simulated result.
                 end = StartupError::Unreadable(error).into_startup_end(is_loaded);
                 ClassifiedLog::default()
             }
@@ -282,13 +286,13 @@ impl StartupContext<'_> {
         release: &Release,
     ) -> RecoveryResult {
         let counts = self.entry_counts(run.lost_index_entries.entries);
-        let files = self.file_fates(layout, &run.end, &run.log.dirty);
+        let files = self.file_fates(layout, &run.end, &run.log.truncated_ranges);
         let state = self
             .observations
             .with_state
             .then(|| self.state_tree(&run.end));
         let map = StoreMap {
-            dirty: run.log.dirty,
+            dirty: run.log.truncated_ranges,
             ..self.take_store_map()
         };
         let dispatched_bytes = self.bytes_dispatched_after_load();

@@ -37,7 +37,7 @@ struct ProvidedLogFiles<'b, 's> {
     dir: StorePath,
     /// The offset of the first file.
     start: i64,
-    files: i64,
+    file_count: i64,
     file_size: i64,
 }
 
@@ -54,7 +54,7 @@ impl<'b, 's> ProvidedLogFiles<'b, 's> {
             broker,
             dir: layout::log_dir(broker.store),
             start: files.clone().map(|file| file.start).min()?,
-            files: long_len(files.filter(|file| file.size > 0).count()),
+            file_count: long_len(files.filter(|file| file.size > 0).count()),
             file_size: broker.log.file_size.into(),
         })
     }
@@ -78,6 +78,14 @@ impl<'b, 's> ProvidedLogFiles<'b, 's> {
         if findings.is_empty() {
             return vec![self.missing_files_finding(ids::PARTIAL_UNREAD, missing_count)];
         }
+        if let Some(finding) = self.incomplete_input_finding() {
+            findings.insert(0, finding);
+        }
+        findings
+    }
+
+    /// Returns the finding that limits the result because startup would read missing files.
+    fn incomplete_input_finding(&self) -> Option<Finding> {
         let cause = self.cause_of_missing_files();
         let mut limiting_finding = cause.limit(&self.dir);
         // A `lock` file suggests that the user provided the entire store. If retention explains the
@@ -85,49 +93,59 @@ impl<'b, 's> ProvidedLogFiles<'b, 's> {
         // retention, before it deleted the matching queue files.
         if self.broker.store.get(&layout::lock_file()).is_some() {
             if cause == MissingLogFilesCause::Unexplained {
-                return findings;
+                return None;
             }
             limiting_finding.severity = Severity::Info;
         }
-        findings.insert(0, limiting_finding);
-        findings
+        Some(limiting_finding)
     }
 
     /// Returns a finding id, and the number of missing older files that the recovery scan would
     /// read if they were present. If the scan has to search for its first file, the number is an
     /// upper bound.
     fn missing_files_in_scan(&self) -> (&'static str, i64) {
+        const ALL_FILES: i64 = i64::MAX;
         let StartupContext { scan, settings, .. } = self.broker;
-        let normal_start = settings.release.policy().normal_start;
-        let files_after_queue_end =
-            self.count_missing_files_from(self.broker.observations.queues_max);
         let exactly = |files| (ids::PARTIAL_SCANNED, files);
         let at_most = |files| (ids::PARTIAL_SEARCHED, files);
-        // After a clean shutdown the broker starts its scan at the oldest file without testing that
-        // file. If older files existed, the broker would test it. Work out whether it would pass,
-        // because the older files would then not be read.
-        let first_file_would_match = scan.mode == Some(RecoveryMode::Normal)
-            && files_after_queue_end == 0
+        let starts_in_provided_files = scan.start > 0 || scan.start_matched;
+        if starts_in_provided_files {
+            return exactly(0);
+        }
+        // Older DLedger entries can prevent startup, wherever the scan would begin.
+        if self.broker.dledger.is_some() {
+            return at_most(ALL_FILES);
+        }
+        let is_clean_shutdown = scan.mode == Some(RecoveryMode::Normal);
+        match settings.release.policy().normal_start {
+            CleanShutdownScanStart::ThirdLastFile if is_clean_shutdown => {
+                exactly(FILES_IN_CLEAN_SCAN.saturating_sub(self.file_count))
+            }
+            CleanShutdownScanStart::FileAtQueues if is_clean_shutdown => {
+                exactly(self.missing_files_after_queue_end())
+            }
+            // After a crash, these releases search backwards without a limit.
+            CleanShutdownScanStart::ThirdLastFile | CleanShutdownScanStart::FileAtQueues => {
+                at_most(ALL_FILES)
+            }
+            _ if is_clean_shutdown && self.would_start_at_first_file() => exactly(0),
+            _ => at_most(i64::from(settings.max_recovery_files()).saturating_sub(self.file_count)),
+        }
+    }
+
+    fn missing_files_after_queue_end(&self) -> i64 {
+        self.count_missing_files_from(self.broker.observations.queues_max)
+    }
+
+    /// Returns true if the scan after a clean shutdown would start at the first provided file even
+    /// if older files existed. The simulation does not show this, because the broker starts at its
+    /// oldest file without testing it.
+    fn would_start_at_first_file(&self) -> bool {
+        let StartupContext { scan, settings, .. } = self.broker;
+        self.missing_files_after_queue_end() == 0
             && scan.files.first().is_some_and(|file| file.messages > 0)
             && !settings.message_index_safe
-            && !settings.writes_twice();
-        match (scan.mode, normal_start) {
-            _ if scan.start > 0 || scan.start_matched => exactly(0),
-            // Even if DLedger's scan would begin in the provided files, older entries can still
-            // prevent startup.
-            _ if self.broker.dledger.is_some() => at_most(i64::MAX),
-            (Some(RecoveryMode::Normal), CleanShutdownScanStart::ThirdLastFile) => {
-                exactly(FILES_IN_CLEAN_SCAN.saturating_sub(self.files))
-            }
-            (Some(RecoveryMode::Normal), CleanShutdownScanStart::FileAtQueues) => {
-                exactly(files_after_queue_end)
-            }
-            (_, CleanShutdownScanStart::ThirdLastFile | CleanShutdownScanStart::FileAtQueues) => {
-                at_most(i64::MAX)
-            }
-            _ if first_file_would_match => exactly(0),
-            _ => at_most(i64::from(settings.max_recovery_files()).saturating_sub(self.files)),
-        }
+            && !settings.writes_twice()
     }
 
     /// Returns the number of missing older files that dispatch would read after the log is loaded,

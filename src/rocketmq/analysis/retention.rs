@@ -52,7 +52,7 @@ pub(crate) struct LogFileAges<'r> {
     original: &'r Store,
     running: RunningBroker<'r>,
     /// The retention time in milliseconds.
-    pub reserved: i64,
+    pub retention_ms: i64,
     /// Caches the last write time of each file, because many consumer groups read from the same
     /// files.
     written: BTreeMap<usize, Option<i64>>,
@@ -65,7 +65,7 @@ impl<'r> LogFileAges<'r> {
         Self {
             original,
             running,
-            reserved: i64::from(settings.file_reserved_time).saturating_mul(HOUR),
+            retention_ms: i64::from(settings.file_reserved_time).saturating_mul(HOUR),
             written: BTreeMap::new(),
         }
     }
@@ -111,7 +111,7 @@ impl<'r> LogFileAges<'r> {
     }
 
     fn is_expired(&self, written: Option<i64>, at: i64) -> bool {
-        written.is_some_and(|written| written.saturating_add(self.reserved) <= at)
+        written.is_some_and(|written| written.saturating_add(self.retention_ms) <= at)
     }
 
     /// Returns how many files have expired at the time `at`. The first unexpired file protects all
@@ -174,7 +174,7 @@ fn simulate_retention(
     let mut simulation = RetentionSimulation {
         running,
         settings,
-        at: startup_time,
+        startup_time,
         ages: LogFileAges::new(original, running, settings),
         forecast: RetentionForecast::default(),
     };
@@ -196,7 +196,7 @@ fn simulate_retention(
 struct DeletionCounts {
     expired: usize,
     /// The files that are deleted right after startup.
-    at_once: usize,
+    immediate: usize,
     /// All deleted files, including those that wait for `deleteWhen`.
     total: usize,
 }
@@ -205,26 +205,26 @@ struct DeletionCounts {
 struct RetentionSimulation<'r> {
     running: RunningBroker<'r>,
     settings: &'r Settings,
-    at: i64,
+    startup_time: i64,
     ages: LogFileAges<'r>,
     forecast: RetentionForecast,
 }
 
 impl RetentionSimulation<'_> {
     fn count_deletions(&mut self, disk: Option<DiskUsage>) -> Result<DeletionCounts, ReadError> {
-        let expired = self.ages.count_expired(self.at)?;
+        let expired = self.ages.count_expired(self.startup_time)?;
         let (max_used, forcibly) = self.settings.disk_usage_thresholds();
         let deleted_above = |threshold| {
             disk.map_or(0, |disk| {
                 self.files_deleted_for_space(disk, threshold, expired)
             })
         };
-        let at_once = deleted_above(max_used);
+        let immediate = deleted_above(max_used);
         let at_delete_hour = expired.max(deleted_above(forcibly));
         Ok(DeletionCounts {
             expired,
-            at_once,
-            total: at_delete_hour.max(at_once),
+            immediate,
+            total: at_delete_hour.max(immediate),
         })
     }
 
@@ -238,25 +238,29 @@ impl RetentionSimulation<'_> {
     ) -> Result<(), ReadError> {
         let DeletionCounts {
             expired,
-            at_once,
+            immediate,
             total,
         } = counts;
         if let Some(disk) = disk {
-            if at_once > 0 {
+            // High disk usage makes the broker delete files right after startup.
+            if immediate > 0 {
                 let finding =
-                    self.log_deletion_finding(ids::CLEAN_UP_DISK, 0..at_once, Some(disk))?;
-                self.forecast
-                    .add_finding(finding, is_log_expired || at_once > expired);
+                    self.log_deletion_finding(ids::CLEAN_UP_DISK, 0..immediate, Some(disk))?;
+                let deletes_unexpired = immediate > expired;
+                let is_unexpected = is_log_expired || deletes_unexpired;
+                self.forecast.add_finding(finding, is_unexpected);
             }
-            if total > expired.max(at_once) {
+            // It can also force the deletion of unexpired files in the hours of `deleteWhen`.
+            if total > expired.max(immediate) {
                 let finding =
-                    self.log_deletion_finding(ids::CLEAN_UP_FORCED, at_once..total, Some(disk))?;
+                    self.log_deletion_finding(ids::CLEAN_UP_FORCED, immediate..total, Some(disk))?;
                 let is_unexpected = true;
                 self.forecast.add_finding(finding, is_unexpected);
             }
         }
-        if expired > at_once {
-            let finding = self.log_deletion_finding(ids::CLEAN_UP_OLD, at_once..expired, None)?;
+        // The remaining expired files wait for `deleteWhen`.
+        if expired > immediate {
+            let finding = self.log_deletion_finding(ids::CLEAN_UP_OLD, immediate..expired, None)?;
             self.forecast.add_finding(finding, is_log_expired);
         }
         Ok(())
@@ -270,7 +274,9 @@ impl RetentionSimulation<'_> {
         // If the last log file is just as new, the requested startup time is simply in the past, so
         // compare with that file's time instead.
         let last_file_time = self.ages.modification_time(files.len().saturating_sub(1));
-        let now = self.at.max(last_file_time.unwrap_or(self.at));
+        let now = self
+            .startup_time
+            .max(last_file_time.unwrap_or(self.startup_time));
         if let Some(file) = files.get(first_unexpired)
             && let Some(time) = write_time
             && time.saturating_sub(now) > FUTURE_TOLERANCE_MS
@@ -287,7 +293,7 @@ impl RetentionSimulation<'_> {
     /// Reports that more than `deleted` files have expired by their message timestamps. Copying the
     /// store has then probably reset the modification times.
     fn report_reset_modification_times(&mut self, deleted: usize) -> Result<(), ReadError> {
-        let expired = self.ages.count_expired_by_messages(self.at);
+        let expired = self.ages.count_expired_by_messages(self.startup_time);
         if expired > deleted {
             let finding = self.log_deletion_finding(ids::CLEAN_UP_COPIED, 0..expired, None)?;
             self.forecast.add_finding(finding, false);
@@ -337,7 +343,7 @@ impl RetentionSimulation<'_> {
                 true => DeletionReason::Age,
                 false => DeletionReason::Disk,
             };
-            let waits = number >= counts.at_once;
+            let waits = number >= counts.immediate;
             let path = self.running.disk.path(file.file);
             self.forecast
                 .files
@@ -360,7 +366,7 @@ impl RetentionSimulation<'_> {
     ) -> Option<ScheduledDeletion> {
         (last_log_offset < self.log_start_after(counts.total)).then(|| ScheduledDeletion {
             because: DeletionReason::Useless,
-            waits: last_log_offset >= self.log_start_after(counts.at_once),
+            waits: last_log_offset >= self.log_start_after(counts.immediate),
         })
     }
 
@@ -422,7 +428,9 @@ impl RetentionSimulation<'_> {
         let last_file = files.end.saturating_sub(1);
         // The finding is still useful without the time, so a read error is ignored.
         let newest_write_time = self.ages.write_time_from_messages(last_file).ok().flatten();
-        let suggested_hours = self.ages.hours_to_keep_another_week(files.start, self.at)?;
+        let suggested_hours = self
+            .ages
+            .hours_to_keep_another_week(files.start, self.startup_time)?;
         let (max_used_percent, _) = self.settings.disk_usage_thresholds();
         let facts = facts! {
             files = files.len(),

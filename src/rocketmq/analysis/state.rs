@@ -111,7 +111,8 @@ impl StartupContext<'_> {
         Ok(())
     }
 
-    /// Builds the complete dump. It must be called after startup has ended.
+    /// Builds the complete dump. It must be called once, after startup has ended, because it takes
+    /// the recorded states and log lines.
     pub(crate) fn state_tree(&mut self, end: &StartupEnd) -> StateTree {
         let load_failed = !end.is_loaded() && self.observations.after_load.is_none();
         let mut tree = Map::new();

@@ -51,10 +51,12 @@ pub fn report_unconfirmed_messages(
     release: &Release,
     findings: &mut FindingCollector,
 ) -> Result<(), ReadError> {
-    if release.known.policy().counts_waiting {
+    let unconfirmed_keep_offsets = release.known.policy().counts_waiting;
+    if unconfirmed_keep_offsets {
         return Ok(());
     }
     let Some((confirm_offset, _)) = running.memory.waited_from else {
+        // Only a broker in controller mode waits for confirmation.
         return Ok(());
     };
     let has_queue_folder = original.is_dir(&layout::consume_queue_dir());

@@ -35,14 +35,14 @@ pub fn delayed_redelivery_finding(
     if resume_offsets.is_empty() {
         return Ok(None);
     }
-    let DeliveredCopies {
+    let Some(DeliveredCopies {
         count,
         first_time,
         last_time,
-    } = find_delivered_copies(original, &resume_offsets)?;
-    if count == 0 {
+    }) = find_delivered_copies(original, &resume_offsets)?
+    else {
         return Ok(None);
-    }
+    };
     let location = Location::whole(path, original.get(path).map_or(0, |file| file.size()));
     let facts = facts! { path = path, messages = count, first = first_time, last = last_time };
     Ok(Some(Finding::new(
@@ -60,18 +60,32 @@ struct DeliveredCopies {
     last_time: i64,
 }
 
+impl DeliveredCopies {
+    /// Returns an empty tally whose first copy will have the store time `first_time`.
+    fn starting_at(first_time: i64) -> Self {
+        Self {
+            count: 0,
+            first_time,
+            last_time: 0,
+        }
+    }
+
+    fn add(&mut self, store_time: i64) {
+        self.count = self.count.saturating_add(1);
+        self.first_time = self.first_time.min(store_time);
+        self.last_time = self.last_time.max(store_time);
+    }
+}
+
 /// Scans the log for delivered copies of the delayed messages at or after `resume_offsets`, which
-/// has an offset for each overdue delay queue.
+/// has an offset for each overdue delay queue. Returns `None` if there is no copy.
 fn find_delivered_copies(
     store: &Store,
     resume_offsets: &BTreeMap<i32, i64>,
-) -> Result<DeliveredCopies, ReadError> {
+) -> Result<Option<DeliveredCopies>, ReadError> {
+    // A copy follows its delayed message in the log, and has the same unique key.
     let mut pending_keys: BTreeSet<Vec<u8>> = BTreeSet::new();
-    let mut copies = DeliveredCopies {
-        count: 0,
-        first_time: i64::MAX,
-        last_time: 0,
-    };
+    let mut copies = None;
     records::scan_log(store, RecordDetail::Fields, &mut |item| {
         let ScanItem::Record(record) = item else {
             return Ok(());
@@ -86,9 +100,9 @@ fn find_delivered_copies(
                 pending_keys.insert(key.to_vec());
             }
         } else if pending_keys.remove(key) {
-            copies.count = copies.count.saturating_add(1);
-            copies.first_time = copies.first_time.min(time);
-            copies.last_time = copies.last_time.max(time);
+            copies
+                .get_or_insert(DeliveredCopies::starting_at(time))
+                .add(time);
         }
         Ok(())
     })?;

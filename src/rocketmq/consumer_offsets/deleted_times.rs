@@ -2,6 +2,7 @@
 //! possible because queue and index files remain until all of their messages are deleted, and the
 //! index records the store time of each keyed message to the second.
 
+use super::resume::is_below_minimum;
 use crate::contents::consumer_offsets::{GroupProgress, MessageSpan};
 use crate::decode::Cursor;
 use crate::decode::num::long_of;
@@ -13,7 +14,7 @@ use crate::rocketmq::format::layout;
 use crate::rocketmq::options::Settings;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 
-const SECOND: i64 = 1000;
+const SECOND_MS: i64 = 1000;
 
 /// Looks up store times in the index files of the input.
 struct IndexedStoreTimeLookup<'s> {
@@ -28,7 +29,7 @@ pub fn estimate_skipped_message_times(
     settings: &Settings,
     rows: &mut [GroupProgress],
 ) -> Result<(), ReadError> {
-    let mut cleaned = rows.iter_mut().filter(|row| row.next.why.id == "cleaned");
+    let mut cleaned = rows.iter_mut().filter(|row| is_below_minimum(row));
     let Some(first) = cleaned.next() else {
         return Ok(());
     };
@@ -64,7 +65,7 @@ impl<'s> IndexedStoreTimeLookup<'s> {
     }
 
     /// Returns the store time of the message at a log offset, or of the next message that has a
-    /// key.
+    /// key. Returns `None` if the index has no such entry, or no positive time for it.
     fn store_time(&self, log_offset: i64) -> Result<Option<i64>, ReadError> {
         let Some(&(path, file, header)) = self
             .files
@@ -91,7 +92,7 @@ impl<'s> IndexedStoreTimeLookup<'s> {
         let Some(entry) = read_entry(low)? else {
             return Ok(None);
         };
-        let elapsed_ms = i64::from(entry.time_diff).saturating_mul(SECOND);
+        let elapsed_ms = i64::from(entry.time_diff).saturating_mul(SECOND_MS);
         let time = header.begin_timestamp.saturating_add(elapsed_ms);
         Ok((time > 0).then_some(time))
     }

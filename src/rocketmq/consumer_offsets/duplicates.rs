@@ -130,12 +130,14 @@ fn redelivered_to_caught_up_consumer(
         if queue.topic == SCHEDULE_TOPIC || queue.topic == TIMER_TOPIC {
             continue;
         }
+        // Only the queue's maximum offset is needed, which does not depend on the log's start.
+        let min_log_offset = None;
         let range_before = look_up::queue_offset_range(
             original,
             &recovered,
             &queue.label(),
             StoreSnapshotPoint::Before,
-            None,
+            min_log_offset,
         )?;
         let Some(range_before) = range_before else {
             continue;

@@ -4,8 +4,8 @@
 //! Harm that startup causes is found by [`crate::rocketmq::analysis::hazards`], and damage by
 //! [`crate::rocketmq::check`].
 
-use super::resume::message_span;
-use super::tables::{self, CommittedOffsets as Stored, ConfigTables};
+use super::resume::{is_below_minimum, message_span};
+use super::tables::{self, CommittedOffsets, ConfigTables};
 use super::{BrokerConfig, delayed};
 use crate::contents::consumer_offsets::{ConsumerOffsets, GroupProgress, MessageSpan, QueueEnds};
 use crate::decode::num::{long_len, pos_of};
@@ -22,9 +22,10 @@ use crate::rocketmq::startup::metadata::config::{self, LoadedConfig};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeMap;
 
+const MINUTE_MS: i64 = 60_000;
 /// The longest dispatch lag that a crash can explain. A crash loses at most the last minute of
 /// writes to the queue files (`flushConsumeQueueThoroughInterval`).
-const MINUTE_MS: i64 = 60_000;
+const MAX_CRASH_LAG_MS: i64 = MINUTE_MS;
 /// If every consumer lags by more than this, the committed offsets are reported as out of date.
 const MAX_NORMAL_LAG_MS: i64 = 10 * MINUTE_MS;
 
@@ -39,19 +40,7 @@ pub fn diagnose_consumer_offset_problems(
     offsets: &mut ConsumerOffsets,
 ) -> Result<(), ReadError> {
     let mut findings = committed_offset_findings(original, config, running, offsets)?;
-    // The finding that the broker uses the backup of the offsets file has more detail than the
-    // general finding about that damaged file, so drop the general one if both exist.
-    let has_backup_finding = findings
-        .iter()
-        .any(|finding| finding.id.starts_with("positions-backup"));
-    let offsets_path = layout::config_dir().join(layout::CONSUMER_OFFSETS);
-    let is_superseded = |finding: &Finding| {
-        let location = finding.place.as_ref();
-        has_backup_finding && location.is_some_and(|location| location.file == offsets_path)
-    };
-    findings.extend(
-        config::unparsable_config_findings(&config.files).filter(|finding| !is_superseded(finding)),
-    );
+    add_unparsable_config_findings(&config.files, &mut findings);
     findings.extend(offsets_in_rocksdb_finding(original));
     findings.extend(stalled_dispatch_finding(
         original,
@@ -72,7 +61,25 @@ pub fn diagnose_consumer_offset_problems(
     Ok(())
 }
 
-/// Compares the committed offsets with the topics, the groups and the queues.
+/// Adds a finding for each damaged file in `config/`. The offsets file is left out if `findings`
+/// already report, in more detail, that the broker uses its backup.
+fn add_unparsable_config_findings(files: &[LoadedConfig], findings: &mut Vec<Finding>) {
+    let backup_ids = [ids::POSITIONS_BACKUP, ids::POSITIONS_BACKUP_UNCOUNTED];
+    let has_backup_finding = findings
+        .iter()
+        .any(|finding| backup_ids.contains(&finding.id.as_str()));
+    let offsets_path = layout::config_dir().join(layout::CONSUMER_OFFSETS);
+    let is_superseded = |finding: &Finding| {
+        let location = finding.place.as_ref();
+        has_backup_finding && location.is_some_and(|location| location.file == offsets_path)
+    };
+    findings.extend(
+        config::unparsable_config_findings(files).filter(|finding| !is_superseded(finding)),
+    );
+}
+
+/// Compares the committed offsets with the topics, the groups and the queues. If the broker uses
+/// the backup of the offsets file, the redelivered messages are recorded in `offsets.groups`.
 fn committed_offset_findings(
     original: &Store,
     config: &BrokerConfig,
@@ -101,6 +108,7 @@ fn committed_offset_findings(
         report_missing_topics(files, tables, &offsets.topics, &mut findings);
         report_queues_beyond_read_count(tables, &offsets.topics, &mut findings);
     }
+    // A crash loses the offsets that were committed after the file was last flushed.
     let has_crashed = original.get(&layout::abort_file()).is_some();
     if has_crashed && !tables.positions.is_empty() {
         let facts = facts! { path = &location.file };
@@ -151,17 +159,38 @@ fn report_offsets_backup_used(
         .taken
         .as_ref()
         .is_some_and(|loaded_path| *loaded_path != path);
-    if !uses_backup || original.get(&path).is_none() {
+    if !uses_backup {
         return Ok(());
     }
+    let Some(corrupt_file) = original.get(&path) else {
+        return Ok(());
+    };
     let text = config::read_text(original, &path)?.unwrap_or_default();
     let salvaged = tables::parse_committed_offsets(&fastjson::salvage(&text));
+    let messages = record_redeliveries(running, &salvaged, &mut offsets.groups)?;
+    let id = match messages {
+        0 => ids::POSITIONS_BACKUP_UNCOUNTED,
+        _ => ids::POSITIONS_BACKUP,
+    };
+    let location = Location::whole(&path, corrupt_file.size());
+    let facts = facts! { path = &path, messages = messages };
+    findings.add(id, Severity::Warning, location, facts);
+    Ok(())
+}
+
+/// Records in each row the messages between its offset from the backup and its newer `salvaged`
+/// offset, which the group receives again. Returns their total.
+fn record_redeliveries(
+    running: &RunningBroker<'_>,
+    salvaged: &CommittedOffsets,
+    rows: &mut [GroupProgress],
+) -> Result<u64, ReadError> {
     let mut messages = 0u64;
-    for row in &mut offsets.groups {
+    for row in rows {
         let Some(backup_offset) = row.consumer_offset else {
             continue;
         };
-        let Some(salvaged_offset) = committed_offset(&salvaged, row) else {
+        let Some(salvaged_offset) = committed_offset(salvaged, row) else {
             continue;
         };
         let end = salvaged_offset.min(row.broker_offset.unwrap_or(salvaged_offset));
@@ -170,17 +199,10 @@ fn report_offsets_backup_used(
             row.next.again = Some(span);
         }
     }
-    let facts = facts! { path = &path, messages = messages };
-    let size = original.get(&path).map_or(0, |file| file.size());
-    let id = match messages {
-        0 => ids::POSITIONS_BACKUP_UNCOUNTED,
-        _ => ids::POSITIONS_BACKUP,
-    };
-    findings.add(id, Severity::Warning, Location::whole(&path, size), facts);
-    Ok(())
+    Ok(messages)
 }
 
-fn committed_offset(stored: &Stored, row: &GroupProgress) -> Option<i64> {
+fn committed_offset(stored: &CommittedOffsets, row: &GroupProgress) -> Option<i64> {
     let queues = stored.get(&(row.group.clone(), row.topic.clone()))?;
     queues.get(&row.queue_id).copied()
 }
@@ -304,43 +326,49 @@ fn report_queues_beyond_read_count(
     findings: &mut FindingCollector,
 ) {
     for topic_queues in queues.chunk_by(|a, b| a.topic == b.topic) {
-        let Some(QueueEnds { topic, .. }) = topic_queues.first() else {
-            continue;
-        };
-        if is_built_in_topic(topic) {
-            continue;
-        }
-        let Some(counts) = tables.topics.get(topic) else {
-            continue;
-        };
-        let mut messages = 0u64;
-        let mut needed_queues = 0;
-        for queue in topic_queues
-            .iter()
-            .filter(|queue| queue.queue_id >= counts.read)
+        if let Some(QueueEnds { topic, .. }) = topic_queues.first()
+            && !is_built_in_topic(topic)
+            && let Some(counts) = tables.topics.get(topic)
         {
-            let unread = unread_by_slowest_group(tables, queue);
-            if unread > 0 {
-                messages = messages.saturating_add(unread);
-                needed_queues = queue.queue_id.saturating_add(1);
-            }
-        }
-        if messages > 0 {
-            let facts = facts! {
-                topic = Fact::topic(topic.as_str()),
-                read = counts.read,
-                queues = needed_queues,
-                messages = messages,
-            };
-            let location = Location::whole(&layout::consume_queue_dir().join(topic), 0);
-            findings.add(
-                ids::POSITIONS_QUEUES_HIDDEN,
-                Severity::Warning,
-                location,
-                facts,
-            );
+            report_hidden_queues_of_topic(tables, topic_queues, counts.read, findings);
         }
     }
+}
+
+/// Reports the unconsumed messages in the queues of one topic whose id is `read_count` or higher.
+/// `queues` must be sorted by id.
+fn report_hidden_queues_of_topic(
+    tables: &ConfigTables,
+    queues: &[QueueEnds],
+    read_count: i32,
+    findings: &mut FindingCollector,
+) {
+    let mut messages = 0u64;
+    let mut last_hidden = None;
+    for queue in queues.iter().filter(|queue| queue.queue_id >= read_count) {
+        let unread = unread_by_slowest_group(tables, queue);
+        if unread > 0 {
+            messages = messages.saturating_add(unread);
+            last_hidden = Some(queue);
+        }
+    }
+    let Some(last_hidden) = last_hidden else {
+        return;
+    };
+    let needed_read_count = last_hidden.queue_id.saturating_add(1);
+    let facts = facts! {
+        topic = Fact::topic(last_hidden.topic.as_str()),
+        read = read_count,
+        queues = needed_read_count,
+        messages = messages,
+    };
+    let location = Location::whole(&layout::consume_queue_dir().join(&last_hidden.topic), 0);
+    findings.add(
+        ids::POSITIONS_QUEUES_HIDDEN,
+        Severity::Warning,
+        location,
+        facts,
+    );
 }
 
 /// Counts the messages of a queue from the lowest offset that any group has committed.
@@ -409,7 +437,7 @@ fn report_offsets_below_minimum(
 ) -> Result<(), ReadError> {
     let rows: Vec<&GroupProgress> = group_rows
         .iter()
-        .filter(|row| row.next.why.id == "cleaned")
+        .filter(|row| is_below_minimum(row))
         .collect();
     let skipped = |row: &GroupProgress| row.next.skipped.map_or(0, |span| span.messages);
     let Some(worst) = rows.iter().max_by_key(|row| skipped(row)) else {
@@ -460,9 +488,11 @@ fn report_offsets_above_maximum(
     if redelivered > 0 {
         facts.insert("messages".into(), redelivered.into());
     }
-    let id = match worst.next.why.id.as_str() {
-        "beyond-to-start" => ids::POSITIONS_BEYOND_AGAIN,
-        _ => ids::POSITIONS_BEYOND,
+    let restarts_at_zero = worst.next.why.id == "beyond-to-start";
+    let id = if restarts_at_zero {
+        ids::POSITIONS_BEYOND_AGAIN
+    } else {
+        ids::POSITIONS_BEYOND
     };
     findings.add(id, Severity::Warning, location.clone(), facts);
 }
@@ -479,26 +509,13 @@ fn stalled_dispatch_finding(
     running: &RunningBroker<'_>,
     queues: &[QueueEnds],
 ) -> Result<Option<Finding>, ReadError> {
-    // For each queue that grows during startup, the messages that it gains.
-    let mut spans: Vec<MessageSpan> = Vec::new();
-    for queue in queues {
-        let end_before = queue
-            .before
-            .map_or(queue.max_offset, |ends| ends.max_offset);
-        spans.extend(message_span(
-            running,
-            &queue.topic,
-            queue.queue_id,
-            end_before,
-            queue.max_offset,
-        )?);
-    }
+    let spans = messages_queued_by_startup(running, queues)?;
     let since = spans.iter().filter_map(|span| span.first_time).min();
     let until = spans.iter().filter_map(|span| span.last_time).max();
     let (Some(since), Some(until)) = (since, until) else {
         return Ok(None);
     };
-    if until.saturating_sub(since) <= MINUTE_MS {
+    if until.saturating_sub(since) <= MAX_CRASH_LAG_MS {
         return Ok(None);
     }
     let facts = facts! {
@@ -519,6 +536,27 @@ fn stalled_dispatch_finding(
     };
     let location = Some(Location::whole(&path, 0));
     Ok(Some(Finding::new(id, Severity::Warning, location, facts)))
+}
+
+/// Returns, for each queue that grows during startup, the messages that it gains.
+fn messages_queued_by_startup(
+    running: &RunningBroker<'_>,
+    queues: &[QueueEnds],
+) -> Result<Vec<MessageSpan>, ReadError> {
+    let mut spans: Vec<MessageSpan> = Vec::new();
+    for queue in queues {
+        let end_before = queue
+            .before
+            .map_or(queue.max_offset, |ends| ends.max_offset);
+        spans.extend(message_span(
+            running,
+            &queue.topic,
+            queue.queue_id,
+            end_before,
+            queue.max_offset,
+        )?);
+    }
+    Ok(spans)
 }
 
 fn first_rocksdb_queue_file(original: &Store) -> Option<StorePath> {

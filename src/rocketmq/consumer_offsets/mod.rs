@@ -71,26 +71,19 @@ pub fn analyse_offsets(
     release: &Release,
 ) -> Result<ConsumerOffsets, ReadError> {
     let files = config::load(original, release.known)?;
-    let mut offsets = ConsumerOffsets {
+    let sources = offset_file_statuses(&files);
+    let with_sources = |offsets: ConsumerOffsets| ConsumerOffsets {
         at: options.at,
-        sources: offset_file_statuses(&files),
-        ..ConsumerOffsets::default()
+        sources,
+        ..offsets
     };
     let Some(running) = RunningBroker::new(recovery, release) else {
-        return Ok(offsets);
+        return Ok(with_sources(ConsumerOffsets::default()));
     };
     let outcome = &recovery.outcome;
-    let memory = running.memory;
     let tables = ConfigTables::of(&files, release);
-    offsets.topics = topic_status_rows(&running, &tables)?;
-    add_ranges_before_startup(&mut offsets.topics, original, outcome, memory)?;
-    offsets.groups = consumer_progress_rows(&running, &tables, release)?;
-    offsets.commit_log = Some(LogEnds {
-        min_offset: memory.log.min_offset(),
-        max_offset: memory.log.max_offset(),
-    });
-    offsets.replica = controller::replica_state(original, memory)?;
-    offsets.dispatch = dispatch_lag(original, outcome, memory)?;
+    let broker_offsets = read_broker_offsets(original, outcome, &running, &tables, release)?;
+    let mut offsets = with_sources(broker_offsets);
 
     let mut collector = FindingCollector::default();
     add_broadcast_clients(&mut offsets, original, &running, release, &mut collector)?;
@@ -118,6 +111,30 @@ pub fn analyse_offsets(
     Ok(offsets)
 }
 
+/// Returns the offsets of the running broker's log, queues and groups, without any findings.
+fn read_broker_offsets(
+    original: &Store,
+    outcome: &Outcome,
+    running: &RunningBroker<'_>,
+    tables: &ConfigTables,
+    release: &Release,
+) -> Result<ConsumerOffsets, ReadError> {
+    let memory = running.memory;
+    let mut topics = topic_status_rows(running, tables)?;
+    add_ranges_before_startup(&mut topics, original, outcome, memory)?;
+    Ok(ConsumerOffsets {
+        topics,
+        groups: consumer_progress_rows(running, tables, release)?,
+        commit_log: Some(LogEnds {
+            min_offset: memory.log.min_offset(),
+            max_offset: memory.log.max_offset(),
+        }),
+        replica: controller::replica_state(original, memory)?,
+        dispatch: dispatch_lag(original, outcome, memory)?,
+        ..ConsumerOffsets::default()
+    })
+}
+
 /// Records the offset range that each queue had in the input, if startup changes it.
 fn add_ranges_before_startup(
     queues: &mut [QueueEnds],
@@ -129,8 +146,8 @@ fn add_ranges_before_startup(
     let log_start = records::commit_log_files(original)
         .first()
         .map(|(start, _)| *start);
-    // Without a queue folder, the queues may be empty or may not have been provided. Queues in
-    // RocksDB have no files.
+    // A queue without files was empty. That is unknown if the queue folder was not provided, or if
+    // the queues are in RocksDB.
     let in_rocksdb = memory
         .queues
         .iter()
@@ -308,14 +325,14 @@ fn topic_status_rows(
 ) -> Result<Vec<QueueEnds>, ReadError> {
     let mut queues: BTreeSet<(&str, i32)> = BTreeSet::new();
     let mut seen_topics: BTreeSet<&str> = BTreeSet::new();
-    let mut budget = MAX_EMPTY_QUEUES;
+    let mut empty_queue_budget = MAX_EMPTY_QUEUES;
     for key in running.queues() {
         queues.insert((&key.topic, key.id));
         if seen_topics.insert(&key.topic)
             && let Some(counts) = tables.topics.get(&key.topic)
         {
-            let configured_ids = (0..counts.listed).take(budget);
-            budget = budget.saturating_sub(configured_ids.len());
+            let configured_ids = (0..counts.listed).take(empty_queue_budget);
+            empty_queue_budget = empty_queue_budget.saturating_sub(configured_ids.len());
             queues.extend(configured_ids.map(|id| (key.topic.as_str(), id)));
         }
     }
@@ -354,11 +371,11 @@ fn consumer_progress_rows(
     release: &Release,
 ) -> Result<Vec<GroupProgress>, ReadError> {
     let mut rows = Vec::new();
-    let mut budget = MAX_EMPTY_QUEUES;
+    let mut empty_queue_budget = MAX_EMPTY_QUEUES;
     for ((group, topic), committed_offsets) in &tables.positions {
         let read_queue_count = tables.topics.get(topic).map_or(0, |counts| counts.read);
-        let configured_ids = (0..read_queue_count).take(budget);
-        budget = budget.saturating_sub(configured_ids.len());
+        let configured_ids = (0..read_queue_count).take(empty_queue_budget);
+        empty_queue_budget = empty_queue_budget.saturating_sub(configured_ids.len());
         let queue_ids: BTreeSet<i32> = configured_ids
             .chain(committed_offsets.keys().copied())
             .collect();
@@ -381,20 +398,19 @@ fn consumer_progress_row(
     running: &RunningBroker<'_>,
     release: &Release,
     group: &str,
-    (topic, id): (&str, i32),
+    (topic, queue_id): (&str, i32),
     committed_offset: Option<i64>,
 ) -> Result<GroupProgress, ReadError> {
-    let max_offset = running.offset_range(topic, id).max_offset;
+    let max_offset = running.offset_range(topic, queue_id).max_offset;
+    // The last consumed message is the one before the committed offset.
     let last_time = match committed_offset {
-        Some(committed_offset) => {
-            running.store_time(topic, id, committed_offset.wrapping_sub(1))?
-        }
+        Some(offset) => running.store_time(topic, queue_id, offset.wrapping_sub(1))?,
         None => None,
     };
     Ok(GroupProgress {
         group: group.to_owned(),
         topic: topic.to_owned(),
-        queue_id: id,
+        queue_id,
         broker_offset: Some(max_offset),
         consumer_offset: committed_offset,
         diff: committed_offset.map(|committed_offset| max_offset.wrapping_sub(committed_offset)),
@@ -402,7 +418,7 @@ fn consumer_progress_row(
         is_clients_own: false,
         log_offset: None,
         kept: None,
-        next: resume::resume_point(running, release, topic, id, committed_offset)?,
+        next: resume::resume_point(running, release, topic, queue_id, committed_offset)?,
     })
 }
 

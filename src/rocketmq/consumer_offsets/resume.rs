@@ -1,7 +1,7 @@
 //! Determines what a group receives first after startup, by simulating
 //! `ConsumerManageProcessor#queryConsumerOffset` and its pulls.
 
-use crate::contents::consumer_offsets::{LogEnds, MessageSpan, NextDelivery};
+use crate::contents::consumer_offsets::{GroupProgress, LogEnds, MessageSpan, NextDelivery};
 use crate::contents::rows::Explanation;
 use crate::decode::num::pos_of;
 use crate::facts;
@@ -32,6 +32,12 @@ pub fn resume_point_for_missing_queue() -> NextDelivery {
     new_next_delivery(None, "elsewhere", facts! {})
 }
 
+/// Returns true if retention has deleted the message at a group's committed offset, so that the
+/// broker resets the group to the queue's minimum offset.
+pub fn is_below_minimum(row: &GroupProgress) -> bool {
+    row.next.why.id == "cleaned"
+}
+
 fn new_next_delivery(offset: Option<i64>, id: &str, facts: Facts) -> NextDelivery {
     NextDelivery {
         offset,
@@ -54,7 +60,7 @@ fn resume_from_committed_offset(
         max_offset,
     } = running.offset_range(topic, queue_id);
     let pull = running.pull(topic, queue_id, committed)?;
-    let offset = match pull.to {
+    let offset = match pull.outcome {
         PullOutcome::Message(offset) | PullOutcome::Waits(offset) => offset,
         PullOutcome::EndlessLoop => {
             let facts = facts! { position = committed };
@@ -65,9 +71,11 @@ fn resume_from_committed_offset(
         Some(OffsetReset::Start) => "beyond-to-start",
         Some(OffsetReset::End) => "beyond-to-end",
         Some(OffsetReset::Min) => "cleaned",
+        // A pull on an empty queue waits at its end without a reset.
         None if committed > max_offset => "beyond-to-end",
+        // The pull skipped entries that yield no message.
         None if offset > committed => "gone",
-        None if matches!(pull.to, PullOutcome::Waits(_)) => "all-read",
+        None if matches!(pull.outcome, PullOutcome::Waits(_)) => "all-read",
         None => "goes-on",
     };
     let facts = facts! {
@@ -81,6 +89,7 @@ fn resume_from_committed_offset(
     if matches!(pull.first_reset, Some(OffsetReset::Start)) {
         next.again = message_span(running, topic, queue_id, offset, max_offset)?;
         if let Some(span) = &mut next.again {
+            // Messages in a missing log file are not delivered again.
             span.messages = running.count_deliverable(topic, queue_id, offset..max_offset)?;
         }
     } else if offset > committed {
@@ -132,10 +141,13 @@ fn resume_without_offset(
     }
     let mut facts = facts! { min = range.min_offset, end = range.max_offset };
     let first_log_offset = running.log_offset(topic, queue_id, 0)?;
+    let start_at = |offset, why| {
+        resume_from_committed_offset(running, topic, queue_id, offset)
+            .map(|next| NextDelivery { why, ..next })
+    };
+    // A client reads its retry topic from the beginning.
     if topic.starts_with(RETRY_PREFIX) {
-        let mut next = resume_from_committed_offset(running, topic, queue_id, range.min_offset)?;
-        next.why = Explanation::new("new-on-retry", facts);
-        return Ok(next);
+        return start_at(range.min_offset, Explanation::new("new-on-retry", facts));
     }
     if range.min_offset > 0 {
         return Ok(new_next_delivery(None, "client-decides", facts));
@@ -150,6 +162,7 @@ fn resume_without_offset(
         };
         return Ok(new_next_delivery(None, reason, facts));
     }
+    // For 4.x, a message is in memory if the log after it fits into a share of the machine's RAM.
     let log_end = running.memory.log.max_offset();
     let distance = first_log_offset.map_or(0, |offset| log_end.saturating_sub(offset));
     let needed_memory = distance.saturating_mul(100) / IN_MEMORY_PERCENT;
@@ -157,7 +170,5 @@ fn resume_without_offset(
         facts.extend(facts! { memory = Fact::from(needed_memory) });
         return Ok(new_next_delivery(None, "memory-decides", facts));
     }
-    let mut next = resume_from_committed_offset(running, topic, queue_id, 0)?;
-    next.why = Explanation::new("new-from-start", facts);
-    Ok(next)
+    start_at(0, Explanation::new("new-from-start", facts))
 }

@@ -63,7 +63,7 @@ impl<'r> UnreadMessageRetention<'r> {
         let file = file.saturating_sub(1);
         let written = self.ages.last_write_time(file)?;
         Ok(written.map(|written| {
-            let until = written.saturating_add(self.ages.reserved);
+            let until = written.saturating_add(self.ages.retention_ms);
             RetentionDeadline {
                 until,
                 left: until.saturating_sub(at),
@@ -123,10 +123,7 @@ impl<'r> UnreadMessageRetention<'r> {
         offsets: &ConsumerOffsets,
         findings: &mut FindingCollector,
     ) -> Result<(), ReadError> {
-        let skips_deleted_messages = offsets
-            .groups
-            .iter()
-            .any(|row| row.next.why.id == "cleaned");
+        let skips_deleted_messages = offsets.groups.iter().any(resume::is_below_minimum);
         if !skips_deleted_messages {
             return Ok(());
         }
@@ -136,10 +133,11 @@ impl<'r> UnreadMessageRetention<'r> {
         // Estimate the last write to the newest deleted file from the first message of the oldest
         // remaining file.
         let write_time = self.running.first_store_time(oldest_file)?;
-        if oldest_file.from > 0
+        let has_deleted_files = oldest_file.from > 0;
+        if has_deleted_files
             && let Some(write_time) = write_time
             && let Some(startup_time) = offsets.at
-            && write_time.saturating_add(self.ages.reserved) > startup_time
+            && write_time.saturating_add(self.ages.retention_ms) > startup_time
         {
             let facts = facts! { hours = self.settings.file_reserved_time, written = write_time };
             let location = Location::whole(&layout::commit_log_dir(), 0);
@@ -189,7 +187,10 @@ impl<'r> UnreadMessageRetention<'r> {
         let Some(expired) = self.expired_files(startup_time)? else {
             return Ok(());
         };
-        let suggested_hours = self.ages.hours_to_keep_another_week(0, startup_time)?;
+        let oldest_file = 0;
+        let suggested_hours = self
+            .ages
+            .hours_to_keep_another_week(oldest_file, startup_time)?;
         let mut facts = facts! {
             files = expired.files,
             hours = self.settings.file_reserved_time,

@@ -17,7 +17,7 @@ const DEAD_LETTER_PREFIX: &str = "%DLQ%";
 /// The topic in which the broker records each pull outside a queue's range
 /// (`PullMessageProcessor#generateOffsetMovedEvent`).
 const OFFSET_MOVED_TOPIC: &str = "OFFSET_MOVED_EVENT";
-const HOUR: i64 = 3_600_000;
+const HOUR_MS: i64 = 3_600_000;
 
 /// Reports dead letters, offset-moved events and a growing number of retries.
 pub fn report_failing_consumers(
@@ -32,7 +32,7 @@ pub fn report_failing_consumers(
     };
     // A trend in the retries can be measured only if the log covers the last two hours.
     let covers_two_hours =
-        first_write.is_some_and(|time| time <= last_write.saturating_sub(2 * HOUR));
+        first_write.is_some_and(|time| time <= last_write.saturating_sub(2 * HOUR_MS));
     for queues in offsets.topics.chunk_by(|a, b| a.topic == b.topic) {
         let Some(name) = queues.first().map(|queue| queue.topic.as_str()) else {
             continue;
@@ -70,7 +70,9 @@ impl Topic<'_> {
 
     /// Counts the messages that were stored in the `hours` hours up to the broker's last write.
     fn count_in_last_hours(&self, hours: i64) -> Result<u64, ReadError> {
-        let since = self.last_write.saturating_sub(hours.saturating_mul(HOUR));
+        let since = self
+            .last_write
+            .saturating_sub(hours.saturating_mul(HOUR_MS));
         count_stored_since(self.running, self.queues, since)
     }
 

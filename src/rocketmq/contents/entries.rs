@@ -33,7 +33,7 @@ pub fn entry_list(
     settings: &Settings,
     kind: LaneKind,
     name: &str,
-    image: StoreSnapshotPoint,
+    snapshot: StoreSnapshotPoint,
 ) -> Result<QueueOrIndexEntryList, ReadError> {
     let (columns, ranges): (&[&str], _) = match kind {
         LaneKind::Index => (
@@ -42,13 +42,13 @@ pub fn entry_list(
         ),
         LaneKind::Queue | LaneKind::Log => (
             &["offset", "size", "tagsCode"],
-            queue_file_entry_ranges(store, recovered, name, image)?,
+            queue_file_entry_ranges(store, recovered, name, snapshot)?,
         ),
     };
     Ok(QueueOrIndexEntryList {
         kind,
         name: name.to_owned(),
-        image,
+        image: snapshot,
         columns: columns.iter().map(|column| (*column).to_owned()).collect(),
         pieces: ranges,
     })
@@ -69,9 +69,35 @@ pub(crate) fn queue_file_entry_ranges(
     store: &Store,
     recovered: &RecoveredLogState,
     name: &str,
-    image: StoreSnapshotPoint,
+    snapshot: StoreSnapshotPoint,
 ) -> Result<Vec<FileEntryRange>, ReadError> {
-    let step = consume_queue::UNIT_U64;
+    let entry_size = consume_queue::UNIT_U64;
+    let files = sorted_queue_files(store, name);
+    let mut ranges = Vec::new();
+    let last_index = files.len().saturating_sub(1);
+    for (index, (start_in_queue, path)) in files.into_iter().enumerate() {
+        let Some(file) = store.get(&path) else {
+            continue;
+        };
+        // Before recovery, only the trailing zeros show how much of the last file is written.
+        let written = if index == last_index && snapshot == StoreSnapshotPoint::Before {
+            end_of_data(&**file, 0).map_err(|error| error.in_file(path.as_str()))?
+        } else {
+            recovered.written(snapshot, &path, file.size())
+        };
+        ranges.push(FileEntryRange {
+            file: path,
+            start: 0,
+            step: entry_size,
+            first: java_div(start_in_queue, i64::from(consume_queue::UNIT)),
+            count: written.div_ceil(entry_size).min(file.size() / entry_size),
+        });
+    }
+    Ok(ranges)
+}
+
+/// Returns the files of the named queue in order, each with its byte offset in the queue.
+fn sorted_queue_files(store: &Store, name: &str) -> Vec<(i64, StorePath)> {
     let dir = layout::consume_queue_dir().join(name);
     let mut files: Vec<(i64, StorePath)> = store
         .list(&dir)
@@ -80,27 +106,7 @@ pub(crate) fn queue_file_entry_ranges(
         .filter_map(|entry| Some((java::parse_long(&entry.name)?, dir.join(&entry.name))))
         .collect();
     files.stable_sort();
-    let mut ranges = Vec::new();
-    let last_index = files.len().saturating_sub(1);
-    for (index, (start_in_queue, path)) in files.into_iter().enumerate() {
-        let Some(file) = store.get(&path) else {
-            continue;
-        };
-        // Before recovery, only the trailing zeros show how much of the last file is written.
-        let written = if index == last_index && image == StoreSnapshotPoint::Before {
-            end_of_data(&**file, 0).map_err(|error| error.in_file(path.as_str()))?
-        } else {
-            recovered.written(image, &path, file.size())
-        };
-        ranges.push(FileEntryRange {
-            file: path,
-            start: 0,
-            step,
-            first: java_div(start_in_queue, i64::from(consume_queue::UNIT)),
-            count: written.div_ceil(step).min(file.size() / step),
-        });
-    }
-    Ok(ranges)
+    files
 }
 
 /// Returns the range of an index file's used entries. A corrupt count is limited to what the
@@ -133,7 +139,7 @@ fn index_file_entry_ranges(
 }
 
 /// Visits the entries of a queue or index file as table rows, in order, until `visit` returns
-/// false.
+/// false. `visit` also receives the row's number in the table, counted from 0.
 pub fn for_each_row(
     store: &Store,
     recovered: &RecoveredLogState,
@@ -157,7 +163,7 @@ pub fn for_each_row(
             let mut cursor = Cursor::new(bytes, range.step);
             let row = match list.kind {
                 LaneKind::Index => index_row(&mut cursor, number, &location, &mut log, recovered)?,
-                _ => queue_entry_row(
+                LaneKind::Queue | LaneKind::Log => queue_entry_row(
                     &mut cursor,
                     number,
                     &location,

@@ -13,6 +13,7 @@ use crate::rocketmq::format::message::{self, RecordParseError};
 use crate::rocketmq::format::{batch_queue, dledger, queue_ext, timer};
 use crate::rocketmq::format::{checkpoint, consume_queue, index_file};
 use crate::rocketmq::options::{self, Settings};
+use crate::rocketmq::startup::LOG_LANE;
 use crate::rocketmq::startup::record::check_message::{NeedMore, RecordCheckResult, check_message};
 use crate::rocketmq::startup::record::summary::integrity_options;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
@@ -78,12 +79,7 @@ fn decode_auxiliary_file_record(
         ),
         AuxiliaryStore::QueueExtension => extension_entry_fields(file, position),
         AuxiliaryStore::DLedger if path.as_str().contains("/data/") => {
-            let start = find_record_start(file, position, dledger::HEADER, |cursor| {
-                dledger::parse_entry_header(cursor, &mut ())
-                    .ok()?
-                    .total_size()
-            })?;
-            dledger_fields(file, start)
+            dledger_fields(file, position)
         }
         AuxiliaryStore::TimerWheel => {
             decode_fixed_size_entry(file, position, timer::SLOT, "timer slot", timer::parse_slot)
@@ -136,8 +132,14 @@ fn decode_fixed_size_entry<T, E>(
     decode_fields(file, start, usize_of(size), title, parse)
 }
 
-/// Decodes a DLedger entry and the message in its body.
-fn dledger_fields(file: &dyn ReadAt, start: u64) -> Result<FieldTree, ReadError> {
+/// Decodes the DLedger entry that contains `position`, and the message in its body.
+fn dledger_fields(file: &dyn ReadAt, position: u64) -> Result<FieldTree, ReadError> {
+    let start = find_record_start(file, position, dledger::HEADER, |cursor| {
+        dledger::parse_entry_header(cursor, &mut ())
+            .ok()?
+            .total_size()
+    })?;
+
     let mut window = ReadWindow::for_point_reads(file);
     let head = window.bytes_at(start, dledger::HEADER)?;
     let size = dledger::parse_entry_header(&mut Cursor::whole(head), &mut ())
@@ -259,6 +261,7 @@ fn read_message(cursor: &mut Cursor<'_>, tree: &mut FieldTree) -> Result<(), Rec
 /// the file. `base` is the log offset of the file.
 fn find_message_start(file: &dyn ReadAt, base: i64, position: u64) -> Result<u64, ReadError> {
     let mut start = nearest_message_start(file, base, position)?.unwrap_or(0);
+    // A scan from the front of the file can be long, so it uses large reads.
     let mut window = if start == 0 {
         ReadWindow::scan(file)
     } else {
@@ -365,31 +368,31 @@ fn parse_hash_slot(cursor: &mut Cursor<'_>, tree: &mut FieldTree) -> Result<(), 
     Ok(())
 }
 
-/// Returns the records within `bytes` on either side of a log offset, limited to the file that
-/// contains it.
+/// Returns the records within `radius` bytes on either side of `log_offset`, limited to the file
+/// that contains it.
 pub fn records(
     store: &Store,
     outcome: &Outcome,
-    around: i64,
-    bytes: u64,
+    log_offset: i64,
+    radius: u64,
 ) -> Result<Vec<LogRecordSpan>, ReadError> {
-    const LOG_LANE: usize = 0;
     const READ_BLOCK_BYTES: usize = 1 << 20;
     let mut spans = Vec::new();
     let Some(log_file) = outcome.map.files.iter().find(|file| {
         let end = file.start.saturating_add(long_of(file.size));
-        file.lane == LOG_LANE && (file.start..=end).contains(&around)
+        file.lane == LOG_LANE && (file.start..=end).contains(&log_offset)
     }) else {
         return Ok(spans);
     };
     let Some(file) = store.get(&log_file.path) else {
         return Ok(spans);
     };
-    let center = pos_of(around.saturating_sub(log_file.start));
-    let end = center.saturating_add(bytes).min(file.size());
-    let mut position = find_message_start(&**file, log_file.start, center.saturating_sub(bytes))?;
+    let center = pos_of(log_offset.saturating_sub(log_file.start));
+    let end = center.saturating_add(radius).min(file.size());
+    let mut position = find_message_start(&**file, log_file.start, center.saturating_sub(radius))?;
     let mut window = ReadWindow::with_block(&**file, READ_BLOCK_BYTES);
     while position < end {
+        // DLedger's header is skipped, so that the span covers only the message after it.
         let header = window.bytes_at(position, dledger::HEADER)?;
         if dledger::parse_valid_entry_header(header).is_some() {
             position = position.saturating_add(dledger::BODY_AT);

@@ -26,13 +26,14 @@ use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 /// The maximum number of results of a query (`maxMsgsNumBatch`).
 const MAX_QUERY_RESULTS: u32 = 64;
 
-/// Looks up a key in the index files, from the newest to the oldest.
+/// Looks up a key in the index files, from the newest to the oldest. Returns what the broker does
+/// with each file, and the matches in log order.
 pub fn look_up(
     store: &Store,
     recovered: &RecoveredLogState,
     settings: &Settings,
     query: &KeyQuery,
-    image: StoreSnapshotPoint,
+    snapshot: StoreSnapshotPoint,
 ) -> Result<KeyQueryResult, ReadError> {
     let (hashed, hash) = entries::index_key_hash(&query.topic, &query.key);
     let mut result = KeyQueryResult {
@@ -45,7 +46,7 @@ pub fn look_up(
         settings,
         query,
         hash,
-        image,
+        snapshot,
         log: MessageReader::new(store, settings),
         offsets: Vec::new(),
         is_finished: false,
@@ -62,7 +63,7 @@ pub fn look_up(
     } = search;
     offsets.stable_sort();
     for offset in offsets {
-        let key_match = read_query_result(offset, query, &mut log, recovered, image)?;
+        let key_match = read_query_result(offset, query, &mut log, recovered, snapshot)?;
         result.found.push(key_match);
     }
     Ok(result)
@@ -82,7 +83,7 @@ struct KeySearch<'s> {
     settings: &'s Settings,
     query: &'s KeyQuery,
     hash: i64,
-    image: StoreSnapshotPoint,
+    snapshot: StoreSnapshotPoint,
     log: MessageReader<'s>,
     /// The log offsets of the matching entries.
     offsets: Vec<i64>,
@@ -105,23 +106,26 @@ impl KeySearch<'_> {
             chain: Vec::new(),
             ended: None,
         };
-        match index_file::read_header(path, file)? {
-            _ if self.is_finished => trace.why = Explanation::new("not-reached", facts! {}),
-            None => trace.why = Explanation::new("no-head", facts! {}),
-            Some(header) => {
-                if overlaps_time_range(&header, self.query) {
-                    let mut window = ReadWindow::for_point_reads(file);
-                    if let Some(newest) = self.read_hash_slot(&mut trace, &header, &mut window)? {
-                        let reason =
-                            self.follow_hash_chain(&mut trace, &header, &mut window, newest)?;
-                        trace.ended = Some(Explanation::new(reason, facts! {}));
-                    }
-                } else {
-                    trace.why = Explanation::new("other-time", facts! {});
-                }
-                self.is_finished = header.begin_timestamp < self.query.from_ms || self.has_enough();
-            }
+        let header = index_file::read_header(path, file)?;
+        if self.is_finished {
+            trace.why = Explanation::new("not-reached", facts! {});
+            return Ok(trace);
         }
+        let Some(header) = header else {
+            trace.why = Explanation::new("no-head", facts! {});
+            return Ok(trace);
+        };
+        if overlaps_time_range(&header, self.query) {
+            let mut window = ReadWindow::for_point_reads(file);
+            if let Some(newest) = self.read_hash_slot(&mut trace, &header, &mut window)? {
+                let reason = self.follow_hash_chain(&mut trace, &header, &mut window, newest)?;
+                trace.ended = Some(Explanation::new(reason, facts! {}));
+            }
+        } else {
+            trace.why = Explanation::new("other-time", facts! {});
+        }
+        let older_files_are_out_of_range = header.begin_timestamp < self.query.from_ms;
+        self.is_finished = older_files_are_out_of_range || self.has_enough();
         Ok(trace)
     }
 
@@ -151,7 +155,7 @@ impl KeySearch<'_> {
         trace.slot = Some(HashSlot {
             number,
             place: Location::before(&trace.file, position, index_file::SLOT)
-                .in_snapshot(self.image),
+                .in_snapshot(self.snapshot),
             value: i64::from(newest),
         });
         // Entry 0 is never used, so an empty file has a count of 1.
@@ -183,22 +187,9 @@ impl KeySearch<'_> {
             if self.has_enough() {
                 return Ok("enough");
             }
-            let position = index_file::entry_at(self.settings.max_hash_slot_num, number.into());
-            let bytes = window
-                .bytes_at(position, usize_of(index_file::ENTRY))
-                .map_err(|error| error.in_file(trace.file.as_str()))?;
-            let Ok(entry) = index_file::parse_entry(&mut Cursor::whole(bytes), &mut ()) else {
+            let Some((entry, row)) = self.read_entry(&trace.file, window, number)? else {
                 return Ok("short");
             };
-            let location =
-                Location::before(&trace.file, position, index_file::ENTRY).in_snapshot(self.image);
-            let row = entries::index_row(
-                &mut Cursor::whole(bytes),
-                number.into(),
-                &location,
-                &mut self.log,
-                self.recovered,
-            )?;
             let elapsed_ms = i64::from(entry.time_diff).wrapping_mul(SECOND_MS);
             let time_ms = header.begin_timestamp.wrapping_add(elapsed_ms);
             let rejection = self.reason_to_reject(&entry, time_ms);
@@ -217,6 +208,28 @@ impl KeySearch<'_> {
             number = entry.prev_index;
         }
         Ok("circle")
+    }
+
+    /// Reads the entry `number` with its table row, or returns `None` if the file is too short.
+    fn read_entry(
+        &mut self,
+        path: &StorePath,
+        window: &mut ReadWindow<'_>,
+        number: i32,
+    ) -> Result<Option<(index_file::IndexEntry, EntryRow)>, ReadError> {
+        let number = i64::from(number);
+        let position = index_file::entry_at(self.settings.max_hash_slot_num, number);
+        let bytes = window
+            .bytes_at(position, usize_of(index_file::ENTRY))
+            .map_err(|error| error.in_file(path.as_str()))?;
+        let Ok(entry) = index_file::parse_entry(&mut Cursor::whole(bytes), &mut ()) else {
+            return Ok(None);
+        };
+        let location =
+            Location::before(path, position, index_file::ENTRY).in_snapshot(self.snapshot);
+        let cursor = &mut Cursor::whole(bytes);
+        let row = entries::index_row(cursor, number, &location, &mut self.log, self.recovered)?;
+        Ok(Some((entry, row)))
     }
 
     /// Returns why an entry with the store time `time_ms` does not match the query, or `None` if it
@@ -269,7 +282,7 @@ fn read_query_result(
     query: &KeyQuery,
     log: &mut MessageReader<'_>,
     recovered: &RecoveredLogState,
-    image: StoreSnapshotPoint,
+    snapshot: StoreSnapshotPoint,
 ) -> Result<KeyMatch, ReadError> {
     let without_message = |why| KeyMatch {
         log_offset: offset,
@@ -284,11 +297,13 @@ fn read_query_result(
     };
     let has_key = message.topic() == query.topic && message.keys().contains(&query.key);
     let mut target = message.target.clone();
-    target.place.image = image;
-    let why = match (target.fate, has_key) {
-        (RowFate::Cut, _) => "cut",
-        (_, true) => "found",
-        (_, false) => "collision",
+    target.place.image = snapshot;
+    let why = if target.fate == RowFate::Cut {
+        "cut"
+    } else if has_key {
+        "found"
+    } else {
+        "collision"
     };
     Ok(KeyMatch {
         log_offset: offset,
@@ -306,10 +321,10 @@ pub fn pull(
     settings: &Settings,
     release: &Release,
     request: &PullRequest,
-    image: StoreSnapshotPoint,
+    snapshot: StoreSnapshotPoint,
 ) -> Result<PullResponse, ReadError> {
     let mut log = MessageReader::new(store, settings);
-    let queue = QueueReader::new(store, recovered, &request.queue, image)?;
+    let queue = QueueReader::new(store, recovered, &request.queue, snapshot)?;
     let (min_offset, max_offset) = queue.offset_range(log.min_offset())?;
     let mut response = PullResponse {
         codes: subscription_tag_codes(&request.tags),
@@ -318,7 +333,7 @@ pub fn pull(
         ..PullResponse::default()
     };
     let offset = request.offset;
-    let (status, next_offset) = if queue.list.is_empty() {
+    let (status, next_offset) = if queue.files.is_empty() {
         ("NO_MATCHED_LOGIC_QUEUE", offset)
     } else if max_offset == 0 {
         ("NO_MESSAGE_IN_QUEUE", 0)
@@ -355,25 +370,27 @@ fn pull_entries(
     mut selector: EntrySelector<'_>,
 ) -> Result<(&'static str, i64), ReadError> {
     let mut status = "NO_MATCHED_MESSAGE";
-    let mut taken = 0u32;
+    let max_messages = request.most.max(1);
+    let mut message_count = 0u32;
     let mut offset = request.offset;
     while offset < response.max_offset
         && response.units.len() < MAX_ENTRIES_PER_PULL
-        && taken < request.most.max(1)
+        && message_count < max_messages
     {
         let Some(row) = queue.read_entry_row(offset, log, selector.recovered)? else {
             return Ok(("OFFSET_FOUND_NULL", offset));
         };
         let stored_code = int_field(&row, "tagsCode");
-        let resolved = extension::resolve_tags_code(queue.store, queue.queue, stored_code)?;
+        let resolved = extension::resolve_tags_code(queue.store, queue.name, stored_code)?;
         let outcome = selector.select(&row, resolved.tags_code(stored_code));
+        // Until a message is found, the status gives the last reason for rejecting an entry.
         match outcome {
             EntryOutcome::Taken => {
-                taken = taken.saturating_add(1);
+                message_count = message_count.saturating_add(1);
                 status = "FOUND";
             }
-            EntryOutcome::Removed if taken == 0 => status = "MESSAGE_WAS_REMOVING",
-            EntryOutcome::OtherTag if taken == 0 => status = "NO_MATCHED_MESSAGE",
+            EntryOutcome::Removed if message_count == 0 => status = "MESSAGE_WAS_REMOVING",
+            EntryOutcome::OtherTag if message_count == 0 => status = "NO_MATCHED_MESSAGE",
             _ => {}
         }
         response.units.push(PulledEntry {
@@ -392,11 +409,11 @@ pub(crate) fn queue_offset_range(
     store: &Store,
     recovered: &RecoveredLogState,
     queue: &str,
-    image: StoreSnapshotPoint,
+    snapshot: StoreSnapshotPoint,
     min_log_offset: Option<i64>,
 ) -> Result<Option<LogEnds>, ReadError> {
-    let units = QueueReader::new(store, recovered, queue, image)?;
-    if units.list.is_empty() {
+    let units = QueueReader::new(store, recovered, queue, snapshot)?;
+    if units.files.is_empty() {
         return Ok(None);
     }
     let (min_offset, max_offset) = units.offset_range(min_log_offset)?;
@@ -489,9 +506,9 @@ impl EntrySelector<'_> {
 /// Reads the entries of a queue by number.
 struct QueueReader<'s> {
     store: &'s Store,
-    queue: &'s str,
-    list: Vec<crate::contents::rows::FileEntryRange>,
-    image: StoreSnapshotPoint,
+    name: &'s str,
+    files: Vec<crate::contents::rows::FileEntryRange>,
+    snapshot: StoreSnapshotPoint,
 }
 
 impl<'s> QueueReader<'s> {
@@ -499,13 +516,13 @@ impl<'s> QueueReader<'s> {
         store: &'s Store,
         recovered: &RecoveredLogState,
         queue: &'s str,
-        image: StoreSnapshotPoint,
+        snapshot: StoreSnapshotPoint,
     ) -> Result<Self, ReadError> {
         Ok(Self {
             store,
-            queue,
-            list: entries::queue_file_entry_ranges(store, recovered, queue, image)?,
-            image,
+            name: queue,
+            files: entries::queue_file_entry_ranges(store, recovered, queue, snapshot)?,
+            snapshot,
         })
     }
 
@@ -514,7 +531,7 @@ impl<'s> QueueReader<'s> {
             let end = piece.first.saturating_add(long_of(piece.count));
             (piece.first..end).contains(&number)
         };
-        let Some(piece) = self.list.iter().find(holds) else {
+        let Some(piece) = self.files.iter().find(holds) else {
             return Ok(None);
         };
         let Some(file) = self.store.get(&piece.file) else {
@@ -524,7 +541,7 @@ impl<'s> QueueReader<'s> {
         let mut bytes = vec![0; usize_of(piece.step)];
         file.read_exact_at(at, &mut bytes)
             .map_err(|error| error.in_file(piece.file.as_str()))?;
-        let place = Location::before(&piece.file, at, piece.step).in_snapshot(self.image);
+        let place = Location::before(&piece.file, at, piece.step).in_snapshot(self.snapshot);
         Ok(Some((place, bytes)))
     }
 
@@ -545,14 +562,14 @@ impl<'s> QueueReader<'s> {
             return Ok(None);
         };
         let mut cursor = Cursor::whole(&bytes);
-        entries::queue_entry_row(&mut cursor, number, &place, self.queue, log, recovered).map(Some)
+        entries::queue_entry_row(&mut cursor, number, &place, self.name, log, recovered).map(Some)
     }
 
     /// Returns the queue's minimum and maximum offsets (`getMinOffsetInQueue`,
     /// `getMaxOffsetInQueue`). The minimum is the offset of the first entry whose message is still
     /// in the log.
     fn offset_range(&self, min_log_offset: Option<i64>) -> Result<(i64, i64), ReadError> {
-        let (Some(first), Some(last)) = (self.list.first(), self.list.last()) else {
+        let (Some(first), Some(last)) = (self.files.first(), self.files.last()) else {
             return Ok((0, 0));
         };
         let max = last.first.saturating_add(long_of(last.count));

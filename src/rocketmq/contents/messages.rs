@@ -41,6 +41,8 @@ use std::rc::Rc;
 const READ_BLOCK_BYTES: usize = 256 << 10;
 /// The maximum number of body bytes that are shown.
 const MAX_BODY_BYTES: u64 = 1 << 20;
+/// The maximum number of bytes of a compressed body that are read to decompress it.
+const MAX_COMPRESSED_BYTES: u64 = 64 << 20;
 
 /// One item that the scan of a file yields.
 enum DumpItem<'w> {
@@ -88,11 +90,11 @@ fn log_files(store: &Store) -> Vec<(StorePath, Rc<dyn ReadAt>)> {
 fn scan_file(
     file: &dyn ReadAt,
     from: u64,
-    block: usize,
+    block_size: usize,
     v6_hosts: bool,
     mut visit: impl FnMut(u64, DumpItem<'_>) -> ControlFlow<()>,
 ) -> Result<Option<u64>, ReadError> {
-    let mut window = ReadWindow::with_block(file, block);
+    let mut window = ReadWindow::with_block(file, block_size);
     let size = file.size();
     let mut position = from;
     let end_item = loop {
@@ -103,6 +105,7 @@ fn scan_file(
             break DumpItem::End("endOfFile", Vec::new());
         };
         if let Some(end_item) = scan_end_for_invalid_frame(frame, remaining) {
+            // DLedger's entry headers and padding are not messages, but they are not damage either.
             if dledger::parse_valid_entry_header(header).is_some() {
                 position = position.saturating_add(dledger::BODY_AT);
                 continue;
@@ -201,31 +204,23 @@ impl<'w> DecodedMessage<'w> {
     }
 }
 
-/// Passes every message of the commit log to `line` as a JSON object, decoded as the broker's own
-/// decoder does. Each file ends at the first record that does not decode, with an object that gives
-/// the reason.
+/// Passes every message of the commit log to `emit_line` as a JSON object, decoded as the broker's
+/// own decoder does. Each file ends at the first record that does not decode, with an object that
+/// gives the reason.
 pub fn dump(
     store: &Store,
     options: &RecoveryOptions,
-    mut line: impl FnMut(Json),
+    mut emit_line: impl FnMut(Json),
 ) -> Result<(), ReadError> {
     let v6_hosts = supports_ipv6_hosts(options);
     for (path, file) in log_files(store) {
         let name = path.name();
-        scan_file(
-            &*file,
-            0,
-            file.preferred_read_size(),
-            v6_hosts,
-            |at, item| {
-                line(match item {
-                    DumpItem::Message(decoded) => message_json(&decoded, name, at),
-                    DumpItem::End(why, more) => end_of_file_json(why, &more, name, at),
-                });
-                ControlFlow::Continue(())
-            },
-        )
-        .map_err(|error| error.in_file(path.as_str()))?;
+        scan_entire_file(&path, &*file, v6_hosts, |position, item| {
+            emit_line(match item {
+                DumpItem::Message(decoded) => message_json(&decoded, name, position),
+                DumpItem::End(reason, fields) => end_of_file_json(reason, &fields, name, position),
+            });
+        })?;
     }
     Ok(())
 }
@@ -242,20 +237,28 @@ pub fn for_each_message(
         let Some(start) = java::parse_long(path.name()) else {
             continue;
         };
-        scan_file(
-            &*file,
-            0,
-            file.preferred_read_size(),
-            v6_hosts,
-            |at, item| {
-                if let DumpItem::Message(decoded) = item {
-                    visit(start.saturating_add(long_of(at)), decoded.bytes);
-                }
-                ControlFlow::Continue(())
-            },
-        )
-        .map_err(|error| error.in_file(path.as_str()))?;
+        scan_entire_file(&path, &*file, v6_hosts, |position, item| {
+            if let DumpItem::Message(decoded) = item {
+                visit(start.saturating_add(long_of(position)), decoded.bytes);
+            }
+        })?;
     }
+    Ok(())
+}
+
+/// Visits every item of a file with its position.
+fn scan_entire_file(
+    path: &StorePath,
+    file: &dyn ReadAt,
+    v6_hosts: bool,
+    mut visit: impl FnMut(u64, DumpItem<'_>),
+) -> Result<(), ReadError> {
+    let block_size = file.preferred_read_size();
+    scan_file(file, 0, block_size, v6_hosts, |position, item| {
+        visit(position, item);
+        ControlFlow::Continue(())
+    })
+    .map_err(|error| error.in_file(path.as_str()))?;
     Ok(())
 }
 
@@ -323,31 +326,21 @@ pub fn search(
     budget: u64,
     on_match: &mut dyn FnMut(ScanPosition, u64, &MessageRow) -> bool,
 ) -> Result<LogScanProgress, ReadError> {
+    let (options, recovered) = (context.asked, context.known);
     let files = log_files(context.store);
-    let v6_hosts = supports_ipv6_hosts(context.asked);
+    let v6_hosts = supports_ipv6_hosts(options);
     let sizes = files.iter().map(|(_, file)| file.size());
     let total_bytes = sizes.clone().fold(0, u64::saturating_add);
     let mut bytes_before = sizes.take(from.file).fold(0, u64::saturating_add);
     let mut search = MessageSearch {
-        recovered: context.known,
+        recovered,
         filter,
         budget_left: budget,
         has_enough: false,
     };
-    let is_unlimited = budget == u64::MAX;
     let mut next = None;
     for (index, (path, file)) in files.iter().enumerate().skip(from.file) {
-        let log_file = LogFile {
-            path,
-            file: &**file,
-            base: java::parse_long(path.name()),
-            block: if is_unlimited {
-                READ_BLOCK_BYTES
-            } else {
-                file.preferred_read_size()
-            },
-            v6_hosts,
-        };
+        let log_file = LogFile::new(path, &**file, budget, v6_hosts);
         let scan_position = |pos| ScanPosition { file: index, pos };
         let start = if index == from.file { from.pos } else { 0 };
         let emit_row = |row: &MessageRow| {
@@ -381,7 +374,7 @@ struct MessageSearch<'s> {
 
 impl MessageSearch<'_> {
     /// Passes the matching rows of a file to `emit_row`, from position `from` on. Returns the
-    /// position at which to resume if the search stops before the file has no more matches.
+    /// position at which to resume, or `None` if the rest of the file cannot match.
     fn search_file(
         &mut self,
         log_file: &LogFile<'_>,
@@ -394,6 +387,7 @@ impl MessageSearch<'_> {
         else {
             return Ok(None);
         };
+        // A resumed search is already at the start of a row. A new one skips to the filter's range.
         let start = if from > 0 {
             from
         } else {
@@ -436,11 +430,27 @@ struct LogFile<'f> {
     file: &'f dyn ReadAt,
     /// The log offset in the file's name.
     base: Option<i64>,
-    block: usize,
+    block_size: usize,
     v6_hosts: bool,
 }
 
-impl LogFile<'_> {
+impl<'f> LogFile<'f> {
+    /// Prepares a file for a search of `budget` bytes, where `u64::MAX` means the entire log.
+    fn new(path: &'f StorePath, file: &'f dyn ReadAt, budget: u64, v6_hosts: bool) -> Self {
+        let block_size = if budget == u64::MAX {
+            READ_BLOCK_BYTES
+        } else {
+            file.preferred_read_size()
+        };
+        Self {
+            path,
+            file,
+            base: java::parse_long(path.name()),
+            block_size,
+            v6_hosts,
+        }
+    }
+
     /// Returns a position from which a scan reaches the row that contains the position `first`.
     fn scan_start(&self, first: u64, recovered: &RecoveredLogState) -> Result<u64, ReadError> {
         let Some(base) = self
@@ -495,20 +505,15 @@ impl LogFile<'_> {
         recovered: &RecoveredLogState,
         visit: &mut impl FnMut(&MessageRow, Option<&DecodedMessage<'_>>) -> ControlFlow<()>,
     ) -> Result<RunEnd, ReadError> {
+        // The callback can only stop the scan, so it leaves its reason or its read error here.
         let mut run_end = None;
-        let resume_at = scan_file(self.file, from, self.block, self.v6_hosts, |start, item| {
+        let visit_item = |start: u64, item: DumpItem<'_>| {
             let mut row = message_row(self.path, self.base, start, &item, recovered);
             let DumpItem::Message(decoded) = &item else {
                 run_end = Some(Ok(RunEnd::NoMessage(row)));
                 return ControlFlow::Break(());
             };
-            // A size field that is too large would hide the messages that follow.
-            let hidden = if recovered.reads_past_damage && decoded.fields_size < row.place.length {
-                let claimed_end = start.saturating_add(row.place.length);
-                self.next_message(start.saturating_add(1), claimed_end)
-            } else {
-                Ok(None)
-            };
+            let hidden = self.find_hidden_message(&row.place, decoded, recovered);
             if let Ok(Some(position)) = hidden {
                 row.place.length = position.saturating_sub(start);
             }
@@ -519,8 +524,25 @@ impl LogFile<'_> {
                 Err(error) => Some(Err(error)),
             };
             ControlFlow::Break(())
-        })?;
+        };
+        let resume_at = scan_file(self.file, from, self.block_size, self.v6_hosts, visit_item)?;
         run_end.unwrap_or(Ok(RunEnd::Stopped(resume_at)))
+    }
+
+    /// Returns the position of a message that is hidden inside `decoded`, because the size field of
+    /// `decoded` is too large. `claimed` is the range that this field claims.
+    #[inline]
+    fn find_hidden_message(
+        &self,
+        claimed: &Location,
+        decoded: &DecodedMessage<'_>,
+        recovered: &RecoveredLogState,
+    ) -> Result<Option<u64>, ReadError> {
+        if !recovered.reads_past_damage || decoded.fields_size >= claimed.length {
+            return Ok(None);
+        }
+        let claimed_end = claimed.offset.saturating_add(claimed.length);
+        self.next_message(claimed.offset.saturating_add(1), claimed_end)
     }
 
     /// If a message follows the row at which the decoder stopped, turns that row into the damaged
@@ -663,7 +685,31 @@ pub(crate) struct LocatedMessage<'l> {
     properties: &'l [u8],
 }
 
-impl LocatedMessage<'_> {
+impl<'l> LocatedMessage<'l> {
+    fn new(
+        decoded: &DecodedMessage<'l>,
+        place: Location,
+        log_offset: i64,
+        recovered: &RecoveredLogState,
+    ) -> Self {
+        let DecodedMessage { head, tail, .. } = decoded;
+        let topic = message::decode_text(tail.topic);
+        Self {
+            target: TargetMessage {
+                place,
+                log_offset,
+                label: format!("{topic}/{} #{}", head.queue_id, head.queue_offset),
+                fate: recovered.fate(Some(log_offset)),
+            },
+            size: decoded.frame.total_size,
+            queue_id: head.queue_id,
+            queue_offset: head.queue_offset,
+            sys_flag: head.sys_flag,
+            topic: tail.topic,
+            properties: tail.properties,
+        }
+    }
+
     /// Returns the topic.
     pub fn topic(&self) -> Cow<'_, str> {
         message::decode_text(self.topic)
@@ -719,6 +765,7 @@ impl<'s> MessageReader<'s> {
         let Some(file) = self.store.get(&path) else {
             return Ok(MessageLookup::NoFile);
         };
+        // Reuse the window of the previous read if it is for the same file.
         self.window.take_if(|(cached_path, _)| *cached_path != path);
         let (_, window) = self.window.get_or_insert_with(|| {
             (
@@ -729,37 +776,23 @@ impl<'s> MessageReader<'s> {
         let position = pos_of(log_offset.saturating_sub(file_start));
         let decoded = decode_at(window, position, self.v6_hosts)
             .map_err(|error| error.in_file(path.as_str()))?;
-        let Some(DecodedMessage {
-            frame, head, tail, ..
-        }) = decoded
-        else {
+        let Some(decoded) = decoded else {
             return Ok(MessageLookup::NoMessage);
         };
-        let topic = message::decode_text(tail.topic);
-        Ok(MessageLookup::Message(Box::new(LocatedMessage {
-            target: TargetMessage {
-                place: Location::before(&path, position, pos_of(i64::from(frame.total_size))),
-                log_offset,
-                label: format!("{topic}/{} #{}", head.queue_id, head.queue_offset),
-                fate: recovered.fate(Some(log_offset)),
-            },
-            size: frame.total_size,
-            queue_id: head.queue_id,
-            queue_offset: head.queue_offset,
-            sys_flag: head.sys_flag,
-            topic: tail.topic,
-            properties: tail.properties,
-        })))
+        let size = pos_of(i64::from(decoded.frame.total_size));
+        let location = Location::before(&path, position, size);
+        let message = LocatedMessage::new(&decoded, location, log_offset, recovered);
+        Ok(MessageLookup::Message(Box::new(message)))
     }
 }
 
-/// Reads the fields, the properties and the body of the message at a location.
+/// Reads the fields, the properties and the body of the message at a location. A compressed body is
+/// decompressed, so the result is marked as compressed only if that fails.
 pub fn read_message_details(
     store: &Store,
     location: &Location,
     settings: &Settings,
 ) -> Result<MessageDetails, ReadError> {
-    const MAX_COMPRESSED_BYTES: u64 = 64 << 20;
     let mut details = MessageDetails {
         fields: inspect::fields(store, location, settings)?,
         ..MessageDetails::default()
@@ -789,18 +822,28 @@ pub fn read_message_details(
     details.compressed = message::is_compressed(sys_flag);
     if details.compressed
         && let Some(part) = details.parts.first_mut()
+        && let Some(body_start) = part.at
     {
-        let stored = read(part.at.unwrap_or(0), part.size.min(MAX_COMPRESSED_BYTES))?;
-        if let Some(mut body) = body::decompress_body(&stored, sys_flag).map(Cow::into_owned) {
-            part.size = u64_of(body.len());
-            part.at = None;
-            body.truncate(usize_of(MAX_BODY_BYTES));
-            part.bytes = Some(body);
+        let stored = read(body_start, part.size.min(MAX_COMPRESSED_BYTES))?;
+        if let Some(body) = body::decompress_body(&stored, sys_flag) {
+            *part = decompressed_body_part(body.into_owned());
             details.compressed = false;
         }
     }
     details.heading = message_title(&details.fields);
     Ok(details)
+}
+
+/// Returns the part that shows the front of a decompressed body, which has no position in the file.
+fn decompressed_body_part(mut body: Vec<u8>) -> PayloadPart {
+    let size = u64_of(body.len());
+    body.truncate(usize_of(MAX_BODY_BYTES));
+    PayloadPart {
+        name: "body".to_owned(),
+        bytes: Some(body),
+        size,
+        at: None,
+    }
 }
 
 /// Reads `len` bytes at `start`, or fewer if the file ends earlier.

@@ -80,7 +80,7 @@ pub(crate) struct RunningBroker<'r> {
 /// What happens when a consumer pulls from an offset until it receives a message or has to wait.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct PullResult {
-    pub to: PullOutcome,
+    pub outcome: PullOutcome,
     /// How the broker first reset the consumer's offset, if that offset was outside the queue.
     pub first_reset: Option<OffsetReset>,
 }
@@ -141,8 +141,8 @@ impl<'r> RunningBroker<'r> {
 
     /// Returns the minimum and maximum offsets of a queue. A missing queue is empty, because the
     /// broker creates it on first use.
-    pub fn offset_range(&self, topic: &str, id: i32) -> LogEnds {
-        let queue = self.queue(topic, id);
+    pub fn offset_range(&self, topic: &str, queue_id: i32) -> LogEnds {
+        let queue = self.queue(topic, queue_id);
         queue.map_or_else(LogEnds::default, |queue| LogEnds {
             min_offset: queue.min_offset_in_queue(),
             max_offset: queue.max_offset_in_queue(),
@@ -150,8 +150,13 @@ impl<'r> RunningBroker<'r> {
     }
 
     /// Returns the store time of the message at a queue offset (`getMessageStoreTimeStamp`).
-    pub fn store_time(&self, topic: &str, id: i32, number: i64) -> Result<Option<i64>, ReadError> {
-        let Some(unit) = self.unit(topic, id, number)? else {
+    pub fn store_time(
+        &self,
+        topic: &str,
+        queue_id: i32,
+        number: i64,
+    ) -> Result<Option<i64>, ReadError> {
+        let Some(unit) = self.unit(topic, queue_id, number)? else {
             return Ok(None);
         };
         let log = &self.memory.log;
@@ -198,8 +203,13 @@ impl<'r> RunningBroker<'r> {
     }
 
     /// Returns the log offset of the message at a queue offset, if the log still has it.
-    pub fn log_offset(&self, topic: &str, id: i32, number: i64) -> Result<Option<i64>, ReadError> {
-        let unit = self.unit(topic, id, number)?;
+    pub fn log_offset(
+        &self,
+        topic: &str,
+        queue_id: i32,
+        number: i64,
+    ) -> Result<Option<i64>, ReadError> {
+        let unit = self.unit(topic, queue_id, number)?;
         Ok(unit
             .filter(|unit| self.locate_message(*unit).is_some())
             .map(|unit| unit.offset))
@@ -210,7 +220,7 @@ impl<'r> RunningBroker<'r> {
     pub fn count_deliverable(
         &self,
         topic: &str,
-        id: i32,
+        queue_id: i32,
         offsets: Range<i64>,
     ) -> Result<u64, ReadError> {
         let all = pos_of(offsets.end.saturating_sub(offsets.start));
@@ -219,7 +229,7 @@ impl<'r> RunningBroker<'r> {
         }
         let mut given = 0u64;
         for number in offsets {
-            let unit = self.unit(topic, id, number)?;
+            let unit = self.unit(topic, queue_id, number)?;
             let is_given =
                 unit.is_some_and(|unit| unit.size > 0 && self.locate_message(unit).is_some());
             given = given.saturating_add(u64::from(is_given));
@@ -249,30 +259,31 @@ impl<'r> RunningBroker<'r> {
     }
 
     /// Simulates a consumer that pulls from the offset `from` and follows the broker's corrections.
-    pub fn pull(&self, topic: &str, id: i32, from: i64) -> Result<PullResult, ReadError> {
-        let ends = self.offset_range(topic, id);
+    pub fn pull(&self, topic: &str, queue_id: i32, from: i64) -> Result<PullResult, ReadError> {
+        let ends = self.offset_range(topic, queue_id);
         let mut offset = from;
         let mut first_reset = None;
+        let mut outcome = PullOutcome::EndlessLoop;
         for _ in 0..MAX_REDIRECTS {
             if ends.max_offset == 0 || offset == ends.max_offset {
-                let to = PullOutcome::Waits(ends.max_offset);
-                return Ok(PullResult { to, first_reset });
+                outcome = PullOutcome::Waits(ends.max_offset);
+                break;
             }
             if let Some((reset, new_offset)) = self.reset_for(offset, ends) {
                 first_reset.get_or_insert(reset);
                 offset = new_offset;
                 continue;
             }
-            match self.first_message_in_file(topic, id, offset)? {
+            match self.first_message_in_file(topic, queue_id, offset)? {
                 QueueFileSearch::Message(message_offset) => {
-                    let to = PullOutcome::Message(message_offset);
-                    return Ok(PullResult { to, first_reset });
+                    outcome = PullOutcome::Message(message_offset);
+                    break;
                 }
                 QueueFileSearch::ResumeAt(next_offset) => offset = next_offset,
             }
         }
         Ok(PullResult {
-            to: PullOutcome::EndlessLoop,
+            outcome,
             first_reset,
         })
     }
@@ -294,13 +305,15 @@ impl<'r> RunningBroker<'r> {
     fn first_message_in_file(
         &self,
         topic: &str,
-        id: i32,
+        queue_id: i32,
         from: i64,
     ) -> Result<QueueFileSearch, ReadError> {
-        let Some(queue) = self.queue(topic, id) else {
+        let Some(queue) = self.queue(topic, queue_id) else {
+            // A missing queue is empty, so it ends at offset 0.
             return Ok(QueueFileSearch::ResumeAt(0));
         };
-        let Some((file, position)) = locate_entry(queue, from) else {
+        let Some((file, start)) = locate_entry(queue, from) else {
+            // No file has this entry, so the broker sends the consumer to the next queue file.
             let entries_per_file = i64::from(queue.files.file_size / UNIT).max(1);
             let next_file_start = from
                 .wrapping_add(entries_per_file)
@@ -312,35 +325,35 @@ impl<'r> RunningBroker<'r> {
         let mut queue_offset = from;
         // After a missing message the broker skips all entries up to the next log file.
         let mut skip_below = None;
-        for position in (position..file.wrote).step_by(entry_size) {
+        for position in (start..file.wrote).step_by(entry_size) {
             let bytes = window.bytes_at(pos_of(position.into()), entry_size)?;
             let Ok(entry) = consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ())
             else {
                 break;
             };
             if skip_below.is_none_or(|log_offset| entry.offset >= log_offset) {
-                skip_below = match self.locate_message(entry) {
+                match self.locate_message(entry) {
                     Some(_) if entry.size > 0 => return Ok(QueueFileSearch::Message(queue_offset)),
                     // An entry of size 0 gives the client no message.
-                    Some(_) => None,
-                    None => Some(self.memory.log.next_file_offset(entry.offset)),
-                };
+                    Some(_) => skip_below = None,
+                    None => skip_below = Some(self.memory.log.next_file_offset(entry.offset)),
+                }
             }
             queue_offset = queue_offset.saturating_add(1);
         }
         Ok(QueueFileSearch::ResumeAt(queue_offset))
     }
 
-    fn queue(&self, topic: &str, id: i32) -> Option<&ConsumeQueue> {
+    fn queue(&self, topic: &str, queue_id: i32) -> Option<&ConsumeQueue> {
         self.memory
             .queues
-            .get(self.memory.queues.find(topic.as_bytes(), id)?)
+            .get(self.memory.queues.find(topic.as_bytes(), queue_id)?)
     }
 
     /// Returns the entry at a queue offset, unless it is below the minimum offset
     /// (`getIndexBuffer`).
-    pub fn unit(&self, topic: &str, id: i32, number: i64) -> Result<Option<Unit>, ReadError> {
-        let queue = self.queue(topic, id);
+    pub fn unit(&self, topic: &str, queue_id: i32, number: i64) -> Result<Option<Unit>, ReadError> {
+        let queue = self.queue(topic, queue_id);
         self.read_queue_entry(queue.and_then(|queue| locate_entry(queue, number)))
     }
 
@@ -349,10 +362,10 @@ impl<'r> RunningBroker<'r> {
     pub fn entry_ignoring_min_offset(
         &self,
         topic: &str,
-        id: i32,
+        queue_id: i32,
         number: i64,
     ) -> Result<Option<Unit>, ReadError> {
-        let queue = self.queue(topic, id);
+        let queue = self.queue(topic, queue_id);
         self.read_queue_entry(queue.and_then(|queue| queue.locate_entry(number)))
     }
 

@@ -33,10 +33,10 @@ use std::ops::Range;
 pub enum UnqueuedReason {
     /// The message is the first one after the last queued message. After a clean shutdown, dispatch
     /// skips exactly this message.
-    LeftOut,
+    FirstSkipped,
     /// The message follows the last queued message, and this release dispatches nothing after a
     /// clean shutdown.
-    LagStays,
+    NeverDispatched,
     /// Another queue points to a later commit log offset. Dispatch resumes only from that offset,
     /// so it skips this message.
     OtherQueueAhead,
@@ -51,7 +51,7 @@ pub enum UnqueuedReason {
     /// header.
     Misplaced,
     /// The message's queue will assign the same queue offset to the next new message.
-    OffsetAgain,
+    OffsetReused,
     /// The message is in DLedger's log, and dispatch skips it or resumes after it.
     DLedger,
 }
@@ -60,14 +60,14 @@ impl UnqueuedReason {
     /// Returns the id of the finding.
     pub fn id(self) -> &'static str {
         match self {
-            Self::LeftOut => ids::HAZARD_LEFT_OUT,
-            Self::LagStays => ids::HAZARD_LAG_STAYS,
+            Self::FirstSkipped => ids::HAZARD_LEFT_OUT,
+            Self::NeverDispatched => ids::HAZARD_LAG_STAYS,
             Self::OtherQueueAhead => ids::HAZARD_OTHER_QUEUE_AHEAD,
             Self::Refused => ids::HAZARD_REFUSED,
             Self::HeldBack => ids::HAZARD_HELD_BACK,
             Self::NotReached => ids::HAZARD_NOT_REACHED,
             Self::Misplaced => ids::HAZARD_MISPLACED,
-            Self::OffsetAgain => ids::HAZARD_OFFSET_AGAIN,
+            Self::OffsetReused => ids::HAZARD_OFFSET_AGAIN,
             Self::DLedger => ids::DLEDGER_UNQUEUED,
         }
     }
@@ -76,8 +76,8 @@ impl UnqueuedReason {
     /// for this reason, the most likely first.
     pub fn rules(self) -> Vec<&'static Rule> {
         match self {
-            Self::LeftOut => vec![&rules::SCAN_BEHIND_QUEUES, &rules::REPUT_FROM_CONFIRM],
-            Self::LagStays => vec![&rules::REPUT_FROM_CONFIRM, &rules::REPUT_FROM_END],
+            Self::FirstSkipped => vec![&rules::SCAN_BEHIND_QUEUES, &rules::REPUT_FROM_CONFIRM],
+            Self::NeverDispatched => vec![&rules::REPUT_FROM_CONFIRM, &rules::REPUT_FROM_END],
             Self::OtherQueueAhead => vec![&rules::REPUT_FROM, &rules::REPUT_FROM_CONFIRM],
             Self::Refused => vec![
                 &rules::DISPATCH_NO_FILE,
@@ -92,7 +92,7 @@ impl UnqueuedReason {
                 &rules::REPUT_DIES,
             ],
             Self::Misplaced => vec![&rules::DISPATCH_OUT_OF_ORDER, &rules::QUEUE_CUT],
-            Self::OffsetAgain => vec![&rules::QUEUE_TABLE],
+            Self::OffsetReused => vec![&rules::QUEUE_TABLE],
             Self::DLedger => vec![
                 &rules::DLEDGER_SKIPPED,
                 &rules::DLEDGER_QUEUES_SHORT,
@@ -105,10 +105,10 @@ impl UnqueuedReason {
     /// Returns the tested releases in which a message can be unqueued for this reason.
     pub fn releases(self) -> Vec<SupportedRelease> {
         match self {
-            Self::LeftOut => releases_where(|known| {
+            Self::FirstSkipped => releases_where(|known| {
                 known.policy().normal_dispatch == NormalDispatch::BehindQueues
             }),
-            Self::LagStays => releases_where(|known| {
+            Self::NeverDispatched => releases_where(|known| {
                 let policy = known.policy();
                 policy.normal_dispatch == NormalDispatch::Nothing
                     && policy.reput_start != ReputStart::FurthestQueue
@@ -119,7 +119,7 @@ impl UnqueuedReason {
             | Self::Refused
             | Self::HeldBack
             | Self::Misplaced
-            | Self::OffsetAgain => all_releases(),
+            | Self::OffsetReused => all_releases(),
         }
     }
 }
@@ -133,22 +133,51 @@ pub struct UnqueuedMessages {
 
 /// All unqueued messages, grouped by reason.
 #[derive(Default)]
-pub struct UnqueuedByReason(BTreeMap<UnqueuedReason, UnqueuedMessages>);
+pub struct UnqueuedByReason {
+    groups: BTreeMap<UnqueuedReason, UnqueuedMessages>,
+    last_by_queue: BTreeMap<String, LastUnqueuedMessage>,
+}
 
 impl UnqueuedByReason {
     /// Returns each reason with its messages. The caller reports one finding for each.
     pub fn into_findings(self) -> impl Iterator<Item = (UnqueuedReason, UnqueuedMessages)> {
-        self.0.into_iter()
+        self.groups.into_iter()
     }
 
-    fn add(
+    /// Adds a missing or misplaced message, and tracks the last such message of its queue.
+    fn add_message(&mut self, reason: UnqueuedReason, message: ScannedMessage<'_>) {
+        let queue = format!("{}/{}", message.topic, message.request.queue_id);
+        self.add_to_group(reason, &queue, message.offset, || message.place.clone());
+        let queue_offset = message.request.queue_offset;
+        let previous = self.last_by_queue.get(&queue);
+        if previous.is_none_or(|previous| previous.queue_offset <= queue_offset) {
+            let last = LastUnqueuedMessage {
+                queue_offset,
+                log_offset: message.offset,
+                location: message.place,
+            };
+            self.last_by_queue.insert(queue, last);
+        }
+    }
+
+    /// Adds the last unqueued message of each queue that will assign its queue offset again.
+    fn add_reused_offsets(&mut self, broker: &StartupContext<'_>) {
+        for (queue, last) in std::mem::take(&mut self.last_by_queue) {
+            if next_queue_offset(broker, &queue) <= last.queue_offset {
+                let reason = UnqueuedReason::OffsetReused;
+                self.add_to_group(reason, &queue, last.log_offset, || last.location);
+            }
+        }
+    }
+
+    fn add_to_group(
         &mut self,
         reason: UnqueuedReason,
         queue: &str,
         offset: i64,
         place: impl FnOnce() -> Location,
     ) {
-        let group = self.0.entry(reason).or_default();
+        let group = self.groups.entry(reason).or_default();
         group.messages.add(offset, place);
         if !group.queues.contains(queue) {
             group.queues.insert(queue.to_owned());
@@ -193,37 +222,18 @@ pub fn find_unqueued(
         return Ok(unqueued);
     }
 
-    let mut last_by_queue: BTreeMap<String, LastUnqueuedMessage> = BTreeMap::new();
     for_each_scanned_message(broker, |message| {
         let reason = match queues.match_entry(&message)? {
             EntryMatch::AtQueueOffset => return Ok(()),
             EntryMatch::Elsewhere => UnqueuedReason::Misplaced,
             EntryMatch::Nowhere => unqueued_reason(broker, end, message.offset),
         };
-        let queue = format!("{}/{}", message.topic, message.request.queue_id);
-        unqueued.add(reason, &queue, message.offset, || message.place.clone());
-        let queue_offset = message.request.queue_offset;
-        if last_by_queue
-            .get(&queue)
-            .is_none_or(|last| last.queue_offset <= queue_offset)
-        {
-            let last = LastUnqueuedMessage {
-                queue_offset,
-                log_offset: message.offset,
-                location: message.place,
-            };
-            last_by_queue.insert(queue, last);
-        }
+        unqueued.add_message(reason, message);
         Ok(())
     })?;
+    // Only a broker that has started assigns queue offsets to new messages.
     if end.kind == EndKind::Started {
-        for (queue, last) in last_by_queue {
-            if next_queue_offset(broker, &queue) <= last.queue_offset {
-                unqueued.add(UnqueuedReason::OffsetAgain, &queue, last.log_offset, || {
-                    last.location
-                });
-            }
-        }
+        unqueued.add_reused_offsets(broker);
     }
     Ok(unqueued)
 }
@@ -246,6 +256,7 @@ fn unqueued_reason(broker: &StartupContext<'_>, end: &StartupEnd, offset: i64) -
     if end.kind == EndKind::Hangs && reput_from.is_some_and(|from| offset >= from) {
         return UnqueuedReason::NotReached;
     }
+    // After a crash the scan itself dispatches the messages that it accepts.
     if broker.scan.mode != Some(RecoveryMode::Normal) {
         return if broker.settings.duplication_enable {
             UnqueuedReason::HeldBack
@@ -253,15 +264,16 @@ fn unqueued_reason(broker: &StartupContext<'_>, end: &StartupEnd, offset: i64) -
             UnqueuedReason::Refused
         };
     }
+    // After a clean shutdown, dispatch resumes at the highest log offset in any queue.
     let dispatch_from = broker.observations.dispatch_from;
     if offset < dispatch_from {
         return UnqueuedReason::OtherQueueAhead;
     }
     let policy = broker.settings.release.policy();
     match policy.normal_dispatch {
-        NormalDispatch::BehindQueues if offset == dispatch_from => UnqueuedReason::LeftOut,
+        NormalDispatch::BehindQueues if offset == dispatch_from => UnqueuedReason::FirstSkipped,
         NormalDispatch::Nothing if policy.reput_start != ReputStart::FurthestQueue => {
-            UnqueuedReason::LagStays
+            UnqueuedReason::NeverDispatched
         }
         _ => UnqueuedReason::Refused,
     }
@@ -289,6 +301,7 @@ fn for_each_message_in_file(
     let Some(data) = broker.store.get(&file.path) else {
         return Ok(());
     };
+    // The recovery scan has accepted these messages, so their checksums are not verified here.
     let check_crc = false;
     let read_body = true;
     let options = broker.record_validation_options(check_crc, read_body);
@@ -296,12 +309,12 @@ fn for_each_message_in_file(
     let mut scanner = LogScanner::new(&**data, 0..kept_bytes);
     let mut position = 0u64;
     // The end of the current DLedger entry, which need not hold a message.
-    let mut entry_end = 0;
+    let mut dledger_entry_end = 0;
     while position < kept_bytes {
         if broker.settings.dledger_commit_log {
             let header = scanner.window.bytes_at(position, dledger::HEADER)?;
             if let Some(entry) = dledger::parse_valid_entry_header(header) {
-                entry_end = position.saturating_add(pos_of(entry.size.into()));
+                dledger_entry_end = position.saturating_add(pos_of(entry.size.into()));
                 position = position.saturating_add(dledger::BODY_AT);
                 continue;
             }
@@ -320,7 +333,7 @@ fn for_each_message_in_file(
                 }
                 position = position.saturating_add(length.max(1));
             }
-            _ if entry_end > position => position = entry_end,
+            _ if dledger_entry_end > position => position = dledger_entry_end,
             // The recovery scan accepted these bytes. They can fail here only if that scan was
             // simulated with one of its checks disabled.
             _ => break,
@@ -424,51 +437,59 @@ impl<'b, 's> RecoveredQueueReader<'b, 's> {
         let disk = &self.broker.disk;
         let entry_size = i64::from(UNIT);
         let queue_hash = QueueEntryDigest::queue_hash(queue.key.topic.as_bytes(), queue.key.id);
-        let mut next = queue_offsets.start;
+        let mut queue_offset = queue_offsets.start;
         for file in &queue.files.files {
-            next = next.max(first_entry_at_or_after(file.from));
+            queue_offset = queue_offset.max(first_entry_at_or_after(file.from));
             let written_end = file.from.saturating_add(i64::from(file.wrote));
-            let end = queue_offsets.end.min(first_entry_at_or_after(written_end));
+            let end_offset = queue_offsets.end.min(first_entry_at_or_after(written_end));
+
             // A cached summary covers the first entries of a file, which then need not be read.
-            let is_at_file_start = next.checked_mul(entry_size) == Some(file.from);
+            let is_at_file_start = queue_offset.checked_mul(entry_size) == Some(file.from);
             if is_at_file_start
                 && let Some(summary) =
                     queue.cached_summary_if_before_offset(log_end, file.file, disk)
-                && next.saturating_add(summary.units.into()) <= end
             {
-                digest.merge(summary.places);
-                next = next.saturating_add(summary.units.into());
+                let summary_end = queue_offset.saturating_add(summary.units.into());
+                if summary_end <= end_offset {
+                    digest.merge(summary.places);
+                    queue_offset = summary_end;
+                }
             }
+
+            let byte_offset = queue_offset.saturating_mul(entry_size);
             let mut entries = QueueEntryReader::new(disk.reader(file.file));
-            entries.at = pos_of(next.saturating_mul(entry_size).saturating_sub(file.from));
-            while next < end
+            entries.at = pos_of(byte_offset.saturating_sub(file.from));
+            while queue_offset < end_offset
                 && let Some(entry) = entries.next()?
             {
                 if entry.offset >= log_end {
                     return Ok(());
                 }
                 if entry.size > 0 && entry != Unit::BLANK {
-                    digest.add(queue_hash, next, entry.offset);
+                    digest.add(queue_hash, queue_offset, entry.offset);
                 }
-                next = next.saturating_add(1);
+                queue_offset = queue_offset.saturating_add(1);
             }
         }
         Ok(())
     }
 
-    /// Returns the first entry of the last file of queue `no`, if that file has one.
-    pub fn first_entry_of_last_file(&mut self, no: usize) -> Result<Option<Unit>, ReadError> {
-        let queue = self.broker.queues.get(no);
+    /// Returns the first entry of the last file of a queue, if that file has one.
+    pub fn first_entry_of_last_file(
+        &mut self,
+        queue_index: usize,
+    ) -> Result<Option<Unit>, ReadError> {
+        let queue = self.broker.queues.get(queue_index);
         let last = queue.and_then(|queue| queue.files.files.last());
         let Some(last) = last.filter(|last| last.wrote >= UNIT) else {
             return Ok(None);
         };
-        self.read_queue_entry(no, java_div(last.from, i64::from(UNIT)))
+        self.read_queue_entry(queue_index, java_div(last.from, i64::from(UNIT)))
     }
 
-    /// Returns the queue offsets that the queue `no` holds, as the first one and the exclusive end.
-    fn entry_range(&self, no: usize) -> (i64, i64) {
-        self.broker.queues.get(no).map_or((0, 0), |queue| {
+    /// Returns the queue offsets that a queue holds, as the first one and the exclusive end.
+    fn entry_range(&self, queue_index: usize) -> (i64, i64) {
+        self.broker.queues.get(queue_index).map_or((0, 0), |queue| {
             let first = java_div(queue.files.min_offset().max(0), i64::from(UNIT));
             (first, queue.max_offset_in_queue())
         })
@@ -510,14 +531,14 @@ impl<'b, 's> RecoveredQueueReader<'b, 's> {
     /// log order.
     fn first_entry_from_log_offset(
         &mut self,
-        no: usize,
+        queue_index: usize,
         log_offset: i64,
         numbers: Range<i64>,
     ) -> Result<i64, ReadError> {
         let (mut low, mut high) = (numbers.start, numbers.end.max(numbers.start));
         while low < high {
             let middle = low.midpoint(high);
-            let unit = self.read_queue_entry(no, middle)?;
+            let unit = self.read_queue_entry(queue_index, middle)?;
             let is_before = unit.is_none_or(|unit| {
                 unit.offset < log_offset || unit == Unit::BLANK || unit.size <= 0
             });
