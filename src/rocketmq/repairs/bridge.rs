@@ -72,7 +72,8 @@ pub(super) fn restore_or_fill_damaged_ranges(
     offsets_per_op: usize,
 ) -> Result<Repair, ReadError> {
     let creations = create_missing_files(store);
-    let store = &edit::apply(store, &creations)?;
+    let gapless_store = edit::apply(store, &creations)?;
+    // The id also changes to `BRIDGE` as soon as a filler or a blank record is written.
     let id = if creations.is_empty() {
         ids::REPAIR_COMMIT_LOG_RESTORED
     } else {
@@ -84,9 +85,9 @@ pub(super) fn restore_or_fill_damaged_ranges(
         .iter()
         .filter_map(|loss| Some((loss.physical_offset?, loss)))
         .collect();
-    let mut survey = survey_log(store, lost, &located, with_property_crc)?;
+    let mut survey = survey_log(&gapless_store, lost, &located, with_property_crc)?;
     for damage in &survey.damaged_ranges {
-        let Some(file) = store.get(&damage.file) else {
+        let Some(file) = gapless_store.get(&damage.file) else {
             continue;
         };
         let mut patcher = DamagedRangePatcher {
@@ -104,7 +105,7 @@ pub(super) fn restore_or_fill_damaged_ranges(
             .patch_range(losses_in_range)
             .map_err(|error| error.in_file(damage.file.as_str()))?;
     }
-    let corrections = correct_misplaced_records(store, with_property_crc)?;
+    let corrections = correct_misplaced_records(&gapless_store, with_property_crc)?;
     repair.edits.extend(corrections);
     Ok(repair)
 }
@@ -240,7 +241,7 @@ fn find_damaged_ranges(
             // properties are zeroed, because the broker's reader of that topic would stop at it. In
             // other topics an application can still use the body.
             ScanItem::Record(record) if has_zeroed_routing_properties(&record) => {
-                collector.add_damage(record.offset..record.end(), Condition::default());
+                collector.add_damage(record.offset..record.end(), Condition::DESTROYED);
             }
             ScanItem::Record(record)
                 if is_readable(&record) && !record::is_rejected(&record, with_property_crc) =>
@@ -260,19 +261,26 @@ fn find_damaged_ranges(
                 }
                 collector.add_damage(record.offset..record.end(), condition);
             }
-            ScanItem::Corrupt(range) => collector.add_damage(range, Condition::default()),
+            ScanItem::Corrupt(range) => collector.add_damage(range, Condition::DESTROYED),
         }
         Ok(())
     })?;
-    collector.ranges.truncate(collector.confirmed);
+    collector.ranges.truncate(collector.repair_count);
     Ok(collector.ranges)
 }
 
-/// What is left of a damaged record. The default is that nothing is.
-#[derive(Clone, Copy, Default)]
+/// What is left of a damaged record.
+#[derive(Clone, Copy)]
 struct Condition {
     is_readable: bool,
     is_restorable: bool,
+}
+
+impl Condition {
+    const DESTROYED: Self = Self {
+        is_readable: false,
+        is_restorable: false,
+    };
 }
 
 /// Collects the damaged ranges that a scan of the commit log meets.
@@ -283,14 +291,14 @@ struct DamageCollector {
     ranges: Vec<DamagedRange>,
     /// Only this many of the first ranges need a repair. Each of them is followed by an intact
     /// record or contains a restorable record.
-    confirmed: usize,
+    repair_count: usize,
     /// The store time of the last intact message.
     store_timestamp: i64,
 }
 
 impl DamageCollector {
     fn add_intact(&mut self, record: &Record<'_>) {
-        self.confirmed = self.ranges.len();
+        self.repair_count = self.ranges.len();
         self.store_timestamp = record.store_timestamp.unwrap_or(self.store_timestamp);
     }
 
@@ -321,8 +329,9 @@ impl DamageCollector {
             }
             _ => self.ranges.push(range),
         }
+        // A restored record is intact, so the scan must pass all damage up to it.
         if condition.is_restorable {
-            self.confirmed = self.ranges.len();
+            self.repair_count = self.ranges.len();
         }
     }
 }
@@ -364,18 +373,38 @@ impl DamagedRangePatcher<'_, '_> {
         located: impl Iterator<Item = &'l Loss>,
     ) -> Result<(), ReadError> {
         let end = self.damage.to.min(self.file_end);
-        let mut offset = self.damage.from;
+        let start = self.damage.from;
 
         // The range may be a single record that can be restored.
         let mut located = located.peekable();
         let loss_at_start = located
             .peek()
             .copied()
-            .filter(|loss| loss.physical_offset == Some(offset));
-        if self.try_restore_record(offset, end.saturating_sub(offset), loss_at_start)? {
+            .filter(|loss| loss.physical_offset == Some(start));
+        if self.try_restore_record(start, end.saturating_sub(start), loss_at_start)? {
             return Ok(());
         }
 
+        let offset = self.patch_located_messages(located, start, end)?;
+        if end < self.file_end {
+            return self.fill_range(offset, end);
+        }
+        // The damage reaches the end of the file, so a blank record can cover the rest.
+        let fillers_limit = end.saturating_sub(BLANK_RECORD_BYTES);
+        let fillers_end = self.write_fillers_for_unlocated_messages(offset, fillers_limit)?;
+        self.write_blank(fillers_end);
+        Ok(())
+    }
+
+    /// Patches the `located` messages in `start..end`, and the gaps before them. Returns the log
+    /// offset up to which the range is patched.
+    fn patch_located_messages<'l>(
+        &mut self,
+        located: impl Iterator<Item = &'l Loss>,
+        start: i64,
+        end: i64,
+    ) -> Result<i64, ReadError> {
+        let mut offset = start;
         for loss in located {
             let (Some(record_start), Some(size)) = (loss.physical_offset, loss.size.map(long_of))
             else {
@@ -393,13 +422,7 @@ impl DamagedRangePatcher<'_, '_> {
             }
         }
 
-        if end < self.file_end {
-            return self.fill_range(offset, end);
-        }
-        let fillers_limit = end.saturating_sub(BLANK_RECORD_BYTES);
-        let fillers_end = self.write_fillers_for_unlocated_messages(offset, fillers_limit)?;
-        self.write_blank(fillers_end);
-        Ok(())
+        Ok(offset)
     }
 
     fn is_fillable(&self, from: i64, to: i64) -> bool {
@@ -496,6 +519,7 @@ impl DamagedRangePatcher<'_, '_> {
             file, file_start, ..
         } = self.damage;
         let parsed = records::read_record_at(&mut self.window, file, *file_start, offset)?;
+        // Restoring cannot bring back zeroed properties, so such a record needs a filler.
         if parsed.is_some_and(|record| has_zeroed_routing_properties(&record)) {
             return Ok(false);
         }
@@ -518,6 +542,7 @@ impl DamagedRangePatcher<'_, '_> {
 
         let writes = Edit::write_over(file, file_offset, damaged, &restored);
         self.repair.edits.extend(writes);
+        // Only a message that could not be read before counts as restored.
         if !self.damage.is_readable {
             self.repair.restores = self.repair.restores.saturating_add(1);
         }
@@ -534,6 +559,8 @@ impl DamagedRangePatcher<'_, '_> {
     ) -> Result<(), ReadError> {
         // A repair with a filler no longer only restores records.
         self.repair.id = BRIDGE.to_owned();
+        // The filler for an op record lists the committed half messages, so that the broker does
+        // not commit them again.
         let decided = if message.is_some_and(|message| message.topic == topics::OP) {
             self.commits.take_before(offset, self.offsets_per_op)
         } else {

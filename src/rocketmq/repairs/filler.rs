@@ -28,6 +28,7 @@ const ROLLED_BACK: i32 = 3 << 2;
 /// hosts, the old header extends into these bytes. Overwriting them also keeps applications from
 /// parsing the old body.
 const OVERWRITTEN_BODY_BYTES: usize = 24;
+const OVERWRITTEN_BODY_VALUE: u8 = 0xff;
 /// The message property by which an application can recognise a filler for a destroyed message. It
 /// is omitted if it does not fit.
 const FILLER_PROPERTY: &str = "STORESCOPE_FILLER\u{1}true\u{2}";
@@ -102,29 +103,15 @@ impl Filler<'_> {
             .message
             .filter(|message| self.spare_bytes(&message.topic) >= 0);
         let topic = message.map_or("", |message| message.topic.as_str());
-        let crc_len = if self.with_property_crc {
-            usize::from(PROPERTY_CRC_LEN)
-        } else {
-            0
-        };
-
-        // Version 2 of the record format has two bytes for the topic length instead of one.
-        let (magic, mut back) = match i8::try_from(topic.len()) {
-            Ok(len) => (MESSAGE_MAGIC, len.to_be_bytes().to_vec()),
-            Err(_) => (MESSAGE_MAGIC_V2, encode_short(topic.len()).to_vec()),
-        };
-        let properties = message.map_or_else(String::new, |_| self.properties(topic));
-        back.extend(topic.as_bytes());
-        back.extend(encode_short(properties.len().saturating_add(crc_len)));
-        back.extend(properties.as_bytes());
+        let (magic, mut back) = self.encode_topic_and_properties(message);
 
         let body_len = usize_of(pos_of(self.size))
             .saturating_sub(HEADER_LEN)
             .saturating_sub(back.len())
-            .saturating_sub(crc_len);
+            .saturating_sub(self.crc_property_len());
         let body_prefix = match topic {
             topics::OP => transaction_op_record_body(self.decided, body_len),
-            _ => vec![0xff; OVERWRITTEN_BODY_BYTES.min(body_len)],
+            _ => vec![OVERWRITTEN_BODY_VALUE; OVERWRITTEN_BODY_BYTES.min(body_len)],
         };
         // The rest of the old body stays on disk, so the checksums must cover it.
         let old_body_rest = old.iter().skip(HEADER_LEN).skip(body_prefix.len());
@@ -143,6 +130,35 @@ impl Filler<'_> {
         }
         front.extend(body_prefix);
         FillerPatch { front, back }
+    }
+
+    /// Returns the length of the checksum property, which is 0 if the filler has none.
+    fn crc_property_len(&self) -> usize {
+        if self.with_property_crc {
+            usize::from(PROPERTY_CRC_LEN)
+        } else {
+            0
+        }
+    }
+
+    /// Encodes the fields after the body, up to the checksum property. Returns them after the magic
+    /// code of the record format that they need.
+    fn encode_topic_and_properties(&self, message: Option<&Loss>) -> (i32, Vec<u8>) {
+        let topic = message.map_or("", |message| message.topic.as_str());
+
+        // Version 2 of the record format has two bytes for the topic length instead of one.
+        let (magic, mut back) = match i8::try_from(topic.len()) {
+            Ok(len) => (MESSAGE_MAGIC, len.to_be_bytes().to_vec()),
+            Err(_) => (MESSAGE_MAGIC_V2, encode_short(topic.len()).to_vec()),
+        };
+        let properties = message.map_or_else(String::new, |_| self.properties(topic));
+        back.extend(topic.as_bytes());
+        back.extend(encode_short(
+            properties.len().saturating_add(self.crc_property_len()),
+        ));
+        back.extend(properties.as_bytes());
+
+        (magic, back)
     }
 
     /// Returns by how many bytes this filler exceeds the shortest one for `topic`.

@@ -49,6 +49,7 @@ pub(super) fn recreate_idle_queues(
     let mut edits = Vec::new();
     let mut budget = MAX_RECREATED_BYTES;
     for (queue, end_offset) in end_offsets.iter().filter(|(queue, _)| idle.contains(queue)) {
+        // The last file is the one with the queue's last entry. A file size of 0 allows no file.
         let Some(last_index) = end_offset.saturating_sub(1).checked_rem(entries_per_file) else {
             continue;
         };
@@ -87,6 +88,7 @@ pub(crate) fn keep_idle_queues(
     }
 
     let topics_with_idle_queues: BTreeSet<_> = idle_folders.iter().map(StorePath::parent).collect();
+    // A topic with an idle queue is deleted queue by queue, and any other topic as a whole.
     let mut to_delete = Vec::new();
     for topic_folder in children(store, &root) {
         if topics_with_idle_queues.contains(&topic_folder) {

@@ -123,20 +123,21 @@ fn commit_log_repair(
         1
     };
     let with_property_crc = settings.force_verify_prop_crc;
-    let repair =
+    let local_repair =
         bridge::restore_or_fill_damaged_ranges(store, lost, with_property_crc, offsets_per_op)?;
-    Ok(
-        match replication::replication_role(store, options, settings) {
-            ReplicationRole::Follower => refetch::truncate_at_first_damage(store, lost),
-            // Write no filler records on a master. Its slave still has the destroyed messages, and
-            // fillers would hide them permanently. If the slave's store was provided, a plan has
-            // already copied what it has.
-            ReplicationRole::Source if repair.id == BRIDGE && store.replicas.is_empty() => {
-                Repair::new(BRIDGE, Vec::new())
-            }
-            _ => repair,
-        },
-    )
+    let writes_fillers = local_repair.id == BRIDGE;
+    let role = replication::replication_role(store, options, settings);
+    Ok(match role {
+        // A follower fetches the truncated messages again from its master.
+        ReplicationRole::Follower => refetch::truncate_at_first_damage(store, lost),
+        // Write no filler records on a master. Its slave still has the destroyed messages, and
+        // fillers would hide them permanently. If the slave's store was provided, a plan has
+        // already copied what it has.
+        ReplicationRole::Source if writes_fillers && store.replicas.is_empty() => {
+            Repair::new(BRIDGE, Vec::new())
+        }
+        _ => local_repair,
+    })
 }
 
 /// Returns the repair that deletes the `abort` file if it exists, and creates it otherwise. The

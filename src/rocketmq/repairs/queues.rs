@@ -22,7 +22,7 @@ use crate::rocketmq::ids;
 use crate::rocketmq::options::{EXTENSION, Settings};
 use crate::rocketmq::release::Release;
 use crate::rocketmq::rules;
-use crate::store::{ReadAt, ReadError, Store, find, read_range};
+use crate::store::{ReadAt, ReadError, Store, StorePath, find, read_range};
 
 /// The maximum total size of the rebuilt queue files that a repair plan may embed. With embedded
 /// files, the operator need not change `commitLogRecoverMaxNum`.
@@ -51,11 +51,7 @@ pub(super) fn queue_rebuild_repair(
         i32::try_from(file_count).is_ok_and(|count| count <= settings.max_recovery_files());
     let skips_old_files =
         !is_within_limit && ActiveRules::of(release.known).has(&rules::START_LIMIT);
-    let has_first_log_file = log_files.first().is_some_and(|(start, _)| *start == 0);
-    let is_first_in_queue =
-        |loss: &Loss| loss.evidence == LossEvidence::Unit && loss.slot.offset() == 0;
-    let lacks_first_message = has_first_log_file && lost.iter().any(is_first_in_queue);
-    if !skips_old_files && !lacks_first_message {
+    if !skips_old_files && !would_begin_with_blanks(&log_files, lost) {
         return Ok(Repair::new(ids::REPAIR_REBUILD_QUEUES, edits));
     }
 
@@ -73,6 +69,15 @@ pub(super) fn queue_rebuild_repair(
         edits.push(setting_edit(SCAN_LIMIT_SETTING, file_count));
     }
     Ok(Repair::new(ids::REPAIR_REBUILD_QUEUES, edits))
+}
+
+/// Returns true if a rebuilt queue would begin with blank entries although the log begins at offset
+/// 0, because the queue's first message is among the `lost` ones.
+fn would_begin_with_blanks(log_files: &[(i64, StorePath)], lost: &[Loss]) -> bool {
+    let has_first_log_file = log_files.first().is_some_and(|(start, _)| *start == 0);
+    let is_first_in_queue =
+        |loss: &Loss| loss.evidence == LossEvidence::Unit && loss.slot.offset() == 0;
+    has_first_log_file && lost.iter().any(is_first_in_queue)
 }
 
 /// Simulates a startup after `log_edits` and without queues, and returns the edits that create the

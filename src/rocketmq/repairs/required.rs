@@ -91,10 +91,12 @@ fn repair_for_failed_rule(
     if rule == rules::CHECK_HUGE_SIZE.id {
         // No lost messages are known yet, so no op record is written and this limit has no effect.
         let offsets_per_op = 1;
+        let lost = [];
+        let with_property_crc = settings.force_verify_prop_crc;
         let repair = bridge::restore_or_fill_damaged_ranges(
             store,
-            &[],
-            settings.force_verify_prop_crc,
+            &lost,
+            with_property_crc,
             offsets_per_op,
         )?;
         return Ok((!repair.edits.is_empty()).then_some(repair));
@@ -169,38 +171,20 @@ fn repair_for_existing_file(
 ) -> Repair {
     let layout = Layout::of(store);
     let role = layout.role(&path);
-    let (size_setting, configured_size) = match role {
-        FileRole::Beside(AuxiliaryStore::QueueExtension) => {
-            return extension_file_repair(store, &layout, settings);
-        }
-        FileRole::CommitLog { .. } => (
-            "mappedFileSizeCommitLog",
-            settings.mapped_file_size_commit_log,
-        ),
-        _ => (
-            "mappedFileSizeConsumeQueue",
-            settings.mapped_file_size_consume_queue,
-        ),
-    };
-    let is_same_kind = |other: &FileRole| discriminant(other) == discriminant(&role);
-    let usual_size = options::most_common_file_size(store, &layout, is_same_kind);
+    if role == FileRole::Beside(AuxiliaryStore::QueueExtension) {
+        return extension_file_repair(store, &layout, settings);
+    }
+    if let Some(edit) = file_size_setting_edit(store, &layout, &role, settings) {
+        return Repair::new(ids::REPAIR_AS_FILES_ARE, vec![edit]);
+    }
+    let log_file_size = settings.mapped_file_size_commit_log;
     let (id, edit) = match role {
-        // If most files have a size other than the configured one, it is the setting that is wrong.
-        FileRole::CommitLog { start: Some(_) } | FileRole::Queue { start: Some(_), .. }
-            if let Some(usual_size) = usual_size
-                && usual_size != configured_size =>
-        {
-            (
-                ids::REPAIR_AS_FILES_ARE,
-                setting_edit(size_setting, usual_size),
-            )
-        }
         // Only the file's size is wrong, so resize it. The recovery scan will find where its data
         // ends.
         FileRole::CommitLog { start: Some(start) }
-            if size > 0 && !is_inside_log_file(&layout, start, configured_size) =>
+            if size > 0 && !is_inside_log_file(&layout, start, log_file_size) =>
         {
-            let length = u64::try_from(configured_size).unwrap_or(0);
+            let length = u64::try_from(log_file_size).unwrap_or(0);
             (ids::REPAIR_FILE_LENGTH, Edit::Truncate { path, length })
         }
         FileRole::Queue { start: Some(_), .. } if size > 0 => (
@@ -212,6 +196,30 @@ fn repair_for_existing_file(
         _ => (ids::REPAIR_FILE_AWAY, Edit::delete(path)),
     };
     Repair::new(id, vec![edit])
+}
+
+/// Returns the edit that corrects the configured size of log or queue files. The setting is wrong
+/// if most files of the same kind as `role` have another size.
+fn file_size_setting_edit(
+    store: &Store,
+    layout: &Layout,
+    role: &FileRole,
+    settings: &Settings,
+) -> Option<Edit> {
+    let (setting, configured_size) = match role {
+        FileRole::CommitLog { start: Some(_) } => (
+            "mappedFileSizeCommitLog",
+            settings.mapped_file_size_commit_log,
+        ),
+        FileRole::Queue { start: Some(_), .. } => (
+            "mappedFileSizeConsumeQueue",
+            settings.mapped_file_size_consume_queue,
+        ),
+        _ => return None,
+    };
+    let is_same_kind = |other: &FileRole| discriminant(other) == discriminant(role);
+    let usual_size = options::most_common_file_size(store, layout, is_same_kind)?;
+    (usual_size != configured_size).then(|| setting_edit(setting, usual_size))
 }
 
 /// Returns true if `offset` is inside a log file of `file_size` bytes, after its first byte. Log

@@ -14,17 +14,16 @@ use crate::decode::num::u64_of;
 use crate::recovery::Progress;
 use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::recovery::result::losses::Loss;
-use crate::rocketmq::advisor::{LowestCommittedOffsets, visit_annotated_losses};
+use crate::rocketmq::advisor::{LowestCommittedOffsets, simulated_release, visit_annotated_losses};
 use crate::rocketmq::analysis::losses::identity::MessageForm;
 use crate::rocketmq::analysis::losses::records::{self, Record, RecordDetail, ScanItem};
 use crate::rocketmq::consumer_offsets::tables::ConfigTables;
 use crate::rocketmq::contents::inspect::settings_of;
 use crate::rocketmq::contents::look_up::look_up;
-use crate::rocketmq::format::message::{self, Transaction, property_value};
+use crate::rocketmq::format::message::{self, RecordHeaderAndBody, Transaction, property_value};
 use crate::rocketmq::format::{body, topics};
 use crate::rocketmq::open::broker_conf::BROKER_NAME;
 use crate::rocketmq::options::Settings;
-use crate::rocketmq::release::Release;
 use crate::rocketmq::startup::metadata::config;
 use crate::rocketmq::startup::record::delay_levels::DelayLevels;
 use crate::rocketmq::timer;
@@ -88,10 +87,16 @@ impl ExportedMessage<'_> {
 /// truncated tail takes little memory.
 #[derive(Default)]
 struct LostRanges {
-    /// Maps the start offset of each range to its end offset and to whether another replica will
-    /// send its messages again.
-    ranges: BTreeMap<i64, (i64, bool)>,
+    /// The ranges by their start offset.
+    ranges: BTreeMap<i64, LostRange>,
     destroyed: u64,
+}
+
+#[derive(Clone, Copy)]
+struct LostRange {
+    end: i64,
+    /// True if another replica will send the messages again.
+    is_refetched: bool,
 }
 
 impl LostRanges {
@@ -107,18 +112,22 @@ impl LostRanges {
             self.destroyed = self.destroyed.saturating_add(loss.messages());
             return;
         };
-        let range = (offset.saturating_add_unsigned(size), loss.refetched);
+        let range = LostRange {
+            end: offset.saturating_add_unsigned(size),
+            is_refetched: loss.refetched,
+        };
         match self.ranges.values_mut().next_back() {
-            Some(last) if *last == (offset, loss.refetched) => *last = range,
+            Some(last) if last.end == offset && last.is_refetched == loss.refetched => {
+                *last = range
+            }
             _ => drop(self.ranges.insert(offset, range)),
         }
     }
 
-    /// Returns whether another replica will send the lost record at `offset` again, or `None` if
-    /// that record is not lost.
-    fn is_refetched(&self, offset: i64) -> Option<bool> {
-        let (_, (end, is_refetched)) = self.ranges.range(..=offset).next_back()?;
-        (offset < *end).then_some(*is_refetched)
+    /// Returns the range of the record at `offset`, or `None` if that record is not lost.
+    fn containing(&self, offset: i64) -> Option<LostRange> {
+        let (_, range) = self.ranges.range(..=offset).next_back()?;
+        (offset < range.end).then_some(*range)
     }
 }
 
@@ -137,7 +146,8 @@ struct Exporter<'e> {
     recovered: RecoveredLogState,
     staged: StagedMessages,
     lost: LostRanges,
-    survivors_from: i64,
+    /// The log offset of the first intact record that an earlier startup truncated, if any.
+    survivors_from: Option<i64>,
     /// The identities of the messages that the log has more than once and that have already been
     /// exported.
     exported: HashSet<u64>,
@@ -162,18 +172,14 @@ pub(super) fn export(
         let add_loss = &mut |loss| lost.add(&loss);
         visit_annotated_losses(store, recovery, options, add_loss, progress)?;
     }
-    let release =
-        Release::parse(&recovery.outcome.broker.release).unwrap_or_else(|_| Release::assumed());
+    let release = simulated_release(recovery);
     let tables = ConfigTables::of(&config::load(store, release.known)?, &release);
     let truncation = EarlierLogTruncation::find(store)?;
     let settings = settings_of(store, options);
     let exporter = Exporter {
         store,
         selection,
-        broker_name: match options.host_settings.get(BROKER_NAME) {
-            Some(name) => Some(name.trim().to_owned()),
-            None => group_identity(store)?.remove(BROKER_NAME),
-        },
+        broker_name: broker_name(store, options)?,
         delays: DelayLevels::parse(&settings.message_delay_level).unwrap_or_default(),
         delay_offsets: config::read_delay_queue_offsets(store, release.known)?,
         timer_read_ms: timer::read_checkpoint(&Overlay::over(store))?.last_read_time_ms,
@@ -182,7 +188,7 @@ pub(super) fn export(
         committed: LowestCommittedOffsets::new(&tables),
         recovered: RecoveredLogState::of(&recovery.outcome),
         staged: StagedMessages::scan(store, truncation.as_ref(), progress)?,
-        survivors_from: truncation.map_or(i64::MAX, |truncation| truncation.survivors_from),
+        survivors_from: truncation.map(|truncation| truncation.survivors_from),
         exported: HashSet::new(),
         served: HashSet::new(),
         summary: ExportSummary {
@@ -194,6 +200,14 @@ pub(super) fn export(
     exporter.export_log(emit_line, progress)
 }
 
+/// Returns the broker's name from its settings, or else from the files of its store.
+fn broker_name(store: &Store, options: &RecoveryOptions) -> Result<Option<String>, ReadError> {
+    Ok(match options.host_settings.get(BROKER_NAME) {
+        Some(name) => Some(name.trim().to_owned()),
+        None => group_identity(store)?.remove(BROKER_NAME),
+    })
+}
+
 /// The destination and the delivery state of a record, which may be a delayed, timer or half
 /// message in one of the broker's own topics.
 struct RecordDeliveryState<'r> {
@@ -202,7 +216,7 @@ struct RecordDeliveryState<'r> {
     real_topic: Cow<'r, str>,
     is_staged: bool,
     deliver_at: Option<i64>,
-    is_open: bool,
+    is_undecided: bool,
     /// True if this delayed, timer or half message was delivered to its real topic, and the
     /// delivered copy is destroyed.
     has_destroyed_copy: bool,
@@ -215,6 +229,39 @@ struct Schedule {
     was_delivered: bool,
 }
 
+/// Counts the damaged ranges of a log. Bytes without a record are damage only if a record follows
+/// them. Otherwise they are the unwritten end of the log.
+#[derive(Default)]
+struct DamagedRangeCounter {
+    /// The number of ranges that an intact record has ended.
+    ended_ranges: u64,
+    follows_non_record: bool,
+    follows_damaged_record: bool,
+}
+
+impl DamagedRangeCounter {
+    fn add_non_record(&mut self) {
+        self.follows_non_record = true;
+    }
+
+    fn add_damaged_record(&mut self) {
+        self.follows_damaged_record = true;
+    }
+
+    fn add_intact_record(&mut self) {
+        if self.follows_non_record || self.follows_damaged_record {
+            self.ended_ranges = self.ended_ranges.saturating_add(1);
+        }
+        self.follows_non_record = false;
+        self.follows_damaged_record = false;
+    }
+
+    fn total(&self) -> u64 {
+        self.ended_ranges
+            .saturating_add(self.follows_damaged_record.into())
+    }
+}
+
 impl Exporter<'_> {
     /// Exports the selected records of the entire log, and counts its damaged ranges.
     fn export_log(
@@ -223,35 +270,35 @@ impl Exporter<'_> {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<ExportSummary, ReadError> {
         let mut meter = ProgressMeter::new(self.store, progress);
-        let mut damaged_ranges = 0u64;
-        // Bytes without a record are damage only if a record follows them. Otherwise they are the
-        // unwritten end of the log.
-        let mut follows_damage = false;
-        let mut ends_in_damage = false;
+        let mut damage = DamagedRangeCounter::default();
         records::scan_log(self.store, RecordDetail::Bytes, &mut |item| {
             let ScanItem::Record(record) = item else {
-                follows_damage = true;
+                damage.add_non_record();
                 return Ok(());
             };
+            // A filler from a repair is neither a message nor damage.
             let is_filler = message::is_repair_filler(record.stored.sys_flag);
-            if !is_intact(&record) {
-                follows_damage |= !is_filler;
-                ends_in_damage |= !is_filler;
-                return Ok(());
+            if is_intact(&record) {
+                damage.add_intact_record();
+                if !is_filler {
+                    meter.add(&record);
+                    self.export_record_if_selected(&record, emit_line)?;
+                }
+            } else if !is_filler {
+                damage.add_damaged_record();
             }
-            damaged_ranges = damaged_ranges.saturating_add(follows_damage.into());
-            follows_damage = false;
-            ends_in_damage = false;
-            if is_filler {
-                return Ok(());
-            }
-            meter.add(&record);
-            self.export_record_if_selected(&record, emit_line)
+            Ok(())
         })?;
+        // An export of lost messages reports the number of destroyed messages instead.
         if !self.selection.only_lost {
-            self.summary.damaged_ranges = damaged_ranges.saturating_add(ends_in_damage.into());
+            self.summary.damaged_ranges = damage.total();
         }
         Ok(self.summary)
+    }
+
+    fn was_truncated_earlier(&self, record: &Record<'_>) -> bool {
+        self.survivors_from
+            .is_some_and(|offset| record.offset >= offset)
     }
 
     /// Exports an intact record, unless the selection excludes it or it repeats another message.
@@ -263,13 +310,14 @@ impl Exporter<'_> {
         let Some(delivery) = self.delivery_state_of(record)? else {
             return Ok(());
         };
-        let is_refetched = self.lost.is_refetched(record.offset);
-        let is_lost = is_refetched.is_some()
-            || record.offset >= self.survivors_from
+        let lost_range = self.lost.containing(record.offset);
+        let is_lost = lost_range.is_some()
+            || self.was_truncated_earlier(record)
             || delivery.has_destroyed_copy;
         let repeated_id = self.repeated_message_id(record, &delivery.real_topic);
         let is_retry = topics::is_retry_or_dead_letter(&delivery.real_topic);
         if self.selection.only_lost && !is_lost {
+            // Consumers still receive this copy, so a lost redelivery of it need not be exported.
             if !is_retry {
                 self.served.extend(repeated_id);
             }
@@ -287,18 +335,29 @@ impl Exporter<'_> {
             }
         };
         self.exported.extend(repeated_id);
+        self.count_exported(&message, &delivery, lost_range);
+        emit_line(&message.json);
+        Ok(())
+    }
+
+    /// Adds an exported message to the totals of the summary.
+    fn count_exported(
+        &mut self,
+        message: &EncodedMessage,
+        delivery: &RecordDeliveryState<'_>,
+        lost_range: Option<LostRange>,
+    ) {
+        let is_refetched = lost_range.is_some_and(|range| range.is_refetched);
         let summary = &mut self.summary;
         for (count, applies) in [
             (&mut summary.exported, true),
-            (&mut summary.undecided, delivery.is_open),
+            (&mut summary.undecided, delivery.is_undecided),
             (&mut summary.still_compressed, message.is_still_compressed),
-            (&mut summary.refetched, is_refetched == Some(true)),
+            (&mut summary.refetched, is_refetched),
             (&mut summary.rescued, delivery.has_destroyed_copy),
         ] {
             *count = count.saturating_add(applies.into());
         }
-        emit_line(&message.json);
-        Ok(())
     }
 
     /// Returns the identity of a record's message, if the log has that message more than once.
@@ -340,25 +399,37 @@ impl Exporter<'_> {
         if real_topic.is_empty() || topics::is_internal(&real_topic) {
             return Ok(None);
         }
-        let mut state = RecordDeliveryState {
-            is_open: message::transaction(record.stored.sys_flag) == Transaction::Prepared,
+        let state = RecordDeliveryState {
+            is_undecided: message::transaction(record.stored.sys_flag) == Transaction::Prepared,
             stored_topic,
             real_topic,
             is_staged,
             deliver_at: None,
             has_destroyed_copy: false,
         };
-        if !is_staged {
-            return Ok(Some(state));
+        if is_staged {
+            self.resolve_staged_state(record, state)
+        } else {
+            Ok(Some(state))
         }
+    }
+
+    /// Completes the `state` of a delayed, timer or half message. Returns `None` if the message has
+    /// an intact later copy or was rolled back.
+    fn resolve_staged_state<'r>(
+        &self,
+        record: &Record<'_>,
+        mut state: RecordDeliveryState<'r>,
+    ) -> Result<Option<RecordDeliveryState<'r>>, ReadError> {
         let Some(status) = self.staged.last_forms.get(&record.offset) else {
             return Ok(None);
         };
         if state.stored_topic == topics::HALF {
-            state.is_open = *status == StagedMessageStatus::Pending;
-            state.has_destroyed_copy =
-                !state.is_open && self.has_indexed_destroyed_copy(record, &state.real_topic)?;
-            return Ok((state.is_open || state.has_destroyed_copy).then_some(state));
+            state.is_undecided = *status == StagedMessageStatus::Pending;
+            state.has_destroyed_copy = !state.is_undecided
+                && self.has_indexed_destroyed_copy(record, &state.real_topic)?;
+            let is_rolled_back = !state.is_undecided && !state.has_destroyed_copy;
+            return Ok((!is_rolled_back).then_some(state));
         }
         let Schedule {
             due_ms,
@@ -468,27 +539,18 @@ impl Exporter<'_> {
         record: &Record<'_>,
         delivery: &RecordDeliveryState<'_>,
     ) -> Result<Option<EncodedMessage>, Undecodable> {
-        let mut cursor = Cursor::whole(record.bytes);
-        message::parse_size_and_magic(&mut cursor, &mut ()).map_err(|_| Undecodable)?;
-        let header = message::parse_header_and_body(&mut cursor, None, true, &mut ())
-            .map_err(|_| Undecodable)?;
+        let header = parse_header_and_body(record)?;
         let topic = self.original_topic(record, &delivery.real_topic);
-        let real_queue = if delivery.is_staged {
+        let real_queue_id = if delivery.is_staged {
             property(record, "REAL_QID").and_then(|id| id.parse().ok())
         } else {
             None
         };
-        // Ignore committed offsets for a record that an earlier startup truncated, because its
-        // queue offset may now belong to a new message.
-        let committed = if record.offset < self.survivors_from {
-            self.committed.get(&delivery.stored_topic, header.queue_id)
-        } else {
-            None
-        };
+        let committed = self.committed_offset(record, &delivery.stored_topic, header.queue_id);
         let message = ExportedMessage {
             topic: &topic,
             broker_name: self.broker_name.as_deref(),
-            queue_id: real_queue.unwrap_or(header.queue_id),
+            queue_id: real_queue_id.unwrap_or(header.queue_id),
             queue_offset: (!delivery.is_staged).then_some(header.queue_offset),
             stored_topic: (delivery.stored_topic != topic).then_some(&delivery.stored_topic),
             physical_offset: record.offset,
@@ -502,7 +564,7 @@ impl Exporter<'_> {
             born_timestamp: header.born_timestamp,
             store_timestamp: header.store_timestamp,
             deliver_at: delivery.deliver_at,
-            transaction: delivery.is_open.then_some("open"),
+            transaction: delivery.is_undecided.then_some("open"),
             consumed: committed.map(|committed| header.queue_offset < committed),
             compressed: false,
             body: String::new(),
@@ -514,6 +576,15 @@ impl Exporter<'_> {
         message
             .encode_with_body(header.body, header.sys_flag)
             .map(Some)
+    }
+
+    /// Returns the lowest committed offset in the queue of `record`. It does not apply to a record
+    /// that an earlier startup truncated, whose queue offset may now belong to a new message.
+    fn committed_offset(&self, record: &Record<'_>, topic: &str, queue_id: i32) -> Option<i64> {
+        if self.was_truncated_earlier(record) {
+            return None;
+        }
+        self.committed.get(topic, queue_id)
     }
 
     fn passes_filter(&self, record: &Record<'_>, message: &ExportedMessage<'_>) -> bool {
@@ -547,6 +618,13 @@ struct Undecodable;
 struct EncodedMessage {
     json: String,
     is_still_compressed: bool,
+}
+
+fn parse_header_and_body<'r>(record: &Record<'r>) -> Result<RecordHeaderAndBody<'r>, Undecodable> {
+    let mut cursor = Cursor::whole(record.bytes);
+    message::parse_size_and_magic(&mut cursor, &mut ()).map_err(|_| Undecodable)?;
+    let read_body = true;
+    message::parse_header_and_body(&mut cursor, None, read_body, &mut ()).map_err(|_| Undecodable)
 }
 
 fn property<'r>(record: &Record<'r>, name: &str) -> Option<Cow<'r, str>> {

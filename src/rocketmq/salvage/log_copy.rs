@@ -42,7 +42,7 @@ impl ReplicaCommitLog {
             ReplicationRole::Follower | ReplicationRole::Elected
         );
         let effective_settings = file::resolve_effective_settings(options, &settings);
-        let has_role = ROLE.iter().any(|key| effective_settings.get(key).is_some());
+        let has_configured_role = ROLE.iter().any(|key| effective_settings.get(key).is_some());
         let epochs = read_epochs(store)?;
         let truncation = EarlierLogTruncation::find(store)?;
         Ok(Self {
@@ -50,7 +50,7 @@ impl ReplicaCommitLog {
                 start: files.first().map_or(0, |(start, _)| *start),
                 is_elected,
                 needs_overlap: true,
-                is_master: has_role && !is_elected && !is_follower,
+                is_master: has_configured_role && !is_elected && !is_follower,
                 is_follower,
                 ..LogReplicationInfo::default()
             },
@@ -208,6 +208,7 @@ impl FileReader<'_> {
                 if !is_intact(&record) {
                     return Ok(Some(LogEntryOrDamage::Damage));
                 }
+                // DLedger has terms, controller mode has epochs, and other logs have neither.
                 let epoch = self.term.or_else(|| self.log.epoch_at(offset)).unwrap_or(0);
                 let entry = comparable_log_entry(&record, epoch);
                 return Ok(Some(LogEntryOrDamage::Entry(entry)));

@@ -70,11 +70,11 @@ impl StagedMessages {
         let mut scanner = StagedMessageScanner::default();
         if let Some(truncation) = truncation {
             let overwritten = truncation.offset..truncation.survivors_from;
-            scanner.result.destroyed.push(overwritten);
+            scanner.add_destroyed(overwritten);
         }
         let mut meter = ProgressMeter::new(store, progress);
         records::scan_log(store, RecordDetail::Fields, &mut |item| {
-            let destroyed = match item {
+            match item {
                 ScanItem::Record(record)
                     if is_intact(&record) && !message::is_repair_filler(record.stored.sys_flag) =>
                 {
@@ -84,12 +84,11 @@ impl StagedMessages {
                     {
                         scanner.forget_halves_after_restart(truncation);
                     }
-                    return scanner.add_record(store, &record);
+                    scanner.add_record(store, &record)?;
                 }
-                ScanItem::Record(record) => record.offset..record.end(),
-                ScanItem::Corrupt(range) => range,
-            };
-            scanner.result.destroyed.push(destroyed);
+                ScanItem::Record(record) => scanner.add_destroyed(record.offset..record.end()),
+                ScanItem::Corrupt(range) => scanner.add_destroyed(range),
+            }
             Ok(())
         })?;
         Ok(scanner.result)
@@ -97,6 +96,10 @@ impl StagedMessages {
 }
 
 impl StagedMessageScanner {
+    fn add_destroyed(&mut self, offsets: Range<i64>) {
+        self.result.destroyed.push(offsets);
+    }
+
     /// Prepares for the records that an earlier startup truncated. Their op records use the queue
     /// offsets from before that restart, so they cannot refer to half messages written after it.
     fn forget_halves_after_restart(&mut self, truncation: &EarlierLogTruncation) {
@@ -125,6 +128,7 @@ impl StagedMessageScanner {
     fn add_message(&mut self, record: &Record<'_>, topic: &str) {
         let is_staged = topics::is_deferred_delivery_topic(topic);
         let Some(form) = MessageForm::of(record) else {
+            // Without an identity, the record cannot be matched with any other form.
             if is_staged {
                 self.mark_pending(record, topic);
             }
@@ -139,18 +143,21 @@ impl StagedMessageScanner {
         let is_repeated_step = form.is_broker_copy
             && predecessor.is_none()
             && self.delivered.contains(&form.id_in_destination());
-        if is_staged && !is_repeated_step {
-            self.mark_pending(record, topic);
-            self.waiting.insert(form, record.offset, record.offset);
+        if form.is_retry {
+            self.result.repeated.insert(form.id());
         }
-        if !is_staged && form.is_broker_copy && !topics::is_internal(topic) {
+        if is_staged {
+            if !is_repeated_step {
+                self.mark_pending(record, topic);
+                self.waiting.insert(form, record.offset, record.offset);
+            }
+            return;
+        }
+        if form.is_broker_copy && !topics::is_internal(topic) {
             self.delivered.insert(form.id_in_destination());
         }
-        let is_redelivery = is_repeated_step && !is_staged;
-        if is_redelivery {
+        if is_repeated_step {
             self.result.redeliveries.insert(record.offset);
-        }
-        if form.is_retry || is_redelivery {
             self.result.repeated.insert(form.id());
         }
     }

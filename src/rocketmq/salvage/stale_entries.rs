@@ -24,6 +24,8 @@ const MIN_RESTART_MS: i64 = 2000;
 /// Limits the queue entries that are examined, because a badly damaged queue can have any number of
 /// entries out of order.
 const MAX_SUSPECTS: usize = 1000;
+/// The number of wrong entries that show a truncation. A single one is more likely to be corrupt.
+const MIN_STALE_ENTRIES: usize = 2;
 
 /// A consume queue entry with its location.
 #[derive(Clone)]
@@ -47,7 +49,7 @@ pub(super) fn stale_entries_after_truncation(
     let mut first = None;
     let mut count = 0u64;
     for file in &files {
-        each_entry(store, file, &mut |entry| {
+        for_each_entry(store, file, &mut |entry| {
             if (truncation.offset..truncation.new_end).contains(&entry.log_offset)
                 && !truncation.is_written_after_restart(
                     &entry.queue.topic,
@@ -70,14 +72,13 @@ pub(super) fn infer_truncation(store: &Store) -> Result<Vec<Finding>, ReadError>
     let mut suspects = find_suspect_entries(store, &files)?;
     suspects.stable_sort_by_key(|entry| entry.log_offset);
     suspects.dedup_by_key(|entry| entry.log_offset);
-    // Require at least two wrong entries, because a single one is more likely to be corruption than
-    // a trace of a truncation.
-    let [first_suspect, _, ..] = suspects.as_slice() else {
+    if suspects.len() < MIN_STALE_ENTRIES {
         return Ok(Vec::new());
-    };
+    }
+    let first_offset = suspects.first().map_or(0, |entry| entry.log_offset);
     let scan_start = records::commit_log_files(store)
         .into_iter()
-        .rfind(|(start, _)| *start <= first_suspect.log_offset)
+        .rfind(|(start, _)| *start <= first_offset)
         .map_or(0, |(start, _)| start);
     let mut scan = StaleEntryScan {
         suspects: suspects.into(),
@@ -88,19 +89,7 @@ pub(super) fn infer_truncation(store: &Store) -> Result<Vec<Finding>, ReadError>
     for_each_intact_record(store, scan_start, &mut |record, time_ms, _| {
         scan.add_record(record, time_ms)
     })?;
-    let ([first_stale, _, ..], Some(restart)) = (scan.stale.as_slice(), scan.restart) else {
-        return Ok(Vec::new());
-    };
-    let facts = facts! { offset = restart.log_offset, restarted = restart.time_ms };
-    Ok(vec![
-        Finding::new(
-            OVERWRITTEN,
-            Severity::Warning,
-            Some(restart.location),
-            facts,
-        ),
-        stale_entries_finding(first_stale, u64_of(scan.stale.len())),
-    ])
+    Ok(scan.into_findings())
 }
 
 /// The first message after a presumed restart.
@@ -122,6 +111,22 @@ struct StaleEntryScan<'s> {
 }
 
 impl StaleEntryScan<'_> {
+    /// Reports the truncation and its stale entries, if the scan found enough evidence of both.
+    fn into_findings(self) -> Vec<Finding> {
+        if self.stale.len() < MIN_STALE_ENTRIES {
+            return Vec::new();
+        }
+        let (Some(first_stale), Some(restart)) = (self.stale.first(), self.restart) else {
+            return Vec::new();
+        };
+        let facts = facts! { offset = restart.log_offset, restarted = restart.time_ms };
+        let location = Some(restart.location);
+        vec![
+            Finding::new(OVERWRITTEN, Severity::Warning, location, facts),
+            stale_entries_finding(first_stale, u64_of(self.stale.len())),
+        ]
+    }
+
     /// Examines the next intact record, which was stored at `time_ms`.
     fn add_record(&mut self, record: &Record<'_>, time_ms: i64) {
         let pause_ms = time_ms.saturating_sub(self.previous_ms.unwrap_or(time_ms));
@@ -140,6 +145,7 @@ impl StaleEntryScan<'_> {
                 location: record.place.clone(),
             });
         }
+        // A suspect that points between intact records is dropped, because damage can explain it.
         while let Some(suspect) = self
             .suspects
             .pop_front_if(|suspect| suspect.log_offset < record.end())
@@ -151,8 +157,9 @@ impl StaleEntryScan<'_> {
     }
 }
 
-/// Returns queue entries that do not point to their own message. To save reads, it tests only
-/// entries that are out of order, and the first two of the wrong entries at the end of each queue.
+/// Returns queue entries that do not point to their own message. To save reads, it tests only the
+/// last file of each queue: its entries that are out of order, and the first two of the wrong
+/// entries at its end.
 fn find_suspect_entries<'s>(
     store: &Store,
     files: &'s [QueueFile],
@@ -166,7 +173,7 @@ fn find_suspect_entries<'s>(
     let mut suspects = Vec::new();
     for file in last_files.into_values() {
         let mut entries = Vec::new();
-        each_entry(store, file, &mut |entry| entries.push(entry))?;
+        for_each_entry(store, file, &mut |entry| entries.push(entry))?;
         // Either entry of a descending pair can be the wrong one, and so can the entry before them.
         let out_of_order = entries
             .windows(3)
@@ -174,7 +181,7 @@ fn find_suspect_entries<'s>(
             .flatten()
             .take(MAX_SUSPECTS);
         let tail_start = first_trailing_wrong_entry(store, &log_files, &entries)?;
-        let tail = entries.iter().skip(tail_start).take(2);
+        let tail = entries.iter().skip(tail_start).take(MIN_STALE_ENTRIES);
         for entry in out_of_order.chain(tail) {
             if suspects.len() < MAX_SUSPECTS && points_to_wrong_message(store, &log_files, entry)? {
                 suspects.push(entry.clone());
@@ -204,7 +211,7 @@ fn first_trailing_wrong_entry(
     Ok(low)
 }
 
-/// Returns true if an entry points into a log file, but not to the message of its queue and offset.
+/// Returns true if an entry points into a log file, but not to a message of its queue.
 fn points_to_wrong_message(
     store: &Store,
     log_files: &[(i64, StorePath)],
@@ -229,8 +236,8 @@ fn points_to_wrong_message(
     }))
 }
 
-/// Visits the entries of a queue file up to the first one that was never written.
-fn each_entry<'s>(
+/// Visits the entries of a queue file up to the first invalid or unwritten one, except blanks.
+fn for_each_entry<'s>(
     store: &Store,
     (path, queue, start_in_queue): &'s QueueFile,
     visit: &mut dyn FnMut(QueueEntry<'s>),

@@ -32,7 +32,8 @@ pub(super) struct EarlierLogTruncation {
     pub new_end: i64,
     /// The log offset of the first intact truncated record.
     pub survivors_from: i64,
-    place: Option<Location>,
+    /// The location of the first record that was written after the restart.
+    first_new_record: Option<Location>,
     /// The store times of the last record before the truncation and of the first one after it.
     old_end_ms: i64,
     restart_ms: i64,
@@ -86,10 +87,10 @@ impl EarlierLogTruncation {
     pub fn find(store: &Store) -> Result<Option<Self>, ReadError> {
         // The broker allocates the next file in advance, so the last one may hold only zeros.
         for (start, _) in records::commit_log_files(store).into_iter().rev().take(2) {
-            let (has_records, seam) = find_store_time_regression(store, start)?;
+            let (has_records, regression) = find_store_time_regression(store, start)?;
             if has_records {
-                return seam
-                    .map(|seam| Self::from_store_time_regression(store, start, &seam))
+                return regression
+                    .map(|regression| Self::from_store_time_regression(store, start, &regression))
                     .transpose();
             }
         }
@@ -99,15 +100,15 @@ impl EarlierLogTruncation {
     fn from_store_time_regression(
         store: &Store,
         start: i64,
-        seam: &StoreTimeRegression,
+        regression: &StoreTimeRegression,
     ) -> Result<Self, ReadError> {
         let mut truncation = Self {
-            offset: seam.offset,
-            new_end: seam.offset,
-            survivors_from: seam.offset,
-            place: None,
-            old_end_ms: seam.newest_survivor_ms,
-            restart_ms: seam.before_ms,
+            offset: regression.offset,
+            new_end: regression.offset,
+            survivors_from: regression.offset,
+            first_new_record: None,
+            old_end_ms: regression.newest_survivor_ms,
+            restart_ms: regression.before_ms,
             queues: PerQueue::default(),
         };
         for_each_intact_record(store, start, &mut |record, time, _| {
@@ -120,22 +121,23 @@ impl EarlierLogTruncation {
     /// earlier truncation, written since, or truncated but not yet overwritten.
     fn classify_record(&mut self, record: &Record<'_>, time: i64) {
         let is_survivor = record.offset >= self.survivors_from;
-        if !is_survivor && self.place.is_none() && time > self.old_end_ms {
+        if !is_survivor && self.first_new_record.is_none() && time > self.old_end_ms {
             // This is the first record that was written after the restart.
             self.offset = record.offset;
             self.restart_ms = time;
-            self.place = Some(record.place.clone());
+            self.first_new_record = Some(record.place.clone());
         }
-        let is_new = !is_survivor && self.place.is_some();
+        let is_new = !is_survivor && self.first_new_record.is_some();
         if is_new {
             self.new_end = record.end();
         }
         let Some(queue) = self.queues.entry(record) else {
             return;
         };
-        let offset = record.stored.queue_offset;
+        let queue_offset = record.stored.queue_offset;
         let extend = |range: &mut Option<RangeInclusive<i64>>| {
-            *range = Some(range.as_ref().map_or(offset, |range| *range.start())..=offset);
+            let start = range.as_ref().map_or(queue_offset, |range| *range.start());
+            *range = Some(start..=queue_offset);
         };
         if is_survivor {
             extend(&mut queue.truncated);
@@ -143,7 +145,7 @@ impl EarlierLogTruncation {
         } else if is_new {
             extend(&mut queue.new);
         } else {
-            queue.last_kept = Some(offset);
+            queue.last_kept = Some(queue_offset);
         }
     }
 
@@ -177,7 +179,6 @@ impl EarlierLogTruncation {
                 }
             }
         }
-        let finding = |id, severity, facts| Finding::new(id, severity, self.place.clone(), facts);
         let facts = facts! {
             offset = self.offset,
             stopped = self.old_end_ms,
@@ -186,7 +187,19 @@ impl EarlierLogTruncation {
             intact = intact,
             overwritten = overwritten,
         };
-        let mut findings = vec![finding(SURVIVORS, Severity::Warning, facts)];
+        let location = self.first_new_record.clone();
+        let mut findings = vec![Finding::new(SURVIVORS, Severity::Warning, location, facts)];
+        self.report_reused_offsets(reused, &mut findings);
+        findings
+    }
+
+    /// Adds a finding for each of the first queues in `reused`, which pairs the label of a queue
+    /// with the offsets that it assigned twice.
+    fn report_reused_offsets(
+        &self,
+        reused: Vec<(String, RangeInclusive<i64>)>,
+        findings: &mut Vec<Finding>,
+    ) {
         let queue_count = reused.len();
         for (index, (queue, offsets)) in reused.into_iter().take(MAX_LISTED).enumerate() {
             let facts = facts! {
@@ -201,9 +214,9 @@ impl EarlierLogTruncation {
             } else {
                 Severity::Info
             };
-            findings.push(finding(ids::OFFSETS_REUSED, severity, facts));
+            let location = self.first_new_record.clone();
+            findings.push(Finding::new(ids::OFFSETS_REUSED, severity, location, facts));
         }
-        findings
     }
 }
 
@@ -264,13 +277,14 @@ fn find_confirmed_regression(
     let mut last_ms: Option<i64> = None;
     let mut lower_of_last_two_ms = None;
     for_each_intact_record(store, start, &mut |record, time_ms, follows_damage| {
-        let offset = record.stored.queue_offset;
+        let queue_offset = record.stored.queue_offset;
         let previous_offset = last_offsets
             .entry(record)
-            .and_then(|last| last.replace(offset));
+            .and_then(|last| last.replace(queue_offset));
         let breaks_queue =
-            previous_offset.is_some_and(|previous| previous.saturating_add(1) != offset);
-        // Truncated records are all older than the messages before them.
+            previous_offset.is_some_and(|previous| previous.saturating_add(1) != queue_offset);
+        // Discard the candidate if store times catch up, because truncated records are all older
+        // than the messages before them.
         regression.take_if(|regression| time_ms >= regression.before_ms);
         if regression.is_none()
             && let Some(before_ms) = lower_of_last_two_ms
