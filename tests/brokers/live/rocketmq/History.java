@@ -38,7 +38,7 @@ final class History {
             send(Clients.RECREATED_TOPIC, 60, 200);
             MessageQueue queue = Clients.queue(Clients.RECREATED_TOPIC, 0);
             Harness.require("the dispatch", () -> admin.maxOffset(queue) >= 60);
-            
+
             // No client can ask a slave how far it has dispatched.
             Thread.sleep(Layout.NODES > 1 ? SLAVE_LAG_MILLIS : 0);
             for (int node = 0; node < Layout.NODES; node++) {
@@ -50,6 +50,7 @@ final class History {
             sendAndAwaitDelivery("Orders", 150, 300);
             Harness.pause("repair");
             Harness.require("the restart", () -> admin.maxOffset(Clients.queue("Orders", 0)) > 0);
+            Traffic.awaitRoutes(admin, Clients.TOPICS);
         }
     }
 

@@ -58,15 +58,20 @@ final class Traffic {
         admin.createAndUpdateTopicConfig(Clients.MASTER, config);
     }
 
+    /** A broker can answer requests before the name server knows its topics. */
+    static void awaitRoutes(DefaultMQAdminExt admin, List<String> topics) throws Exception {
+        for (String topic : topics) {
+            Harness.require(topic, () -> admin.examineTopicRouteInfo(topic) != null);
+        }
+    }
+
     private static void createTopics(DefaultMQAdminExt admin) throws Exception {
         List<String> topics = new ArrayList<>(Clients.TOPICS);
         topics.add(Drain.PROBE_TOPIC);
         for (String topic : topics) {
             Harness.retry("the creation of " + topic, () -> createTopic(admin, topic));
         }
-        for (String topic : topics) {
-            Harness.require(topic, () -> admin.examineTopicRouteInfo(topic) != null);
-        }
+        awaitRoutes(admin, topics);
         if (Clients.HAS_TIMERS_AND_POP) {
             Class<?> mode = Class.forName("org.apache.rocketmq.common.message.MessageRequestMode");
             admin.getClass()
