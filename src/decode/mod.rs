@@ -55,6 +55,7 @@ pub struct Cursor<'a> {
 impl<'a> Cursor<'a> {
     /// Creates a cursor. `left` is the distance from the start of `bytes` to the end of the file,
     /// and nothing past it is read.
+    #[inline]
     pub fn new(bytes: &'a [u8], left: u64) -> Self {
         let len = num::usize_of(left).min(bytes.len());
         let bytes = bytes.get(..len).unwrap_or(bytes);
@@ -66,6 +67,7 @@ impl<'a> Cursor<'a> {
     }
 
     /// Creates a cursor for which the end of `bytes` is the end of the file.
+    #[inline]
     pub fn whole(bytes: &'a [u8]) -> Self {
         Self::new(bytes, u64_of(bytes.len()))
     }

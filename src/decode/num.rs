@@ -7,28 +7,33 @@
     clippy::as_conversions,
     reason = "usize has at most 64 bits on every target"
 )]
+#[inline]
 pub const fn u64_of(len: usize) -> u64 {
     len as u64
 }
 
 /// Converts a `u64` to a slice length, saturating. In wasm, `usize::MAX` is past the end of every
 /// slice, like any position over 4 GiB.
+#[inline]
 pub fn usize_of(pos: u64) -> usize {
     usize::try_from(pos).unwrap_or(usize::MAX)
 }
 
 /// Truncates to the low 32 bits, like Java's `(int)` cast.
 #[expect(clippy::as_conversions, reason = "Java truncates in the same way")]
+#[inline]
 pub const fn java_int(long: i64) -> i32 {
     long as i32
 }
 
 /// Converts a file position to a `long`, saturating.
+#[inline]
 pub fn long_of(pos: u64) -> i64 {
     i64::try_from(pos).unwrap_or(i64::MAX)
 }
 
 /// Converts a `long` to a file position. Negative values become 0.
+#[inline]
 pub fn pos_of(long: i64) -> u64 {
     u64::try_from(long).unwrap_or(0)
 }
@@ -52,6 +57,7 @@ pub fn i32_be(bytes: [u8; 4]) -> i32 {
 }
 
 /// Reinterprets an `int` as unsigned, which is how it is written in hex.
+#[inline]
 pub const fn u32_bits(int: i32) -> u32 {
     int.cast_unsigned()
 }
@@ -67,6 +73,7 @@ pub fn java_rem(a: i64, b: i64) -> i64 {
 }
 
 /// Computes Java's `/` on `long`. A zero divisor or an overflow gives 0.
+#[inline]
 pub fn java_div(a: i64, b: i64) -> i64 {
     a.checked_div(b).unwrap_or(0)
 }

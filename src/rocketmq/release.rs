@@ -405,6 +405,7 @@ impl release::ReleaseRuleSet for SupportedRelease {
 
 impl SupportedRelease {
     /// Returns the recovery behaviour of this release.
+    #[inline]
     pub fn policy(self) -> &'static Policy {
         match self {
             Self::R4_4_0 => &R4_4,

@@ -56,9 +56,14 @@ pub struct TruncatedFieldError;
 
 impl BatchHeader {
     /// Copies a header from the start of `from`, which may be too short.
+    #[inline]
     pub fn new(from: &[u8]) -> Self {
+        // A copy of a constant length is several times faster.
+        if let Some(&bytes) = from.first_chunk() {
+            return Self { bytes, len: HEADER };
+        }
         let mut bytes = [0; HEADER];
-        let len = from.len().min(HEADER);
+        let len = from.len();
         for (to, byte) in bytes.iter_mut().zip(from) {
             *to = *byte;
         }
@@ -78,6 +83,7 @@ impl BatchHeader {
         }
     }
 
+    #[inline]
     fn bytes_at<const N: usize>(&self, at: usize) -> Result<[u8; N], TruncatedFieldError> {
         self.bytes
             .get(..self.len)
@@ -86,14 +92,17 @@ impl BatchHeader {
             .ok_or(TruncatedFieldError)
     }
 
+    #[inline]
     fn i64_at(&self, at: usize) -> Result<i64, TruncatedFieldError> {
         self.bytes_at(at).map(i64::from_be_bytes)
     }
 
+    #[inline]
     fn i32_at(&self, at: usize) -> Result<i32, TruncatedFieldError> {
         self.bytes_at(at).map(i32::from_be_bytes)
     }
 
+    #[inline]
     fn i16_at(&self, at: usize) -> Result<i16, TruncatedFieldError> {
         self.bytes_at(at).map(i16::from_be_bytes)
     }
@@ -104,11 +113,13 @@ impl BatchHeader {
     }
 
     /// Returns `baseOffset`, or the offset field of a legacy message.
+    #[inline]
     pub fn offset(&self) -> Result<i64, TruncatedFieldError> {
         self.i64_at(0)
     }
 
     /// Returns `batchLength`, the number of bytes after the length field.
+    #[inline]
     pub fn length(&self) -> Result<i32, TruncatedFieldError> {
         self.i32_at(8)
     }
@@ -119,6 +130,7 @@ impl BatchHeader {
     }
 
     /// Returns the format version, which is at the same position in every format.
+    #[inline]
     pub fn magic(&self) -> Result<i8, TruncatedFieldError> {
         self.bytes_at::<1>(16).map(i8::from_be_bytes)
     }
@@ -129,11 +141,13 @@ impl BatchHeader {
     }
 
     /// Returns the attribute bits of a v2 batch.
+    #[inline]
     pub fn attributes(&self) -> Result<i16, TruncatedFieldError> {
         self.i16_at(21)
     }
 
     /// Returns the last offset relative to the base offset.
+    #[inline]
     pub fn last_offset_delta(&self) -> Result<i32, TruncatedFieldError> {
         self.i32_at(23)
     }

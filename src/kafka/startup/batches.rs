@@ -601,12 +601,14 @@ impl LocatedBatchHeader {
     }
 
     /// Returns true if the release reads this as a v2 record batch.
+    #[inline]
     pub fn is_v2(&self) -> bool {
         self.magic >= 2 && !self.is_read_as_legacy
     }
 
     /// Unwraps a header field, or returns Kafka's exception if the header extends past the end of
     /// the file.
+    #[inline]
     pub fn field<T>(
         &self,
         path: &StorePath,
@@ -620,6 +622,7 @@ impl LocatedBatchHeader {
     }
 
     /// Returns the last offset of the batch.
+    #[inline]
     pub fn last_offset(&self, path: &StorePath) -> StartupResult<i64> {
         if !self.is_v2() {
             return Ok(self.offset);

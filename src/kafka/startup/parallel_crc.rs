@@ -42,6 +42,7 @@ impl VerifiedBatches {
 
     /// Returns the header of the batch at `position` if it has been verified. Successive calls must
     /// pass ascending positions, but may repeat the previous one.
+    #[inline]
     pub fn verified_header_at(&mut self, position: u64) -> Option<BatchHeader> {
         if self.last != Some(position) && self.verified.stop <= position {
             self.verified = self.stripes.range_around(position)?;
@@ -56,7 +57,7 @@ impl VerifiedBatches {
     fn advance(&mut self) -> Option<()> {
         let (_, copied) = self.verified.notes.get(self.note.end..)?.split_first()?;
         let header = BatchHeader::new(copied);
-        let size = plausible_batch_size(&header)?;
+        let size = batch_size(&header)?;
         let note_len = bytes_to_copy(&header, size).saturating_add(1);
         self.note = self.note.end..self.note.end.saturating_add(note_len);
         self.last = Some(self.verified.start);
@@ -65,6 +66,7 @@ impl VerifiedBatches {
     }
 
     /// Returns the flag and the copied bytes of the last returned batch, if that is at `position`.
+    #[inline]
     fn note_at(&self, position: u64) -> Option<(&u8, &[u8])> {
         let note = self.verified.notes.get(self.note.clone());
         note.filter(|_| self.last == Some(position))?.split_first()
@@ -168,10 +170,16 @@ fn for_each_valid_batch(
     ScanProgress { good, needs }
 }
 
+/// Returns the size that the header states, including the offset and length fields.
+#[inline]
+fn batch_size(header: &BatchHeader) -> Option<usize> {
+    let length = u64::try_from(header.length().ok()?).ok()?;
+    Some(usize_of(length.saturating_add(batch::LOG_OVERHEAD)))
+}
+
 /// Returns the batch's size if the header is plausible for a batch that a broker wrote.
 fn plausible_batch_size(header: &BatchHeader) -> Option<usize> {
-    let length = u64::try_from(header.length().ok()?).ok()?;
-    let size = usize_of(length.saturating_add(batch::LOG_OVERHEAD));
+    let size = batch_size(header)?;
     let is_likely = header.magic() == Ok(2)
         && (batch::HEADER..=MAX_RECORD_BYTES).contains(&size)
         && has_consistent_header(header);

@@ -48,6 +48,7 @@ impl Unit {
 
     /// Returns true if the entry's offset is not negative and its size is positive. The broker
     /// stops reading a queue at the first invalid entry.
+    #[inline]
     pub fn is_valid(self) -> bool {
         self.offset >= 0 && self.size > 0
     }

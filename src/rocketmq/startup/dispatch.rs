@@ -66,6 +66,7 @@ impl DispatchEffectsSinceLastStep {
     }
 
     /// Counts one entry added to the index file at position `at`.
+    #[inline]
     pub fn count_indexed(&mut self, at: usize) {
         self.indexed = self.indexed.saturating_add(1);
         if self.index_files.last() != Some(&at) {

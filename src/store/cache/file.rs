@@ -101,12 +101,12 @@ impl ReadAt for CachedFile {
         }
     }
 
-    /// Starts or replays a scan. In a file that fits in memory, only a scan of records is worth
-    /// recording.
+    /// Starts or replays a scan. In a file that fits in memory, only the scans that every recovery
+    /// repeats are worth recording: those of log records, and those of an entire queue file.
     fn start_parallel_scan(&self, task: ScanTask) -> Option<StripeResults> {
         let source = if !self.fits_in_memory() {
             ScanSource::Host(self.inner.clone())
-        } else if task.look.has_independent_records() {
+        } else if task.look.has_independent_records() || task.size() == self.size() {
             ScanSource::Memory(self.this.upgrade()?)
         } else {
             return None;

@@ -5,12 +5,14 @@
 //! is.
 
 use crate::decode::Cursor;
-use crate::decode::num::{java_div, long_of, pos_of, usize_of};
+use crate::decode::num::{java_div, long_len, long_of, pos_of};
 use crate::recovery::Location;
 use crate::rocketmq::format::consume_queue::{self, UNIT, UNIT_U64, Unit};
 use crate::store::find::end_of_data_before;
 use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
 use std::ops::Range;
+
+const ENTRY_BYTES: usize = 20;
 
 /// The entries of one queue, searchable by number and by log offset. An entry's number is its byte
 /// offset divided by 20.
@@ -23,6 +25,8 @@ pub struct QueueEntryLookup<'s> {
     /// The number of the entry after the one that was found last. A caller that reads the log in
     /// order usually wants this entry next.
     next_expected: i64,
+    /// The entry that was read last, with its number. Callers often ask for it twice.
+    last_read: Option<(i64, Unit)>,
     /// The highest commit log offset at which the message of any indexed queue entry ends.
     pub furthest: i64,
     queue_count: usize,
@@ -83,31 +87,29 @@ impl<'s> QueueEntryLookup<'s> {
     fn index_entries(
         &mut self,
         file: &dyn ReadAt,
-        queue_offsets: Range<i64>,
+        mut queue_offsets: Range<i64>,
         log_end: i64,
     ) -> Result<(), ReadError> {
         let mut window = ReadWindow::growing(file);
-        let mut trailing_zeros_start = None;
-        let end_position = entry_position(queue_offsets.end.saturating_sub(queue_offsets.start));
-        for (queue_offset, position) in queue_offsets.zip((0..).map(entry_position)) {
-            if trailing_zeros_start.is_some_and(|zeros_start| zeros_start <= position) {
-                break;
-            }
-            let bytes = window.bytes_at(position, usize_of(UNIT_U64))?;
-            match consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ()) {
-                Ok(entry) if points_to_message(entry) && entry.end() <= log_end => {
-                    self.add_to_ascending_ranges(queue_offset, entry)
+        let file_end = entry_position(queue_offsets.end.saturating_sub(queue_offsets.start));
+        // Most of a queue's last file is unwritten, so skip its trailing zeros.
+        let data_end = end_of_data_before(file, 0, file_end)?;
+        let mut position = 0;
+        while position < data_end {
+            let (buffered, _) = window.bytes_at(position, ENTRY_BYTES)?.as_chunks();
+            for (bytes, queue_offset) in buffered.iter().zip(&mut queue_offsets) {
+                if let Some(entry) = parse_message_entry(bytes)
+                    && entry.end() <= log_end
+                {
+                    self.add_to_ascending_ranges(queue_offset, entry);
                 }
-                // Most of a queue's last file is unwritten, so skip its trailing zeros.
-                Ok(Unit { size: 0, .. }) if trailing_zeros_start.is_none() => {
-                    trailing_zeros_start = Some(end_of_data_before(file, position, end_position)?);
-                }
-                _ => {}
             }
+            position = position.saturating_add(entry_position(long_len(buffered.len())));
         }
         Ok(())
     }
 
+    #[inline]
     fn add_to_ascending_ranges(&mut self, number: i64, unit: Unit) {
         self.furthest = self.furthest.max(unit.end());
         let next = number.saturating_add(1);
@@ -213,27 +215,34 @@ impl<'s> QueueEntryLookup<'s> {
     }
 
     /// Returns the entry with this number, unless it is missing, blank or invalid.
+    #[inline]
     pub fn entry(&mut self, number: i64) -> Result<Option<Unit>, ReadError> {
-        let Some((which, at)) = self.file_and_position_of(number) else {
-            return Ok(None);
-        };
-        let Some(file) = self.files.get(which) else {
-            return Ok(None);
-        };
-        let open = || {
-            (
-                which,
-                ReadWindow::with_share_of_memory_budget(file.data, self.queue_count),
-            )
-        };
-        let window = self.window.get_or_insert_with(open);
-        if window.0 != which {
-            *window = open();
+        if self
+            .last_read
+            .is_none_or(|(last_number, _)| last_number != number)
+        {
+            self.last_read = self.read_entry(number)?.map(|entry| (number, entry));
         }
-        let bytes = window.1.bytes_at(at, usize_of(UNIT_U64));
-        let bytes = bytes.map_err(|error| error.in_file(file.path.as_str()))?;
-        let unit = consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ()).ok();
-        Ok(unit.filter(|unit| points_to_message(*unit)))
+        Ok(self.last_read.map(|(_, entry)| entry))
+    }
+
+    fn read_entry(&mut self, number: i64) -> Result<Option<Unit>, ReadError> {
+        let Some((file_index, position)) = self.file_and_position_of(number) else {
+            return Ok(None);
+        };
+        let Some(file) = self.files.get(file_index) else {
+            return Ok(None);
+        };
+        self.window
+            .take_if(|(open_index, _)| *open_index != file_index);
+        let (_, window) = self.window.get_or_insert_with(|| {
+            let window = ReadWindow::with_share_of_memory_budget(file.data, self.queue_count);
+            (file_index, window)
+        });
+        let bytes = window
+            .bytes_at(position, ENTRY_BYTES)
+            .map_err(|error| error.in_file(file.path.as_str()))?;
+        Ok(bytes.first_chunk().and_then(parse_message_entry))
     }
 
     /// Returns the file location of an entry.
@@ -260,6 +269,14 @@ fn entry_position(unit: i64) -> u64 {
     pos_of(unit).saturating_mul(UNIT_U64)
 }
 
+/// Returns the entry, unless it is blank or invalid.
+#[inline]
+fn parse_message_entry(bytes: &[u8; ENTRY_BYTES]) -> Option<Unit> {
+    let entry = consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ()).ok()?;
+    points_to_message(entry).then_some(entry)
+}
+
+#[inline]
 fn points_to_message(unit: Unit) -> bool {
     unit.size > 0 && unit.offset >= 0 && unit != Unit::BLANK && unit.size != i32::MAX
 }

@@ -19,7 +19,7 @@ use std::ops::Range;
 /// All queues that the input files, the recovered files or the log records name.
 pub struct RecordQueueResolver<'s> {
     queues: Vec<QueueBeforeAndAfterRecovery<'s>>,
-    by_topic: HashMap<String, Vec<(i32, usize)>, FixedState>,
+    by_topic: HashMap<Vec<u8>, Vec<(i32, usize)>, FixedState>,
     /// The total number of queue files.
     files: usize,
     /// The number of queues that have files in the input store. They come first in `queues`.
@@ -188,7 +188,7 @@ impl<'s> RecordQueueResolver<'s> {
         found
     }
 
-    fn find_queue_index(&self, topic: &str, id: i32) -> Option<usize> {
+    fn find_queue_index(&self, topic: &[u8], id: i32) -> Option<usize> {
         let queues = self.by_topic.get(topic)?;
         let found = queues.iter().find(|(found, _)| *found == id);
         found.map(|(_, no)| *no)
@@ -205,7 +205,7 @@ impl<'s> RecordQueueResolver<'s> {
 
     /// Returns the index of a queue, and creates the queue if it is new.
     fn index_or_create(&mut self, topic: &str, id: i32) -> usize {
-        if let Some(no) = self.find_queue_index(topic, id) {
+        if let Some(no) = self.find_queue_index(topic.as_bytes(), id) {
             return no;
         }
         let no = self.queues.len();
@@ -219,7 +219,7 @@ impl<'s> RecordQueueResolver<'s> {
             runs: Vec::new(),
             verified: Vec::new(),
         });
-        let queues = self.by_topic.entry(topic.to_owned()).or_default();
+        let queues = self.by_topic.entry(topic.into()).or_default();
         queues.push((id, no));
         no
     }
@@ -233,8 +233,23 @@ impl<'s> RecordQueueResolver<'s> {
         corrupt: &CorruptRanges,
         log_start: i64,
     ) -> Result<Option<(&mut QueueBeforeAndAfterRecovery<'s>, i64)>, ReadError> {
-        let named = self.resolve_queue_and_offset(record, corrupt, log_start)?;
-        Ok(named.and_then(|(no, offset)| Some((self.queues.get_mut(no)?, offset))))
+        let slot = match self.queue_continued_by(record, corrupt) {
+            Some(index) => Some((index, record.stored.queue_offset)),
+            None => self.resolve_queue_and_offset(record, corrupt, log_start)?,
+        };
+        Ok(slot.and_then(|(index, offset)| Some((self.queues.get_mut(index)?, offset))))
+    }
+
+    /// Returns the index of the queue that a record names, if the record is that queue's next
+    /// message and no damage precedes it since the last one. This holds for almost every record.
+    #[inline]
+    fn queue_continued_by(&self, record: &Record<'_>, corrupt: &CorruptRanges) -> Option<usize> {
+        let index = self.find_queue_index(record.topic?, record.stored.queue_id)?;
+        let last_run = self.queues.get(index)?.runs.last()?;
+        let continues = last_run.offsets.end == record.stored.queue_offset
+            && record.belongs_in_queue()
+            && corrupt.bytes_between(last_run.end, record.offset) == 0;
+        continues.then_some(index)
     }
 
     /// Returns the queue index and the queue offset of a record. It weighs the record's header, the
@@ -247,7 +262,7 @@ impl<'s> RecordQueueResolver<'s> {
     ) -> Result<Option<(usize, i64)>, ReadError> {
         let stored = record.stored;
         let topic = record.topic.map(message::decode_text).unwrap_or_default();
-        let claimed_queue = self.find_queue_index(&topic, stored.queue_id);
+        let claimed_queue = self.find_queue_index(topic.as_bytes(), stored.queue_id);
         if record.has_valid_lengths && !record.belongs_in_queue() {
             // A prepared or rolled-back message is in no queue. If a queue entry points to this
             // record anyway, its `sysFlag` is damaged.
@@ -260,9 +275,6 @@ impl<'s> RecordQueueResolver<'s> {
         let expectation = QueueExpectation::after(last_run, record, corrupt, log_start);
         let is_next =
             claimed_queue.is_some() && expectation.next_offset == Some(stored.queue_offset);
-        if is_next && last_run.is_some() && expectation.corrupt_bytes == 0 {
-            return Ok(claimed_queue.map(|index| (index, stored.queue_offset)));
-        }
         let entry = self.entry_pointing_to(record, &topic, claimed_queue)?;
         // A corrupt entry of another queue can point to this record by accident. Ignore such an
         // entry if the record has the next offset of the queue that its header names.

@@ -169,6 +169,7 @@ impl QueueEntryDigest {
     pub const EMPTY: Self = Self { count: 0, sum: 0 };
 
     /// Hashes a topic and queue id for use with [`Self::add`].
+    #[inline]
     pub fn queue_hash(topic: &[u8], id: i32) -> u64 {
         let mut hasher = FixedState::default().build_hasher();
         hasher.write(topic);
@@ -177,6 +178,7 @@ impl QueueEntryDigest {
     }
 
     /// Adds an entry, given its queue's hash, its queue offset and its commit log offset.
+    #[inline]
     pub fn add(&mut self, queue: u64, number: i64, offset: i64) {
         self.count = self.count.wrapping_add(1);
         let hash = FixedState::default().hash_one((queue.wrapping_add_signed(number), offset));

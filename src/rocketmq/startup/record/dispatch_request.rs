@@ -44,6 +44,7 @@ impl DispatchRequest {
     }
 
     /// Returns the raw topic from the record's bytes.
+    #[inline]
     pub(crate) fn topic_bytes<'r>(&self, record: &'r [u8]) -> &'r [u8] {
         record.get(self.topic.clone()).unwrap_or(&[])
     }

@@ -16,6 +16,7 @@ use crate::store::{PAGE, ReadAt, ReadError, ReadWindow};
 use std::ops::Range;
 
 /// Returns the distance from a record to the next one, which is at least one byte.
+#[inline]
 pub(crate) fn record_len(msg_size: i32) -> u64 {
     pos_of(i64::from(msg_size)).max(1)
 }
