@@ -60,8 +60,25 @@ pub struct HexView {
     needle: String,
     /// True while a search is running.
     is_searching: bool,
-    search_error: Option<&'static str>,
+    search_error: Option<SearchError>,
     search_id: u32,
+}
+
+/// The reason why a search selected nothing.
+enum SearchError {
+    InvalidTerm,
+    NotFound,
+    Read(ReadError),
+}
+
+impl SearchError {
+    fn describe(&self, language: Language) -> String {
+        match self {
+            Self::InvalidTerm => language.text("bytes.find.what").to_owned(),
+            Self::NotFound => language.text("bytes.find.none").to_owned(),
+            Self::Read(error) => describe_read_error(error, language),
+        }
+    }
 }
 
 impl Component for HexView {
@@ -187,7 +204,7 @@ impl HexView {
             return false;
         };
         if find::parse_search_term(&self.needle).is_none() {
-            self.search_error = Some("bytes.find.what");
+            self.search_error = Some(SearchError::InvalidTerm);
             return true;
         }
         self.search_id = self.search_id.wrapping_add(1);
@@ -207,9 +224,13 @@ impl HexView {
                 select_bytes(ctx.props(), offset, length);
             }
             Ok(SearchResult::NotYet(next)) => self.search_from(ctx, next),
-            _ => {
+            Ok(SearchResult::Nowhere) => {
                 self.is_searching = false;
-                self.search_error = Some("bytes.find.none");
+                self.search_error = Some(SearchError::NotFound);
+            }
+            Err(error) => {
+                self.is_searching = false;
+                self.search_error = Some(SearchError::Read(error));
             }
         }
     }
@@ -306,8 +327,8 @@ impl HexView {
                 <button class="small" id="bytes-next" onclick={link.callback(|_| Msg::Search)}>
                     { search_label }
                 </button>
-                if let Some(error_key) = self.search_error {
-                    <span class="problem-inline" role="status">{ language.text(error_key) }</span>
+                if let Some(error) = &self.search_error {
+                    <span class="problem-inline" role="status">{ error.describe(language) }</span>
                 }
                 { render_snapshot_switch(location.image, ctx) }
             </div>

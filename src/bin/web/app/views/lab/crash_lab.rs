@@ -16,12 +16,13 @@ use crate::app::views::widgets::form::{input_value, select_value};
 use crate::app::views::widgets::width_observer::WidthObserver;
 use crate::app::views::{StepRenderContext, ViewProps, send_query, sentence};
 use storescope::broker::{LogRecordSpan, RecordKind, RecoveryOptions};
+use storescope::capsule::describe_read_error;
 use storescope::contents::InspectedBytes;
 use storescope::facts;
 use storescope::language::{Language, Sentence};
 use storescope::recovery::lab_action::{PowerLossRisk, SimulatedWriteOrFault};
 use storescope::recovery::{Fact, Location};
-use storescope::store::StorePath;
+use storescope::store::{ReadError, StorePath};
 use storescope::view_model::browse::file_rows;
 use storescope::view_model::common::broker_terms;
 use storescope::view_model::common::scale::Scale;
@@ -48,6 +49,8 @@ pub enum Msg {
     Inspected(Location, Box<InspectedBytes>),
     AtRisk(Location, PowerLossRisk),
     Baseline(Box<RecoveryComparison>),
+    BaselineFailed(String),
+    ReadFailed(ReadError),
     SelectField(String),
     ValueTyped(String),
     SwapWith(String),
@@ -69,6 +72,9 @@ pub struct DamageSimulatorView {
     at_risk: Option<PowerLossRisk>,
     /// The recovery of the undamaged store, for comparison.
     baseline: Option<Box<RecoveryComparison>>,
+    baseline_error: Option<String>,
+    /// The latest read that failed since the location was selected.
+    read_error: Option<ReadError>,
     field: Option<String>,
     value: Option<String>,
     swap_with: Option<String>,
@@ -94,6 +100,8 @@ impl Component for DamageSimulatorView {
             inspected: None,
             at_risk: None,
             baseline: None,
+            baseline_error: None,
+            read_error: None,
             field: None,
             value: None,
             swap_with: None,
@@ -164,6 +172,8 @@ impl Component for DamageSimulatorView {
             }
             Msg::Inspected(..) | Msg::AtRisk(..) => return false,
             Msg::Baseline(comparison) => self.baseline = Some(comparison),
+            Msg::BaselineFailed(error) => self.baseline_error = Some(error),
+            Msg::ReadFailed(error) => self.read_error = Some(error),
             Msg::SelectField(field) => {
                 self.field = Some(field);
                 self.value = None;
@@ -184,6 +194,7 @@ impl Component for DamageSimulatorView {
                  data-happened={ctx.props().loaded.options.actions.len().to_string()}>
                 <div class="lab-main">
                     { self.render_verdict(ctx.props()) }
+                    { self.render_errors(ctx.props().language) }
                     <section class="card lab-map"
                              aria-label={ctx.props().language.text("timeline.label")}>
                         <div ref={self.drawing.clone()}>{ self.render_log_diagram(ctx) }</div>
@@ -220,7 +231,7 @@ fn request_records_around(
 ) {
     let bytes = CONTEXT_BYTES;
     send_query(ctx, query::Records { around, bytes }, move |records| {
-        records.ok().map(&to_message)
+        records.map_or_else(Msg::ReadFailed, &to_message)
     });
 }
 
@@ -236,8 +247,9 @@ fn request_power_loss_risk(ctx: &Context<DamageSimulatorView>, location: Locatio
     let query = query::AtRisk {
         location: location.clone(),
     };
-    send_query(ctx, query, move |at_risk| {
-        Some(Msg::AtRisk(location.clone(), at_risk.ok()?))
+    send_query(ctx, query, move |at_risk| match at_risk {
+        Ok(at_risk) => Msg::AtRisk(location.clone(), at_risk),
+        Err(error) => Msg::ReadFailed(error),
     });
 }
 
@@ -249,8 +261,9 @@ fn request_fields(ctx: &Context<DamageSimulatorView>, location: Location) {
         from: None,
         length: 1,
     };
-    send_query(ctx, query, move |inspected| {
-        Some(Msg::Inspected(location.clone(), Box::new(inspected.ok()?)))
+    send_query(ctx, query, move |inspected| match inspected {
+        Ok(inspected) => Msg::Inspected(location.clone(), Box::new(inspected)),
+        Err(error) => Msg::ReadFailed(error),
     });
 }
 
@@ -261,6 +274,7 @@ impl DamageSimulatorView {
         let props = ctx.props();
         self.inspected = None;
         self.at_risk = None;
+        self.read_error = None;
         let Some(selected) = selected_location(props).cloned() else {
             return;
         };
@@ -296,8 +310,17 @@ impl DamageSimulatorView {
             edits: Vec::new(),
         };
         send_query(ctx, query::CompareWhatIf { what_if }, |before| {
-            before.ok().map(Msg::Baseline)
+            before.map_or_else(Msg::BaselineFailed, Msg::Baseline)
         });
+    }
+
+    fn render_errors(&self, language: Language) -> Html {
+        let read_error = self.read_error.as_ref();
+        let read_error = read_error.map(|error| describe_read_error(error, language));
+        let errors = self.baseline_error.clone().into_iter().chain(read_error);
+        errors
+            .map(|error| html! { <p class="problem-inline" role="alert">{ error }</p> })
+            .collect()
     }
 
     fn offset_at_pointer(&self, ctx: &Context<Self>, event: &MouseEvent) -> Option<i64> {

@@ -28,6 +28,7 @@ pub enum Msg {
     Width(f64),
     Outcome(Value),
     ConsumerOffsets(Value),
+    QueryFailed(String),
     /// Selects an answer, or asks the question again for `None`.
     Answer(Option<usize>),
 }
@@ -44,6 +45,7 @@ pub struct LessonView {
     /// worker replies.
     outcome: Option<Value>,
     consumer_offsets: Value,
+    query_error: Option<String>,
     /// True right after an answer, so that the explanation is scrolled into view on a small screen.
     is_answered_now: bool,
 }
@@ -61,13 +63,17 @@ impl Component for LessonView {
     fn create(ctx: &Context<Self>) -> Self {
         let loaded = &ctx.props().loaded;
         send_query(ctx, query::ExportJson, |json| {
-            serde_json::from_str(&json).ok().map(Msg::Outcome)
+            serde_json::from_str(&json)
+                .map_err(|error| error.to_string())
+                .map_or_else(Msg::QueryFailed, Msg::Outcome)
         });
         if matches!(&loaded.summary.lesson, Some(Ok(lesson)) if lesson.needs_consumer_offsets()) {
             send_query(ctx, query::Offsets, |offsets| {
-                serde_json::to_value(*offsets.ok()?)
-                    .ok()
-                    .map(Msg::ConsumerOffsets)
+                offsets
+                    .and_then(|offsets| {
+                        serde_json::to_value(offsets).map_err(|error| error.to_string())
+                    })
+                    .map_or_else(Msg::QueryFailed, Msg::ConsumerOffsets)
             });
         }
         Self {
@@ -78,6 +84,7 @@ impl Component for LessonView {
             initial_map: loaded.outcome.map.as_found(&loaded.outcome.trace),
             outcome: None,
             consumer_offsets: Value::Null,
+            query_error: None,
             is_answered_now: false,
         }
     }
@@ -101,6 +108,7 @@ impl Component for LessonView {
             Msg::Width(width) => self.width = width,
             Msg::Outcome(outcome) => self.outcome = Some(outcome),
             Msg::ConsumerOffsets(consumer_offsets) => self.consumer_offsets = consumer_offsets,
+            Msg::QueryFailed(error) => self.query_error = Some(error),
             Msg::Answer(answered) => {
                 self.is_answered_now = answered.is_some();
                 if answered.is_some() {
@@ -208,6 +216,9 @@ impl LessonView {
     ) -> Html {
         let language = ctx.props().language;
         let glossary = ctx.props().broker_glossary();
+        if let Some(error) = &self.query_error {
+            return html! { <p class="problem-inline" role="alert">{ error }</p> };
+        }
         let Some(outcome) = &self.outcome else {
             return html! {};
         };

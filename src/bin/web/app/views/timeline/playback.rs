@@ -37,7 +37,7 @@ enum SubStepRequestState {
     Waiting(SubStepRange),
     Loaded(SubSteps),
     /// The request failed, so the step is shown as a whole instead of message by message.
-    Failed(SubStepRange),
+    Failed(SubStepRange, String),
 }
 
 /// The playback speeds and their labels.
@@ -126,7 +126,7 @@ impl Playback {
                 }
                 sub_steps.map(after, sub_step)
             }
-            SubStepRequestState::Failed(_) => after(self.selected),
+            SubStepRequestState::Failed(..) => after(self.selected),
             _ => self.before.clone(),
         }
     }
@@ -146,7 +146,7 @@ impl Playback {
     fn request_sub_steps(&mut self, range: SubStepRange, requester: &SubStepRequester) {
         let is_requested = match &self.sub_steps {
             SubStepRequestState::Nothing => false,
-            SubStepRequestState::Waiting(requested) | SubStepRequestState::Failed(requested) => {
+            SubStepRequestState::Waiting(requested) | SubStepRequestState::Failed(requested, _) => {
                 *requested == range
             }
             SubStepRequestState::Loaded(sub_steps) => sub_steps.stretch == range,
@@ -154,6 +154,14 @@ impl Playback {
         if !is_requested {
             self.sub_steps = SubStepRequestState::Waiting(range);
             (requester.0)(range);
+        }
+    }
+
+    /// Returns why the requested step cannot be shown message by message.
+    pub fn sub_step_error(&self) -> Option<&str> {
+        match &self.sub_steps {
+            SubStepRequestState::Failed(_, error) => Some(error),
+            _ => None,
         }
     }
 
@@ -171,7 +179,7 @@ impl Playback {
         if is_awaited {
             self.sub_steps = match sub_steps {
                 Ok(sub_steps) => SubStepRequestState::Loaded(sub_steps),
-                Err(_) => SubStepRequestState::Failed(range),
+                Err(error) => SubStepRequestState::Failed(range, error),
             };
         }
         is_awaited

@@ -23,6 +23,7 @@ use crate::app::views::StepRenderContext;
 use crate::app::views::result::banner;
 use crate::app::views::widgets::legend::render_step_legend;
 use crate::app::views::widgets::svg::{self, DiagramInteraction};
+use storescope::capsule::describe_read_error;
 use storescope::view_model::common::scale::Scale;
 use storescope::view_model::diagram;
 use storescope::view_model::layout::lane_filter::QueueRowFilter;
@@ -63,6 +64,9 @@ impl TimelineView {
                             { render_recovery_io_counters(&context) }
                             { render_message_slider(&context, &self.playback, sender) }
                         </div>
+                        if let Some(error) = self.query_error(ctx) {
+                            <p class="problem-inline" role="status">{ error }</p>
+                        }
                     </section>
                     { self.skipped_check.render(props, &on_skipped_check) }
                     { render_verdict_details(&context, &self.verdict, props, sender) }
@@ -79,6 +83,17 @@ impl TimelineView {
                     { self.render_side_panel(ctx, sender) }
                 </aside>
             </div>
+        }
+    }
+
+    /// Returns why the zoomed-in records or bytes, or else the messages of a step, are not drawn.
+    fn query_error(&self, ctx: &Context<Self>) -> Option<String> {
+        let is_visible = self.close_up.window == self.zoom_range(ctx);
+        match (&self.close_up.records, &self.close_up.bytes) {
+            (Some(Err(error)), _) | (_, Some(Err(error))) if is_visible => {
+                Some(describe_read_error(error, ctx.props().language))
+            }
+            _ => self.playback.sub_step_error().map(str::to_owned),
         }
     }
 

@@ -44,7 +44,7 @@ pub enum Msg {
     MoveSelection(virtual_table::RowMove),
     SelectRow(u64, Location),
     FindNextInvalid,
-    ChunkChecked(u32, u64, Option<u64>),
+    ChunkChecked(u32, u64, Result<Option<u64>, ReadError>),
     Topic(String),
     Key(String),
     Time(String),
@@ -201,8 +201,12 @@ impl Component for QueueOrIndexView {
             Msg::FindNextInvalid => self.toggle_invalid_entry_search(ctx),
             // The user has stopped the search for invalid entries, so ignore its reply.
             Msg::ChunkChecked(..) if self.search_position.is_none() => return false,
-            Msg::ChunkChecked(_, next_row, invalid_row) => {
+            Msg::ChunkChecked(_, next_row, Ok(invalid_row)) => {
                 self.on_chunk_checked(ctx, next_row, invalid_row)
+            }
+            Msg::ChunkChecked(_, _, Err(error)) => {
+                self.search_position = None;
+                self.error = Some(error);
             }
             Msg::Topic(text) => self.settings.topic = text,
             Msg::Key(text) => self.settings.key = text,
@@ -396,8 +400,8 @@ impl QueueOrIndexView {
         let generation = self.generation;
         self.search_position = Some(from);
         send_query(ctx, query::FirstInvalidEntry { list: part }, move |row| {
-            let row = row.ok()?.map(|row| from + row);
-            Some(Msg::ChunkChecked(generation, from + ENTRIES_PER_QUERY, row))
+            let row = row.map(|found| found.map(|row| from + row));
+            Msg::ChunkChecked(generation, from + ENTRIES_PER_QUERY, row)
         });
     }
 

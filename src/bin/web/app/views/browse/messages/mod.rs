@@ -40,7 +40,7 @@ pub enum Msg {
     ApplyFilter(String),
     ChunkSearched(u32, Result<(u64, LogScanProgress), ReadError>),
     RowsLoaded(u32, u64, Result<Vec<MessageRow>, ReadError>),
-    SelectionFound(u32, u64),
+    SelectionFound(u32, Result<u64, ReadError>),
     Stop,
     Scrolled(ScrollState),
     MoveSelection(virtual_table::RowMove),
@@ -146,14 +146,14 @@ impl Component for MessagesView {
             Msg::ChunkSearched(_, Ok((row_count, progress))) => {
                 self.on_chunk_searched(ctx, row_count, progress)
             }
-            Msg::ChunkSearched(_, Err(error)) | Msg::RowsLoaded(_, _, Err(error)) => {
-                self.error = Some(error)
-            }
+            Msg::ChunkSearched(_, Err(error))
+            | Msg::RowsLoaded(_, _, Err(error))
+            | Msg::SelectionFound(_, Err(error)) => self.error = Some(error),
             // The worker keeps only one search at a time. An empty reply means that another search
             // has replaced ours, so start ours again.
             Msg::RowsLoaded(_, _, Ok(rows)) if rows.is_empty() => self.restart_search(ctx),
             Msg::RowsLoaded(_, from, Ok(rows)) => return self.on_rows_loaded(ctx, from, rows),
-            Msg::SelectionFound(_, row) => {
+            Msg::SelectionFound(_, Ok(row)) => {
                 self.selected_row = Some(row);
                 self.row_to_reveal = Some(row);
             }
@@ -302,7 +302,7 @@ impl MessagesView {
         let filter = self.filter();
         let search = self.search_id;
         send_query(ctx, query::RowOf { filter, location }, move |row| {
-            row.ok()?.map(|row| Msg::SelectionFound(search, row))
+            row.transpose().map(|row| Msg::SelectionFound(search, row))
         });
     }
 

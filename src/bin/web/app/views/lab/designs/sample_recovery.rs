@@ -91,15 +91,16 @@ impl SampleRecovery {
             }
             WorkerEvent::Crashed(reason) => self.fail(FailureCause::WorkerCrash(reason)),
             WorkerEvent::Response(response) => match *response {
-                Response::Answered { answer, .. } => {
-                    let Some(Ok(losses)) = query::Losses::reply_from(answer) else {
-                        return false;
-                    };
-                    self.result = self.outcome.take().map(|outcome| {
-                        Ok(Rc::new(DesignComparisonColumn::new(outcome, &losses.rows)))
-                    });
-                    self.worker = None;
-                }
+                Response::Answered { answer, .. } => match query::Losses::reply_from(answer) {
+                    Some(Ok(losses)) => {
+                        self.result = self.outcome.take().map(|outcome| {
+                            Ok(Rc::new(DesignComparisonColumn::new(outcome, &losses.rows)))
+                        });
+                        self.worker = None;
+                    }
+                    Some(Err(error)) => self.fail(FailureCause::RequestFailed(error.to_string())),
+                    None => return false,
+                },
                 Response::Failed { why } | Response::Died { why } => {
                     self.fail(FailureCause::RequestFailed(why));
                 }
