@@ -59,7 +59,7 @@ pub fn MessageExportForm(view: &ViewProps) -> Html {
                 <button id="messages-all" disabled={is_busy} onclick={save(ExportScope::All)}>
                     { language.text("export.messages.all") }
                 </button>
-                <input id="messages-filter" ref={filter_input.clone()} type="text"
+                <input id="export-messages-filter" ref={filter_input.clone()} type="text"
                        placeholder="topic:orders"
                        aria-label={language.text("export.messages.filter")} />
             </div>
