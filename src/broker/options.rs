@@ -77,6 +77,14 @@ impl RecoveryOptions {
             .is_some_and(|keys| keys.contains(key))
     }
 
+    /// Sets a value for the user, so that it no longer counts as one from the settings file.
+    pub(crate) fn override_setting(&mut self, key: &str, value: &str) {
+        self.settings.insert(key.to_owned(), value.to_owned());
+        if let Some(keys) = &mut self.file_settings {
+            keys.remove(key);
+        }
+    }
+
     /// Returns these options, with the unset ones filled in from `conf`: settings, topic settings,
     /// release and startup time.
     ///

@@ -324,6 +324,7 @@ impl Route {
             STARTUP_TIME => options.at = value.parse().ok(),
             REPLICAS => options.replicas = value.parse().ok().filter(|copies| *copies > 0),
             USER => options.user = value.parse().ok(),
+            FILE_SETTINGS => options.file_settings = serde_json::from_str(value).ok(),
             TOPICS => options.topics = serde_json::from_str(value).unwrap_or_default(),
             EDITS => options.edits = serde_json::from_str(value).unwrap_or_default(),
             ACTIONS => options.actions = serde_json::from_str(value).unwrap_or_default(),
@@ -401,6 +402,11 @@ impl FragmentBuilder {
         for (key, value) in &options.settings {
             self.add(&format!("{SETTING}{key}"), value);
         }
+        if let Some(keys) = &options.file_settings
+            && let Ok(keys) = serde_json::to_string(keys)
+        {
+            self.add(FILE_SETTINGS, &keys);
+        }
         self.add_optional(STARTUP_TIME, options.at);
         self.add_optional(REPLICAS, options.replicas);
         self.add_optional(USER, options.user);
@@ -421,6 +427,8 @@ const DESIGNS: &str = "designs";
 const FOLDER: &str = "folder";
 const RELEASE: &str = "release";
 const SETTING: &str = "set.";
+/// The URL parameter that lists the settings which come from the broker's settings file.
+const FILE_SETTINGS: &str = "file-settings";
 /// The URL parameter for the startup time, in Unix milliseconds.
 const STARTUP_TIME: &str = "at";
 /// The URL parameter for the user that runs the broker, as `UID` or `UID:GID`.
@@ -573,6 +581,9 @@ mod tests {
                                 ("odd = & key".to_owned(), "1s 5s".to_owned()),
                             ]
                             .into(),
+                            file_settings: chosen
+                                .as_ref()
+                                .map(|_| ["odd = & key".to_owned()].into()),
                             store: chosen.as_ref().map(|_| "a/b c".to_owned()),
                             replicas: chosen.as_ref().map(|_| 3),
                             user: chosen.as_ref().map(|_| "3000:0".parse().unwrap()),

@@ -68,9 +68,7 @@ pub fn options_with_edits<'e>(
     let mut options = as_it_is.clone();
     for step in steps {
         match step {
-            Edit::Set { setting, value } => {
-                options.settings.insert(setting.clone(), value.clone());
-            }
+            Edit::Set { setting, value } => options.override_setting(setting, value),
             other => options.edits.push(other.clone()),
         }
     }

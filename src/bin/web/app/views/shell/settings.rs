@@ -4,7 +4,7 @@
 use crate::app::views::ViewProps;
 use crate::app::views::widgets::form::{input_value, select_value};
 use crate::app::views::widgets::release_picker::ReleasePicker;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use storescope::broker::RecoveryOptions;
 use storescope::facts;
 use storescope::language::Language;
@@ -34,6 +34,8 @@ pub enum Msg {
 pub struct SettingsDialog {
     release: Option<String>,
     settings: BTreeMap<String, String>,
+    /// The keys of `settings` that still have their value from the file of `open --conf`.
+    file_settings: Option<BTreeSet<String>>,
 }
 
 impl Component for SettingsDialog {
@@ -45,6 +47,7 @@ impl Component for SettingsDialog {
         Self {
             release: options.release.clone(),
             settings: options.settings.clone(),
+            file_settings: options.file_settings.clone(),
         }
     }
 
@@ -52,15 +55,20 @@ impl Component for SettingsDialog {
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         match msg {
             Msg::Release(release) => self.release = release,
-            Msg::Set(key, value) if value.trim().is_empty() => {
-                self.settings.remove(&key);
-            }
             Msg::Set(key, value) => {
-                self.settings.insert(key, value);
+                if let Some(keys) = &mut self.file_settings {
+                    keys.remove(&key);
+                }
+                if value.trim().is_empty() {
+                    self.settings.remove(&key);
+                } else {
+                    self.settings.insert(key, value);
+                }
             }
             Msg::Reset => {
                 self.release = None;
                 self.settings.clear();
+                self.file_settings = None;
             }
             Msg::Run => {
                 let ViewProps {
@@ -69,6 +77,7 @@ impl Component for SettingsDialog {
                 let options = RecoveryOptions {
                     release: self.release.clone(),
                     settings: self.settings.clone(),
+                    file_settings: self.file_settings.clone(),
                     ..route.asked.clone()
                 };
                 ctx.props().close.emit(());
