@@ -7,6 +7,8 @@ use crate::settings::{assert_refused, assert_starts, finding, kafka, rocketmq};
 use serde_json::Value;
 use std::fs::{self, File};
 use std::path::Path;
+use storescope::kafka::format::record::Record;
+use storescope::kafka::writing::batch::{BatchHeaderFields, encode_batch};
 
 const FIRST_SEGMENT: &str = "00000000000000000000.log";
 const SNAPSHOT: &str = "__cluster_metadata-0/00000000000000000142-0000000001.checkpoint";
@@ -297,4 +299,23 @@ fn kafka_refuses_settings_by_the_rules_of_its_version() {
     assert_starts(&kafka("4.2.0", repeated));
     let limited = "max.connections.per.ip=0\nmax.connections.per.ip.overrides=host:5";
     assert_starts(&kafka("4.1.1", &format!("{listeners}\n{limited}")));
+}
+
+#[test]
+fn a_negative_commit_counts_as_no_committed_offset() {
+    let store = incident("kafka-healthy");
+    // The value has version 0, the offset -1, empty metadata and the timestamp 0.
+    let commit = Record {
+        key: Some(b"\0\x01\0\x01g\0\x06orders\0\0\0\0".to_vec()),
+        value: Some([&[0; 2][..], &[0xff; 8], &[0; 10]].concat()),
+        ..Record::default()
+    };
+    let batch = encode_batch(&BatchHeaderFields::PLAIN, &[commit]).unwrap();
+    let segment = "__consumer_offsets-3/00000000000000000000.log";
+    fs::write(store.store.join(segment), batch).unwrap();
+    let offsets: Value = serde_json::from_slice(&store.run("offsets --json").stdout).unwrap();
+    let mut rows = offsets["groups"].as_array().unwrap().iter();
+    let row = rows.find(|row| row["group"] == "g").unwrap();
+    assert!(row["consumerOffset"].is_null() && row["diff"].is_null());
+    assert_eq!(row["next"]["why"]["id"], "k-never-committed");
 }

@@ -42,6 +42,14 @@ pub(super) struct OffsetCommit {
     pub record_offset: i64,
 }
 
+impl OffsetCommit {
+    /// Returns false for a negative offset. The coordinator stores it, but a consumer takes it for
+    /// no commit (`ConsumerCoordinator.OffsetFetchResponseHandler`).
+    pub fn has_offset(&self) -> bool {
+        self.offset >= 0
+    }
+}
+
 #[derive(Clone, Debug, Default)]
 struct GroupState {
     /// The protocol type, or `None` if the group is known only from its commits.

@@ -105,8 +105,7 @@ pub(crate) fn committed_offset_ranges(
         let state = load::replay_intact_batches(partition_segments.iter(), behavior)?;
         for (key, commit) in state.commits() {
             let offset = commit.offset;
-            // A negative value means that the group has no offset.
-            if offset < 0 {
+            if !commit.has_offset() {
                 continue;
             }
             let range = ranges
@@ -297,6 +296,7 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
             return resume::next_delivery_without_coordinator();
         };
         if let Some(commit) = coordinator.commits().get(key)
+            && commit.has_offset()
             && let Some(now) = self.startup_time
             && coordinator.is_expired(key, commit, now, self.retention)
         {
@@ -328,6 +328,8 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
         commit: Option<&OffsetCommit>,
         lost_commit: Option<&OffsetCommit>,
     ) -> Result<GroupProgress, ReadError> {
+        let commit = commit.filter(|commit| commit.has_offset());
+        let lost_commit = lost_commit.filter(|commit| commit.has_offset());
         let committed_offset = commit.map(|commit| commit.offset);
         let mut log = self.logs.get_mut(&(key.topic.clone(), key.partition));
         let log_end = log.as_ref().map(|log| log.end);

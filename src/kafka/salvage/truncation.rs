@@ -362,11 +362,17 @@ fn for_each_offset_commit(
     Ok(())
 }
 
+/// Returns `None` unless the record is a commit of a valid offset, or its tombstone.
 fn parse_commit(stored: &Record, is_from_earlier_coordinator: bool) -> Option<GroupOffsetCommit> {
     let record = group_record::read(stored.key.as_deref()?, stored.value.as_deref())?;
     let number = |name| match &record.value {
         GroupValue::Decoded { members, .. } => schema::number(members, name),
         _ => None,
+    };
+    let offset = match record.value {
+        GroupValue::Tombstone => None,
+        // A negative offset neither deletes the earlier commits nor rewinds the group.
+        _ => Some(number("offset").filter(|offset| *offset >= 0)?),
     };
     Some(GroupOffsetCommit {
         partition: format!(
@@ -375,7 +381,7 @@ fn parse_commit(stored: &Record, is_from_earlier_coordinator: bool) -> Option<Gr
             schema::number(&record.key, "partition")?
         ),
         group: schema::text(&record.key, "group")?.to_owned(),
-        offset: number("offset"),
+        offset,
         leader_epoch: number("leaderEpoch").unwrap_or(-1),
         time_ms: number("commitTimestamp").unwrap_or(0),
         is_from_earlier_coordinator,
@@ -433,4 +439,27 @@ fn deleted_segments_finding(
         let facts = facts! { path = &first.path, segments = segments.len(), intact = last.saturating_sub(first.base).saturating_add(1) };
         Finding::new(DELETED_SEGMENTS, Severity::Warning, Some(Location::whole(&first.path, 0)), facts)
     }))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_null_value_is_a_tombstone() {
+        let offset_of = |value| {
+            let record = Record {
+                key: Some(b"\0\x01\0\x01g\0\x01t\0\0\0\0".to_vec()),
+                value,
+                ..Record::default()
+            };
+            parse_commit(&record, false).map(|commit| commit.offset)
+        };
+        // Version 0, with empty metadata and the timestamp 0.
+        let value = |offset: i64| [&[0; 2][..], &offset.to_be_bytes(), &[0; 10]].concat();
+        assert_eq!(offset_of(Some(value(7))), Some(Some(7)));
+        assert_eq!(offset_of(None), Some(None));
+        assert_eq!(offset_of(Some(vec![0, 0, 0])), None);
+        assert_eq!(offset_of(Some(value(-1))), None);
+    }
 }
