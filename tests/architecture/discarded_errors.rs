@@ -69,7 +69,7 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
             ("kafka/options", "read_exact_at"),
             ("kafka/writing/append", "advance_recovery_point append_batch apply"),
             ("rocketmq/analysis/file_fates", "read_exact_at"),
-            ("rocketmq/analysis/mod", "count_lost_entries epoch_and_identity_findings"),
+            ("rocketmq/analysis/mod", "count_lost_entries"),
             ("rocketmq/analysis/retention", "write_time_from_messages"),
             ("rocketmq/analysis/state", "read_exact_at"),
             ("rocketmq/delay_offsets", "read_delay_queue_offsets"),

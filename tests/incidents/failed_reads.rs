@@ -12,10 +12,11 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use storescope::broker::RecoveryOptions;
 use storescope::brokers;
+use storescope::kafka::writing::power::unflushed_ranges;
 use storescope::language::Language;
-use storescope::recovery::Outcome;
 use storescope::recovery::result::advice::AdvisedAction;
 use storescope::recovery::result::outcome::EndKind;
+use storescope::recovery::{Location, Outcome};
 use storescope::store::as_zip::write_zip;
 use storescope::store::stripes::{ScanTask, ScanThreadPool, StripeResults};
 use storescope::store::{ReadAt, ReadError, Store, StorePath, disk};
@@ -236,4 +237,20 @@ fn no_command_hides_a_failed_read_or_exits_with_0() {
         );
         assert!(!output.status.success(), "{call}");
     }
+}
+
+#[test]
+fn an_unreadable_segment_is_not_taken_for_a_flushed_one() {
+    let path = StorePath::new("orders-0/00000000000000000000.log");
+    let file = tempfile::tempfile().unwrap();
+    file.set_len(4096).unwrap();
+    let segment = FailingFile {
+        file: file.into(),
+        bad: EVERYWHERE,
+        has_failed: Arc::default(),
+    };
+    let mut store = Store::default();
+    store.insert(path.clone(), Rc::new(segment));
+    let error = unflushed_ranges(&store, &Location::before(&path, 0, 1)).unwrap_err();
+    assert_eq!((&*error.file, &*error.why), (path.as_str(), CAUSE));
 }

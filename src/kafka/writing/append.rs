@@ -17,6 +17,7 @@ use crate::kafka::format::record::Record;
 use crate::kafka::open::detect_version::detect_release;
 use crate::kafka::release::Release;
 use crate::kafka::startup::batches::{BatchReader, read_small_file};
+use crate::kafka::startup::none_if_thrown;
 use crate::recovery::edit::{self, Edit, HexBytes};
 use crate::recovery::lab_action::{SimulatedMessageSpec, WriteStage};
 use crate::store::{ReadError, Store, StorePath};
@@ -102,7 +103,7 @@ fn append_batch(
     if let Some(file) = segment_file {
         let mut batches = BatchReader::new(&**file, &path, 0, file.size());
         // The new batch continues the offsets and timestamps of the last readable one.
-        while let Ok(Some(batch)) = batches.next() {
+        while let Some(batch) = none_if_thrown(batches.next())?.flatten() {
             next_offset = batch
                 .last_offset(&path)
                 .unwrap_or(next_offset)

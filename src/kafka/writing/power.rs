@@ -11,6 +11,7 @@
 use crate::kafka::format::checkpoint::{self, offset_entry};
 use crate::kafka::format::layout;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, read_small_file};
+use crate::kafka::startup::none_if_thrown;
 use crate::recovery::Location;
 use crate::recovery::lab_action::UnflushedRange;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
@@ -29,7 +30,7 @@ pub fn unflushed_ranges(
     if had_clean_shutdown || !is_segment(&location.file) {
         return Ok(Vec::new());
     }
-    let Some(selected_batch) = batch_at(store, location) else {
+    let Some(selected_batch) = batch_at(store, location)? else {
         return Ok(Vec::new());
     };
     let dir = location.file.parent();
@@ -43,7 +44,7 @@ pub fn unflushed_ranges(
     for (path, file) in store.files() {
         if is_segment(path)
             && path.parent() == dir
-            && let Some(batch) = first_matching_batch(&**file, path, is_unflushed)
+            && let Some(batch) = first_matching_batch(&**file, path, is_unflushed)?
         {
             ranges.push(UnflushedRange {
                 file: path.clone(),
@@ -58,8 +59,10 @@ pub fn unflushed_ranges(
 }
 
 /// Returns the batch that contains the first byte of `location`.
-fn batch_at(store: &Store, location: &Location) -> Option<LocatedBatchHeader> {
-    let file = store.get(&location.file)?;
+fn batch_at(store: &Store, location: &Location) -> Result<Option<LocatedBatchHeader>, ReadError> {
+    let Some(file) = store.get(&location.file) else {
+        return Ok(None);
+    };
     first_matching_batch(&**file, &location.file, |batch| {
         batch.end() > location.offset
     })
@@ -70,14 +73,14 @@ fn first_matching_batch(
     file: &dyn ReadAt,
     path: &StorePath,
     is_wanted: impl Fn(&LocatedBatchHeader) -> bool,
-) -> Option<LocatedBatchHeader> {
+) -> Result<Option<LocatedBatchHeader>, ReadError> {
     let mut batches = BatchReader::new(file, path, 0, file.size());
-    while let Ok(Some(batch)) = batches.next() {
+    while let Some(batch) = none_if_thrown(batches.next())?.flatten() {
         if is_wanted(&batch) {
-            return Some(batch);
+            return Ok(Some(batch));
         }
     }
-    None
+    Ok(None)
 }
 
 /// Returns the checkpointed recovery point of a partition, or 0 if it has none.

@@ -35,6 +35,7 @@ use crate::broker::{BadSetting, RecoveryOptions, RecoveryResult};
 use crate::contents::consumer_offsets::LogEnds;
 use crate::decode::num::pos_of;
 use crate::facts;
+use crate::recovery::ids::READ_FAILED;
 use crate::recovery::replay::map::StoreMap;
 use crate::recovery::replay::sub_steps::{SubStepRange, SubStepRecorder, SubSteps};
 use crate::recovery::result::outcome::{
@@ -44,7 +45,7 @@ use crate::recovery::result::preview::StartupPreview;
 use crate::recovery::{Fact, Finding, Location, Progress, Severity};
 use crate::rocketmq::ids;
 use crate::sort::StableSort;
-use crate::store::{Store, StorePath};
+use crate::store::{ReadError, Store, StorePath};
 use index_lost::LostIndexEntries;
 use ledger::ClassifiedLog;
 use std::collections::BTreeSet;
@@ -82,6 +83,13 @@ pub fn simulate_startup(
     result.outcome.options = resolved.used;
     result.outcome.findings = findings;
     Ok(result)
+}
+
+/// Limits a result that lacks findings because of `error`. The store's own record of failed reads
+/// is not enough, because it leaves out the bytes that a capsule did not keep.
+fn failed_read_finding(error: ReadError) -> Finding {
+    let facts = facts! { path = &StorePath::new(&error.file), at = error.offset, why = error.why };
+    Finding::new(READ_FAILED, Severity::Warning, None, facts).limiting()
 }
 
 /// How a simulated startup ended, and what it did to the log and the index.
@@ -272,8 +280,12 @@ impl StartupContext<'_> {
                 run.lost_index_entries,
                 findings,
             );
-            findings.extend(hazards.unwrap_or_default());
-            findings.extend(membership::epoch_and_identity_findings(self).unwrap_or_default());
+            for result in [hazards, membership::epoch_and_identity_findings(self)] {
+                match result {
+                    Ok(found) => findings.extend(found),
+                    Err(error) => findings.push(failed_read_finding(error)),
+                }
+            }
         }
         findings.extend(partial::missing_older_file_findings(self));
     }
