@@ -201,9 +201,9 @@ impl<'a> WriteBatch<'a> {
     /// has an unknown type, or if their number is wrong.
     fn decode_operations(&self) -> Option<Vec<(u64, BatchOperation<'a>)>> {
         let mut rest = self.changes;
+        let count = usize_of(u64::from(self.count));
         // Each operation takes at least a byte, so a corrupt count cannot exhaust memory.
-        let count = usize_of(u64::from(self.count)).min(rest.remaining());
-        let mut operations = Vec::with_capacity(count);
+        let mut operations = Vec::with_capacity(count.min(rest.remaining()));
         while let Some(value_type) = rest.byte() {
             let family = match value_type {
                 kind::FAMILY_VALUE
@@ -239,3 +239,19 @@ impl<'a> WriteBatch<'a> {
 
 #[doc(hidden)]
 pub use crate::rocksdb::compat::write_ahead::*;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_batch_without_operations_is_valid_only_with_a_count_of_zero() {
+        let batch = |count| WriteBatch {
+            sequence: 1,
+            count,
+            changes: SliceReader(&[]),
+        };
+        assert!(batch(0).decode_operations().is_some());
+        assert!(batch(1).decode_operations().is_none());
+    }
+}

@@ -439,7 +439,15 @@ fn record_at(
     loop {
         let bytes = window.bytes_at(position, read_len)?;
         match check_message(&mut Cursor::new(bytes, remaining), options) {
-            Err(NeedMore(needed)) => read_len = needed,
+            Err(NeedMore(needed)) => {
+                let claimed_size = pos_of(i64::from(Cursor::whole(bytes).i32().unwrap_or(0)));
+                // A corrupt field length can ask for the rest of the file. The check would reject
+                // the record after that read, because its fields exceed its size.
+                if needed > MAX_DECODED_BYTES && u64_of(needed) > claimed_size {
+                    return Ok(classify_rejected(bytes, claimed_size, remaining));
+                }
+                read_len = needed;
+            }
             Ok(RecordCheckResult::Message(message)) => {
                 let topic = message.topic(bytes);
                 return Ok(ClassifiedBytes {

@@ -617,10 +617,17 @@ fn visit_first_entry_per_file(
         if !visit(&queue, queue_offset) {
             break;
         }
-        let next_file = queue_file_start(queue_offset, file_size).saturating_add(file_size);
-        seek_key = format::unit_key(&queue, java_div(next_file, i64::from(UNIT)));
+        seek_key = next_file_seek_key(&key, &queue, queue_offset, file_size);
     }
     Ok(())
+}
+
+/// Returns the key at which the queue file after that of the entry `key` begins. The result is
+/// always greater than `key`, even if a corrupt queue offset is negative or overflows.
+fn next_file_seek_key(key: &[u8], queue: &QueueKey, queue_offset: i64, file_size: i64) -> Vec<u8> {
+    let next_file = queue_file_start(queue_offset, file_size).saturating_add(file_size);
+    let successor = [key, &[0]].concat();
+    format::unit_key(queue, java_div(next_file, i64::from(UNIT))).max(successor)
 }
 
 /// Returns the start offset in bytes of the queue file that would hold entry `queue_offset`, for
@@ -669,4 +676,23 @@ pub(crate) fn open_database(store: &Store) -> Result<Database, DatabaseError> {
         replay: WalRecoveryMode::ToTheDamage,
     };
     Database::open(store, &folder, how)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_seek_key_advances_for_any_queue_offset() {
+        let queue = QueueKey {
+            topic: "orders".into(),
+            id: 0,
+        };
+        let key = |offset| format::unit_key(&queue, offset);
+        let next = |offset| next_file_seek_key(&key(offset), &queue, offset, 200);
+        assert_eq!(next(3), key(10));
+        for offset in [-1, i64::MIN, 1 << 62, i64::MAX] {
+            assert!(next(offset) > key(offset), "{offset}");
+        }
+    }
 }
