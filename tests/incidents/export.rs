@@ -118,3 +118,13 @@ fn a_very_compressible_record_is_exported_and_an_undecodable_one_is_counted() {
     assert_eq!((output.stdout.len(), output.status.code()), (0, Some(1)));
     assert!(String::from_utf8_lossy(&output.stderr).contains("1 message could not be"));
 }
+
+#[test]
+fn the_delay_levels_before_an_invalid_one_still_apply() {
+    let mut store = shared_ids();
+    let levels = format!("messageDelayLevel={}x", "7s ".repeat(18));
+    store.options.extend(["--set".to_owned(), levels]);
+    let lines = json_lines(&store.run("export"));
+    let delay = |line: &Value| Some(line["deliverAt"].as_i64()? - line["storeTimestamp"].as_i64()?);
+    assert_eq!(lines.iter().find_map(delay), Some(7000));
+}

@@ -180,7 +180,7 @@ pub(super) fn export(
         store,
         selection,
         broker_name: broker_name(store, options)?,
-        delays: DelayLevels::parse(&settings.message_delay_level).unwrap_or_default(),
+        delays: DelayLevels::parse_until_error(&settings.message_delay_level),
         delay_offsets: config::read_delay_queue_offsets(store, release.known)?,
         timer_read_ms: timer::read_checkpoint(&Overlay::over(store))?.last_read_time_ms,
         settings,
