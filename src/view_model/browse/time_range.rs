@@ -63,6 +63,10 @@ fn parse_date(text: &str) -> Option<i64> {
 /// Parses `HH:MM`, `HH:MM:SS` or `HH:MM:SS.mmm`. Returns the milliseconds since midnight, and the
 /// precision in milliseconds.
 fn parse_time_of_day(text: &str) -> Option<(i64, i64)> {
+    // `parse` would accept a sign.
+    if text.contains(['+', '-']) {
+        return None;
+    }
     let (clock, fraction) = match text.split_once('.') {
         Some((clock, fraction)) => (clock, Some(fraction)),
         None => (text, None),
@@ -71,7 +75,7 @@ fn parse_time_of_day(text: &str) -> Option<(i64, i64)> {
     let (hour, minute, second, precision) = match (parts.as_slice(), fraction) {
         (&[hour, minute, second], Some(digits)) if digits.len() == 3 => (hour, minute, second, 1),
         (&[hour, minute, second], None) => (hour, minute, second, SECOND_MS),
-        (&[hour, minute, ..], None) => (hour, minute, "0", 60 * SECOND_MS),
+        (&[hour, minute], None) => (hour, minute, "0", 60 * SECOND_MS),
         _ => return None,
     };
     let millis: i64 = fraction.unwrap_or("0").parse().ok()?;
@@ -87,6 +91,13 @@ fn parse_time_of_day(text: &str) -> Option<(i64, i64)> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_time_with_extra_parts_or_signs_is_rejected() {
+        for text in ["14:02:03:junk", "14:02:03.-12", "14:02:03.+12", "14:+2"] {
+            assert_eq!(parse_time_of_day(text), None, "{text}");
+        }
+    }
 
     #[test]
     fn a_time_covers_the_range_of_its_precision() {
