@@ -31,7 +31,7 @@ pub(crate) fn required_access(
     let abort = store.get(&layout::abort_file());
     let has_numeric_name = name.bytes().all(|byte| byte.is_ascii_digit());
     if path.as_str() == layout::ABORT && abort.is_some_and(|file| file.size() > 0) {
-        // Since 5.1 the broker writes its process id into `abort`.
+        // Since 5.0 the broker writes its process id into `abort`.
         return RequiredFileAccess::Written;
     }
     if let Some(access) = folder_access(store, path, abort.is_some()) {
