@@ -37,6 +37,18 @@ impl<T> StableSort<T> for [T] {
     }
 }
 
+/// Builds a `BTreeMap` or a `BTreeSet` by insertion. `collect` sorts the items first, with yet
+/// another copy of the algorithm for every iterator type.
+pub(crate) trait CollectBTree: Iterator + Sized {
+    fn collect_btree<B: Default + Extend<Self::Item>>(self) -> B {
+        let mut tree = B::default();
+        tree.extend(self);
+        tree
+    }
+}
+
+impl<I: Iterator> CollectBTree for I {}
+
 fn sorted_indices(len: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<usize> {
     let mut indices: Vec<usize> = (0..len).collect();
     indices.sort_by(|left, right| compare(*left, *right));

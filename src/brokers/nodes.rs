@@ -3,6 +3,7 @@
 use super::{BrokerList, OpenedStore};
 use crate::broker::RecoveryOptions;
 use crate::recovery::Progress;
+use crate::sort::CollectBTree;
 use crate::store::{Store, StorePath};
 use std::collections::BTreeSet;
 
@@ -78,7 +79,7 @@ fn node_folders(stores: &[StorePath]) -> BTreeSet<StorePath> {
         let name = store.below(&common_ancestor)?.split('/').next()?;
         (!name.is_empty()).then(|| common_ancestor.join(name))
     };
-    stores.iter().filter_map(node_folder_of).collect()
+    stores.iter().filter_map(node_folder_of).collect_btree()
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@
 use super::{
     BYTES_FILE, EVIDENCE_FILE, MANIFEST_FILE, Manifest, ManifestFile, SCHEMA, names, stored,
 };
-use crate::sort::StableSort;
+use crate::sort::{CollectBTree, StableSort};
 
 use crate::evidence::Evidence;
 use crate::evidence::aliases::{AliasTable, Aliases};
@@ -105,7 +105,9 @@ fn read_included_bytes(store: &Store, ranges: &RangesByFile) -> Result<Vec<u8>, 
 /// Describes each file of the store, with its checksum and its included `ranges`.
 fn manifest_files(store: &Store, evidence: &Evidence, ranges: &RangesByFile) -> Vec<ManifestFile> {
     let inputs = evidence.inputs.iter().flatten();
-    let checksums: BTreeMap<_, _> = inputs.map(|input| (&input.path, &input.sha256)).collect();
+    let checksums: BTreeMap<_, _> = inputs
+        .map(|input| (&input.path, &input.sha256))
+        .collect_btree();
     let start_and_length =
         |range: &Range<u64>| (range.start, range.end.saturating_sub(range.start));
     store

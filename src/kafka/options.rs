@@ -11,6 +11,7 @@ use crate::decode::java;
 use crate::decode::num::pos_of;
 use crate::recovery::Fact;
 use crate::recovery::result::outcome::{OptionsUsed, SettingSource};
+use crate::sort::CollectBTree;
 use crate::store::{Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -181,7 +182,7 @@ impl TopicSettings {
         ]
         .into_iter()
         .map(|(key, value)| (key.to_owned(), Fact::word(value)))
-        .collect()
+        .collect_btree()
     }
 
     fn segment_config(&self, policy: &ReleaseBehavior) -> SegmentConfig {
@@ -324,7 +325,7 @@ pub(super) fn resolve_settings(
         .reported_values()
         .into_keys()
         .map(|key| (key, SettingSource::Default))
-        .collect();
+        .collect_btree();
     if let Some(size) = preallocated_index_size(store) {
         settings.default.segment_index_bytes = size;
         assumed.insert(SEGMENT_INDEX_BYTES.to_owned(), SettingSource::Files);
@@ -439,7 +440,7 @@ fn preallocated_index_size(store: &Store) -> Option<i64> {
     let indexes = indexes.filter(|(path, _)| path.as_str().ends_with(layout::INDEX));
     let last: BTreeMap<StorePath, _> = indexes
         .map(|(path, file)| (path.parent(), (path, file)))
-        .collect();
+        .collect_btree();
     last.into_values()
         .filter(|(_, file)| file.size() >= 8)
         .filter(|(_, file)| {

@@ -25,6 +25,7 @@ use crate::recovery::edit::{Edit, HexBytes};
 use crate::recovery::result::plan::Repair;
 use crate::recovery::{Fact, Finding, Location, Outcome, Severity};
 use crate::rocketmq::ids;
+use crate::sort::CollectBTree;
 use crate::store::{ReadError, Store};
 use std::collections::BTreeMap;
 
@@ -178,7 +179,7 @@ fn derive_delay_offsets_from_log(
     queue_ids: &[i32],
 ) -> Result<BTreeMap<i32, Option<i64>>, ReadError> {
     let mut correct_offsets: BTreeMap<i32, Option<i64>> =
-        queue_ids.iter().map(|&id| (id, None)).collect();
+        queue_ids.iter().map(|&id| (id, None)).collect_btree();
     if correct_offsets.is_empty() {
         return Ok(correct_offsets);
     }
@@ -226,7 +227,7 @@ pub(super) fn delay_offset_file_repair(
     let mut offsets_by_level: BTreeMap<i64, i64> = stored_offsets
         .into_iter()
         .map(|(queue_id, offset)| (i64::from(queue_id).saturating_add(1), offset))
-        .collect();
+        .collect_btree();
     offsets_by_level.extend(corrections);
     // The text is built by hand, because the broker's format has unquoted numeric keys.
     let entries: Vec<String> = offsets_by_level

@@ -16,6 +16,7 @@ use crate::decode::{java, num};
 use crate::recovery::result::outcome::{OptionsUsed, SettingSource};
 use crate::recovery::versions::release::ActiveRules;
 use crate::recovery::{Fact, Finding};
+use crate::sort::CollectBTree;
 use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
 
@@ -591,7 +592,7 @@ pub fn resolve_options(
     let displayed_keys = || SETTINGS.into_iter().chain(STORAGE_MODE_SETTINGS);
     let mut assumed: BTreeMap<String, SettingSource> = displayed_keys()
         .map(|key| (key.to_owned(), SettingSource::Default))
-        .collect();
+        .collect_btree();
     for key in inferred_keys {
         assumed.insert(key.to_owned(), SettingSource::Files);
     }

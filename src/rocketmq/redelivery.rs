@@ -19,6 +19,7 @@ use crate::broker::RecoveryResult;
 use crate::facts;
 use crate::recovery::{Fact, Finding, Hazard, Location, Severity};
 use crate::rocketmq::ids;
+use crate::sort::CollectBTree;
 use crate::store::overlay::LastUsedFileReadBuffer;
 use crate::store::{ReadError, Store};
 use std::collections::{BTreeMap, BTreeSet};
@@ -240,7 +241,8 @@ impl QueueReader<'_> {
         let mut duplicates: Vec<&DelayedOrHalfMessage> = Vec::new();
         for ((topic, queue_id), messages) in by_queue {
             let earliest_time = messages.iter().map(|message| message.not_before).min();
-            let keys: BTreeSet<&[u8]> = messages.iter().map(|message| &*message.key).collect();
+            let keys: BTreeSet<&[u8]> =
+                messages.iter().map(|message| &*message.key).collect_btree();
             let mut delivered_keys =
                 self.find_keys_stored_since(topic, *queue_id, earliest_time.unwrap_or(0), &keys)?;
             for message in messages {

@@ -19,6 +19,7 @@ use super::record_log::{NextRecord, RecordLog};
 use super::varint::SliceReader;
 use super::{DamageKind, DatabaseResult, damaged_file_error};
 use crate::decode::num::usize_of;
+use crate::sort::CollectBTree;
 use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
 
@@ -167,7 +168,7 @@ pub fn write_ahead_logs(store: &Store, folder: &StorePath) -> BTreeMap<u64, Stor
         let number = entry.name.strip_suffix(".log")?.parse().ok()?;
         Some((number, folder.join(&entry.name)))
     });
-    numbered.collect()
+    numbered.collect_btree()
 }
 
 /// Reads the next edit of the manifest at `path`, or returns `None` at its end.

@@ -31,7 +31,7 @@ pub(crate) use scratch::{ScratchFile, TEMP_FILE, TempFileFactory};
 pub use surroundings::NearbyFiles;
 pub use window::{PAGE, ReadWindow};
 
-use crate::sort::StableSort;
+use crate::sort::{CollectBTree, StableSort};
 use serde::{Deserialize, Serialize};
 use std::any::Any;
 use std::cmp::Ordering;
@@ -252,7 +252,7 @@ impl Store {
 
     /// Adds many files at once. It is fastest if they are in path order.
     pub fn extend(&mut self, files: impl Iterator<Item = (StorePath, Rc<dyn ReadAt>)>) {
-        let mut files: BTreeMap<_, _> = files.collect();
+        let mut files: BTreeMap<_, _> = files.collect_btree();
         let mut last = "";
         for path in files.keys() {
             let (dir, _) = path.split_parent_and_name();

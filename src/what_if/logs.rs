@@ -9,6 +9,7 @@ use crate::broker::RecoveryOptions;
 use crate::brokers;
 pub use crate::contents::log_pair::{EntryTotals, LogComparison};
 use crate::decode::num::u64_of;
+use crate::sort::CollectBTree;
 use crate::store::{ReadError, Store};
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::BuildHasher;
@@ -28,7 +29,7 @@ pub fn compare(
     right: (&Store, &RecoveryOptions),
 ) -> Result<Vec<LogComparison>, ReadError> {
     let (left, right) = (digest_logs(left)?, digest_logs(right)?);
-    let names: BTreeSet<&String> = left.keys().chain(right.keys()).collect();
+    let names: BTreeSet<&String> = left.keys().chain(right.keys()).collect_btree();
     let none = LogDigest::new();
     let of = |name: &String| {
         let (left, right) = (left.get(name), right.get(name));
@@ -74,7 +75,7 @@ fn compare_log(name: &str, left: &LogDigest, right: &LogDigest) -> LogComparison
         only_right: EntryTotals::default(),
         other_bytes: EntryTotals::default(),
     };
-    let offsets: BTreeSet<i64> = left.keys().chain(right.keys()).copied().collect();
+    let offsets: BTreeSet<i64> = left.keys().chain(right.keys()).copied().collect_btree();
     for offset in offsets {
         let left_entry = left.get(&offset).copied();
         let right_entry = right.get(&offset).copied();

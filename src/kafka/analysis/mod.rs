@@ -65,7 +65,7 @@ use crate::recovery::result::partition::PartitionFate;
 use crate::recovery::result::preview::StartupPreview;
 use crate::recovery::versions::release::ActiveRules;
 use crate::recovery::{Fact, Finding, Location, Progress, Severity, Trace};
-use crate::sort::StableSort;
+use crate::sort::{CollectBTree, StableSort};
 use crate::store::find::end_of_data;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
@@ -537,7 +537,7 @@ impl StartupContext<'_> {
     /// Returns what startup does to each file, including the files that it creates.
     fn file_fates(&self, end: &StartupEnd) -> Vec<FileFate> {
         let input_paths = self.store.files().map(|(path, _)| path);
-        let paths: BTreeSet<&StorePath> = input_paths.chain(self.disk.paths()).collect();
+        let paths: BTreeSet<&StorePath> = input_paths.chain(self.disk.paths()).collect_btree();
         let refused_path = match (&end.kind, end.facts.get("path")) {
             (EndKind::Refused, Some(path)) => path.as_text(),
             _ => None,

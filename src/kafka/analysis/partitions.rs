@@ -19,6 +19,7 @@ use crate::kafka::startup::observations::{LoadFailure, PartitionLoadOutcome};
 use crate::recovery::result::outcome::BeforeAfter;
 use crate::recovery::result::partition::{PartitionFate, PartitionVerdict, sort_worst_first};
 use crate::recovery::{Finding, Location};
+use crate::sort::CollectBTree;
 use crate::store::StorePath;
 use layout::{DirSuffix, PartitionDirName};
 use std::collections::{BTreeMap, BTreeSet};
@@ -38,7 +39,7 @@ impl StartupContext<'_> {
             .partition_loads
             .iter()
             .map(|load| (&load.dir, load))
-            .collect();
+            .collect_btree();
         let logs = self.loaded_logs();
         // A malformed checkpoint gives no offsets. `corrupt_late_checkpoint_findings` reports it.
         let high_watermarks = self.late_checkpoint(layout::REPLICATION_OFFSETS).flatten();
@@ -47,7 +48,7 @@ impl StartupContext<'_> {
             .keys()
             .filter(|dir| self.partition_name(dir).is_some())
             .chain(partition_loads.keys().copied())
-            .collect();
+            .collect_btree();
         let mut partitions = Vec::new();
         for dir in folders {
             let load = partition_loads.get(dir).copied();

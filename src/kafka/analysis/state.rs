@@ -15,6 +15,7 @@ use crate::kafka::startup::producers::ProducerEntry;
 use crate::kafka::startup::segment::LogSegment;
 use crate::kafka::startup::{BrokerException, StartupContext, StartupResult};
 use crate::recovery::result::outcome::{EndKind, StartupEnd};
+use crate::sort::CollectBTree;
 use crate::store::overlay::Overlay;
 use crate::store::{ReadAt, StorePath};
 use serde_json::{Map, Value, json};
@@ -128,7 +129,7 @@ fn snapshot_json(file: &dyn ReadAt, old: ProducerQuirks) -> Value {
                         ),
                     )
                 })
-                .collect();
+                .collect_btree();
             by_id.into_values().collect()
         }
         Err(bad) => json!({"error": format!("{bad:?}")}),
@@ -275,7 +276,7 @@ impl StartupContext<'_> {
         let dirs: BTreeSet<String> = entries
             .filter(|entry| entry.is_dir)
             .map(|entry| entry.name)
-            .collect();
+            .collect_btree();
         let original = Overlay::over(self.store);
         dirs.iter()
             .map(|dir| self.partition_json(&original, &root.join(dir), log_states.get(dir)))
@@ -392,7 +393,7 @@ impl StartupContext<'_> {
     fn partition_json(&self, original: &Overlay, dir: &StorePath, state: Option<&Value>) -> Value {
         let before = files_in_folder(original, dir);
         let after = files_in_folder(&self.disk, dir);
-        let names: BTreeSet<&String> = before.keys().chain(after.keys()).collect();
+        let names: BTreeSet<&String> = before.keys().chain(after.keys()).collect_btree();
         let mut changes = Map::new();
         let mut segment_fates = Vec::new();
         for name in names {

@@ -13,6 +13,7 @@ use crate::kafka::ids;
 use crate::kafka::release::GroupCoordinatorBehavior;
 use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::{Fact, Finding, Location, Severity};
+use crate::sort::CollectBTree;
 use crate::store::StorePath;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -33,7 +34,10 @@ pub(super) fn report_load_failure(
     failed: &CoordinatorFailure,
     before: &BTreeMap<CommitKey, OffsetCommit>,
 ) {
-    let groups: BTreeSet<&str> = before.keys().map(|read| read.group.as_str()).collect();
+    let groups: BTreeSet<&str> = before
+        .keys()
+        .map(|read| read.group.as_str())
+        .collect_btree();
     let place = failed.place.clone();
     let place = place.unwrap_or_else(|| Location::whole(dir, 0));
     let facts = facts! { path = dir, at = place.offset, why = failed.why, groups = groups.len() };

@@ -32,7 +32,7 @@ use crate::recovery::Finding;
 use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::result::effects::ReplicationRole;
 use crate::recovery::result::partition::PartitionFate;
-use crate::sort::StableSort;
+use crate::sort::{CollectBTree, StableSort};
 use crate::store::{ReadError, Store};
 use coordinator::{CommitKey, CoordinatorState, OffsetCommit};
 use std::collections::{BTreeMap, BTreeSet};
@@ -173,7 +173,7 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
         let fates_by_dir: BTreeMap<&str, &PartitionFate> = fates
             .iter()
             .map(|fate| (fate.name.as_str(), fate))
-            .collect();
+            .collect_btree();
         let mut ranges = Vec::new();
         for ((topic, partition), log) in &mut self.logs {
             let last_offset = log.end.saturating_sub(1);
@@ -312,7 +312,7 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
         state: &CoordinatorState,
         input_state: &CoordinatorState,
     ) -> BTreeSet<CommitKey> {
-        let mut keys: BTreeSet<CommitKey> = state.commits().keys().cloned().collect();
+        let mut keys: BTreeSet<CommitKey> = state.commits().keys().cloned().collect_btree();
         keys.extend(input_state.commits().keys().cloned());
         for (topic, partition) in self.logs.keys() {
             keys.extend(state.commit_keys_of_subscribers(topic, *partition));

@@ -14,7 +14,7 @@ use crate::kafka::ids;
 use crate::kafka::startup::batches::read_small_file;
 use crate::recovery::Finding;
 use crate::recovery::finding::NOT_FORMATTED;
-use crate::sort::StableSort;
+use crate::sort::{CollectBTree, StableSort};
 use crate::store::{Store, StorePath};
 use base64::Engine;
 use base64::alphabet::URL_SAFE;
@@ -172,7 +172,7 @@ pub fn conflicting_dir_ids_finding(input: &Store, folder: &StorePath) -> Option<
         .files()
         .filter(|(path, _)| marker_files.contains(&path.name()))
         .map(|(path, _)| path.parent())
-        .collect();
+        .collect_btree();
     let metadata_logs = log_dirs.iter().filter(|dir| has_metadata_log(input, dir));
     if metadata_logs.count() != 1 {
         return None;

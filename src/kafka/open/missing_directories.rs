@@ -9,6 +9,7 @@ use crate::kafka::format::layout::{self, DirSuffix, META_PROPERTIES};
 use crate::kafka::ids;
 use crate::kafka::options::file::split_list;
 use crate::recovery::{Fact, Finding, Severity};
+use crate::sort::CollectBTree;
 use crate::store::{Store, StorePath};
 use std::collections::BTreeSet;
 
@@ -39,7 +40,7 @@ fn configured_directories(options: &RecoveryOptions) -> BTreeSet<&str> {
     let metadata = setting("metadata.log.dir").map(|path| path.trim());
     let paths = split_list(data).chain(metadata);
     let paths = paths.map(|path| path.trim_end_matches(['/', '\\']));
-    paths.filter(|path| !path.is_empty()).collect()
+    paths.filter(|path| !path.is_empty()).collect_btree()
 }
 
 fn directory_in_settings(store: &Store, configured: &BTreeSet<&str>) -> Option<Finding> {
@@ -112,5 +113,5 @@ fn provided_directory_ids(store: &Store) -> BTreeSet<String> {
     joined_directories
         .chain([store])
         .filter_map(|directory| read_property(directory, &path, "directory.id"))
-        .collect()
+        .collect_btree()
 }

@@ -17,6 +17,7 @@ use crate::kafka::options::file::{self, VOTERS, ZOOKEEPER};
 use crate::kafka::release::Release;
 use crate::kafka::startup::batches::read_small_file;
 use crate::recovery::{Fact, Finding, Location, Severity};
+use crate::sort::CollectBTree;
 use crate::store::{Store, StorePath};
 use std::collections::BTreeSet;
 
@@ -114,7 +115,7 @@ fn configured_voters(options: &RecoveryOptions) -> BTreeSet<i64> {
         .settings
         .get(VOTERS)
         .and_then(|voters| file::parse_voters(voters));
-    voters.into_iter().flatten().collect()
+    voters.into_iter().flatten().collect_btree()
 }
 
 /// Returns the first conflict between settings, as a pair: the configured setting, and what that

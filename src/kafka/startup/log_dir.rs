@@ -12,7 +12,7 @@ use crate::kafka::format::layout::{self, DirSuffix, PartitionDirName};
 use crate::kafka::release::{DeletedDirParsing, ReleaseBehavior};
 use crate::kafka::rules;
 use crate::recovery::{Fact, Location, Rule};
-use crate::sort::StableSort;
+use crate::sort::{CollectBTree, StableSort};
 use crate::store::StorePath;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -559,7 +559,7 @@ pub(crate) fn parse_offset_checkpoint(
         None => entries.len(),
         Some(_) => {
             let partitions = entries.iter().map(|(topic, id, _)| (topic, id));
-            partitions.collect::<BTreeSet<_>>().len()
+            partitions.collect_btree::<BTreeSet<_>>().len()
         }
     };
     let entries = checkpoint::counted_entries(bytes, offset_entry, count)?;

@@ -16,7 +16,7 @@ use crate::kafka::format::snapshot::{self, SnapshotEntry, SnapshotError};
 use crate::kafka::release::{ProducerHashTableKind, ProducerQuirks};
 use crate::kafka::rules;
 use crate::recovery::{Fact, Location};
-use crate::sort::StableSort;
+use crate::sort::{CollectBTree, StableSort};
 use crate::store::StorePath;
 use std::collections::{BTreeMap, VecDeque};
 
@@ -371,7 +371,7 @@ impl ProducerState {
         self.entries
             .iter()
             .map(|(id, entry)| (*id, entry))
-            .collect()
+            .collect_btree()
     }
 
     /// Returns the first offset of the oldest transaction that is open or ended above the high

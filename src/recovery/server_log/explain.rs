@@ -4,6 +4,7 @@ use super::catalog::{Impact, KnownLine, LineContext, LogCatalog, OTHER, UNKNOWN}
 use super::entries::{Entry, Level, for_each_entry};
 use super::search::Fragment;
 use crate::recovery::{Fact, Facts, Severity};
+use crate::sort::CollectBTree;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -78,7 +79,9 @@ pub(crate) fn resemblance(catalog: &LogCatalog, log: &str) -> usize {
     let templates = Vec::from_iter(catalog.simulated.iter().copied().map(Fragment::parse));
     let keywords = templates.iter().map(Fragment::keyword);
     let keywords = keywords.filter(|keyword| keyword.len() >= MIN_SIGNATURE_BYTES);
-    let typical: BTreeSet<&str> = keywords.chain(catalog.signatures.iter().copied()).collect();
+    let typical: BTreeSet<&str> = keywords
+        .chain(catalog.signatures.iter().copied())
+        .collect_btree();
     typical.iter().filter(|text| log.contains(**text)).count()
 }
 

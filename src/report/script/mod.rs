@@ -17,6 +17,7 @@ use crate::recovery::edit::Edit;
 use crate::recovery::replay::reserved_names;
 use crate::recovery::result::plan::{ExpectedPlanResult, Plan};
 use crate::recovery::{Fact, Progress};
+use crate::sort::CollectBTree;
 use crate::store::as_zip::write_zip;
 use crate::store::find::end_of_data;
 use crate::store::{ReadError, Store, StorePath};
@@ -252,7 +253,7 @@ fn folders_to_create(
         .cloned()
         .chain(ancestors)
         .filter(|folder| !folder.as_str().is_empty() && !is_lost_and_found(folder))
-        .collect()
+        .collect_btree()
 }
 
 /// Adds the command that copies and verifies one file. A name with control characters is also

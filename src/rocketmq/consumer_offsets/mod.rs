@@ -44,7 +44,7 @@ use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::recovery::{Finding, Outcome, Severity};
 use crate::rocketmq::ids;
-use crate::sort::StableSort;
+use crate::sort::{CollectBTree, StableSort};
 use crate::store::{ReadError, Store, StorePath};
 pub(crate) use duplicates::count_redelivered;
 pub use duplicates::delivered_twice;
@@ -378,7 +378,7 @@ fn consumer_progress_rows(
         empty_queue_budget = empty_queue_budget.saturating_sub(configured_ids.len());
         let queue_ids: BTreeSet<i32> = configured_ids
             .chain(committed_offsets.keys().copied())
-            .collect();
+            .collect_btree();
         for queue_id in queue_ids {
             let committed_offset = committed_offsets.get(&queue_id).copied();
             rows.push(consumer_progress_row(

@@ -29,6 +29,7 @@ use crate::rocketmq::startup::record::check_message::{
 };
 use crate::rocketmq::startup::record::reject::RejectReason;
 use crate::rocketmq::startup::record::summary::integrity_options;
+use crate::sort::CollectBTree;
 use crate::store::find::{self, end_of_data};
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 use serde_json::{Map, Value as Json, json};
@@ -282,7 +283,7 @@ fn message_json(decoded: &DecodedMessage<'_>, file_name: &str, position: u64) ->
     let properties = (tail.properties_len > 0).then(|| {
         message::properties(tail.properties)
             .map(|(name, value)| (message::decode_text(name), message::decode_text(value)))
-            .collect::<BTreeMap<_, _>>()
+            .collect_btree::<BTreeMap<_, _>>()
     });
     json!({
         "file": file_name,

@@ -14,7 +14,7 @@ use crate::rocketmq::format::consume_queue::{self, UNIT, UNIT_U64};
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::format::message::{self, FRAME_LEN, MessageVersion};
 use crate::rocketmq::ids;
-use crate::sort::StableSort;
+use crate::sort::{CollectBTree, StableSort};
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -52,7 +52,7 @@ pub(crate) fn place_files_beside_folders(store: &mut Store) -> Vec<Finding> {
         !parts.iter().any(|part| folder.as_str().contains(part))
     };
     let mut findings = place_files(store, is_loose);
-    let known: BTreeSet<&StorePath> = before.files().map(|(path, _)| path).collect();
+    let known: BTreeSet<&StorePath> = before.files().map(|(path, _)| path).collect_btree();
     let after = Layout::of(store);
     let moved = after.files().filter(|(path, _)| !known.contains(path));
     findings.extend(placed_finding(moved.map(|(_, role)| role)));

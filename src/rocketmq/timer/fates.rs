@@ -16,6 +16,7 @@ use crate::rocketmq::analysis::losses::records::{self, RecordDetail, ScanItem};
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::timer::MAGIC_DELETE;
 use crate::rocketmq::startup::TIMER_TOPIC;
+use crate::sort::CollectBTree;
 use crate::store::{ReadError, ReadWindow, Store};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -147,7 +148,7 @@ pub fn predict_message_deliveries(
     let never_dequeued: BTreeMap<i64, &TimerEntry> = scheduled
         .map(|entry| (entry.unit.offset, entry))
         .filter(|(offset, _)| !dequeues.contains_key(offset))
-        .collect();
+        .collect_btree();
     for entry in never_dequeued.values() {
         predictor.add_never_dequeued(entry)?;
     }
@@ -413,7 +414,7 @@ fn find_delivered_copies(
     let wanted_keys: BTreeSet<&String> = due_messages
         .iter()
         .filter_map(|message| message.properties.uniq_key.as_ref())
-        .collect();
+        .collect_btree();
     let mut offsets_by_key: BTreeMap<String, Vec<i64>> = BTreeMap::new();
     records::scan_log_from(original, scan_start, RecordDetail::Fields, &mut |item| {
         if let ScanItem::Record(record) = item

@@ -12,6 +12,7 @@ use crate::recovery::result::outcome::{EndKind, EntryCounts};
 use crate::recovery::result::partial_log;
 use crate::recovery::versions::release::VersionSource;
 use crate::recovery::{Fact, Facts, Finding, Outcome, Severity, Step, ids};
+use crate::sort::CollectBTree;
 use crate::view_model::Tone;
 use crate::view_model::common::broker_terms::{broker_specific_text_key, broker_text};
 use crate::view_model::common::steps;
@@ -142,7 +143,7 @@ pub(crate) fn describe_unchecked_parts(outcome: &Outcome, language: Language) ->
         .limits()
         .filter(|finding| finding.severity < Severity::Info)
         .map(|finding| language.plain(&format!("limit.{}", finding.id), &finding.facts))
-        .collect();
+        .collect_btree();
     if names.is_empty() {
         return Sentence::plain("");
     }

@@ -41,7 +41,7 @@ use crate::rocketmq::startup::metadata::config;
 use crate::rocketmq::startup::queues::special_queues::RocksDbAndBatchQueues;
 use crate::rocketmq::startup::record::dispatch_request::DispatchProperties;
 use crate::rocketmq::startup::rocksdb_store::rocksdb_queues;
-use crate::sort::StableSort;
+use crate::sort::{CollectBTree, StableSort};
 use crate::store::{ReadError, ReadWindow, Store, StorePath};
 use corrupt_ranges::CorruptRanges;
 use deleted_topics::DeletedTopics;
@@ -260,7 +260,7 @@ fn without_queue_neighbours(mut records: Vec<MisplacedRecord>) -> Vec<MisplacedR
     let slots: BTreeSet<(QueueKey, i64)> = records
         .iter()
         .map(|record| (record.queue.clone(), record.queue_offset))
-        .collect();
+        .collect_btree();
     records.retain(|record| {
         let is_listed = |queue_offset| slots.contains(&(record.queue.clone(), queue_offset));
         !is_listed(record.queue_offset.saturating_sub(1))
@@ -274,7 +274,7 @@ fn without_queue_neighbours(mut records: Vec<MisplacedRecord>) -> Vec<MisplacedR
 pub(crate) fn write_position_by_file(outcome: &Outcome) -> BTreeMap<&StorePath, u64> {
     let present = outcome.files.iter().filter(|file| file.after.is_some());
     let written = present.filter_map(|file| Some((&file.path, file.written?)));
-    written.collect()
+    written.collect_btree()
 }
 
 /// Indexes the queue files of the input and of the recovered store. A recovered entry counts
